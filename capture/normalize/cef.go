@@ -18,7 +18,7 @@ type cefStep struct {
 }
 
 func (c *compiler) compileCEF(n yamlNode, format string) step {
-	s := &cefStep{leef: format == "leef", keys: c.keys, passthrough: passthroughRule{to: format}}
+	s := &cefStep{leef: format == "leef", keys: c.keys, passthrough: passthroughRule{fieldPrefix: format}}
 	// This step has no options, so any key in its YAML mapping is reported as an error.
 	c.dispatchMembers(n, nil)
 	names := []string{"vendor", "product", "version", "id", "name", "level"}
@@ -33,8 +33,8 @@ func (c *compiler) compileCEF(n yamlNode, format string) step {
 
 func (s *cefStep) source() int { return slotMessage }
 
-func (s *cefStep) run(ps *parseState, from span) bool {
-	text := ps.text(from)
+func (s *cefStep) run(ps *parseState, input span) bool {
+	text := ps.text(input)
 	at := bytes.IndexByte(text, '|') + 1
 	if at == 0 {
 		return false
@@ -52,7 +52,7 @@ func (s *cefStep) run(ps *parseState, from span) bool {
 			}
 			end++
 		}
-		ps.setSlot(slot, ps.unescapeCEF(span{from.from + int32(at), from.from + int32(end)}, `\|=`, nil))
+		ps.setSlot(slot, ps.unescapeCEF(span{input.from + int32(at), input.from + int32(end)}, `\|=`, nil))
 		at = end + 1
 	}
 	if at >= len(text) {
@@ -65,7 +65,7 @@ func (s *cefStep) run(ps *parseState, from span) bool {
 		at += size
 		escapes = `\|=`
 	}
-	s.parsePairs(ps, span{from.from + int32(at), from.to}, delim, escapes)
+	s.parsePairs(ps, span{input.from + int32(at), input.to}, delim, escapes)
 	return true
 }
 
@@ -127,33 +127,33 @@ func keyLength(text []byte) int {
 }
 
 // parsePairs parses the key=value pairs. A value ends at an unescaped delimiter that is followed by a key.
-func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes string) {
-	text := ps.text(from)
-	var name []byte
+func (s *cefStep) parsePairs(ps *parseState, input span, delim []byte, escapes string) {
+	text := ps.text(input)
+	var key []byte
 	valueStart := 0
-	flush := func(end int) {
-		if name == nil {
+	storePair := func(end int) {
+		if key == nil {
 			return
 		}
 		valueEnd := valueStart + len(bytes.TrimRight(text[valueStart:end], " \t"))
-		v := ps.unescapeCEF(span{from.from + int32(valueStart), from.from + int32(valueEnd)}, escapes, delim)
+		v := ps.unescapeCEF(span{input.from + int32(valueStart), input.from + int32(valueEnd)}, escapes, delim)
 		// A key may fill a slot that the pack defines, but not a built-in one.
-		if slot := s.keys.get(name); slot >= firstPackSlot {
+		if slot := s.keys.get(key); slot >= firstPackSlot {
 			ps.setSlot(slot, v)
 		}
-		ps.addExtra(&s.passthrough, name, v)
+		ps.addExtra(&s.passthrough, key, v)
 	}
 	// Look for a key at the start of the text and after each delimiter. next is the index at which that key would
 	// begin. A key ends the previous value.
 	for i := 0; i < len(text); {
 		atStart := i == 0
-		next := i
+		keyStart := i
 		switch {
 		case bytes.HasPrefix(text[i:], delim):
-			next += len(delim)
+			keyStart += len(delim)
 		// In CEF, a tab also separates pairs.
 		case text[i] == '\t' && !s.leef:
-			next++
+			keyStart++
 		// Skip an escaped character, which may be the delimiter. White space cannot be escaped.
 		case text[i] == '\\' && delim[0] != ' ' && delim[0] != '\t':
 			i += 2
@@ -163,24 +163,24 @@ func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes st
 			i++
 			continue
 		}
-		spaceAfterDelimiter := next < len(text) && text[next] == ' ' && delim[0] != ' '
+		spaceAfterDelimiter := keyStart < len(text) && text[keyStart] == ' ' && delim[0] != ' '
 		if s.leef && spaceAfterDelimiter {
-			next++
+			keyStart++
 		}
-		n := keyLength(text[next:])
-		isKey := n > 0 && (delim[0] == ' ' || !bytes.Contains(text[next:next+n], delim))
+		keyLen := keyLength(text[keyStart:])
+		isKey := keyLen > 0 && (delim[0] == ' ' || !bytes.Contains(text[keyStart:keyStart+keyLen], delim))
 		if !isKey {
 			i++
 			continue
 		}
-		flush(i)
-		name = text[next : next+n]
-		valueStart = next + n + 1
+		storePair(i)
+		key = text[keyStart : keyStart+keyLen]
+		valueStart = keyStart + keyLen + 1
 		i = valueStart
 	}
 	// The last value extends to the end of the text, excluding a trailing delimiter.
 	endOfPairs := len(bytes.TrimSuffix(text, delim))
-	flush(max(valueStart, endOfPairs))
+	storePair(max(valueStart, endOfPairs))
 }
 
 // unescapeCEF removes the backslash escapes from the span s. escapes lists the characters that may be escaped, besides

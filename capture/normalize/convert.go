@@ -84,16 +84,16 @@ func defaultKind(name string, t event.Type) valueKind {
 // writeTyped parses v as the type m.as, and writes it to the named field of the event. It reports whether v was valid.
 func (m *fieldMapping) writeTyped(ps *parseState, name event.Name, v []byte) bool {
 	e := ps.event
-	if m.list && m.as != asCVE {
+	if m.isList && m.kind != asCVE {
 		return m.writeList(ps, name, v)
 	}
-	switch m.as {
+	switch m.kind {
 	case asInt, asUint, asBytes:
 		n, rest, ok := parseIntPrefix(v)
 		if !ok {
 			return false
 		}
-		if m.as == asBytes {
+		if m.kind == asBytes {
 			n *= byteMultiplier(rest)
 		}
 		if n < 0 {
@@ -112,9 +112,9 @@ func (m *fieldMapping) writeTyped(ps *parseState, name event.Name, v []byte) boo
 		if err != nil {
 			return false
 		}
-		if m.as == asDuration {
+		if m.kind == asDuration {
 			// m.unit is the length in nanoseconds of the unit in which the log gives durations.
-			e.Int(name, int64(f*m.unit))
+			e.Int(name, int64(f*m.durationUnitNanos))
 		} else {
 			e.Float(name, f)
 		}
@@ -192,12 +192,12 @@ func trimDomain(v []byte) []byte {
 func parsePort(v []byte) (uint64, bool) {
 	// The port follows the last colon. If there is none, or the colons belong to a bare IPv6 address, it follows the
 	// last "/" or "(". Otherwise v is the port itself.
-	i := bytes.LastIndexByte(v, ':') + 1
-	isIPv6 := i > 0 && bytes.IndexByte(v[:i-1], ':') >= 0 && bytes.IndexByte(v, '.') < 0 && bytes.IndexByte(v, ']') < 0
-	if i == 0 || isIPv6 {
-		i = bytes.LastIndexAny(v, "/(") + 1
+	portAt := bytes.LastIndexByte(v, ':') + 1
+	isBareIPv6 := portAt > 0 && bytes.IndexByte(v[:portAt-1], ':') >= 0 && bytes.IndexByte(v, '.') < 0 && bytes.IndexByte(v, ']') < 0
+	if portAt == 0 || isBareIPv6 {
+		portAt = bytes.LastIndexAny(v, "/(") + 1
 	}
-	n, rest, ok := parseIntPrefix(v[i:])
+	n, rest, ok := parseIntPrefix(v[portAt:])
 	partOfAddress := len(rest) > 0 && (rest[0] == '.' || rest[0] == ':')
 	return uint64(n), ok && n > 0 && n <= 65535 && !partOfAddress
 }
@@ -206,15 +206,15 @@ func parsePort(v []byte) (uint64, bool) {
 // the text includes a time zone.
 func (m *fieldMapping) parseTime(ps *parseState, v []byte) (at time.Time, zoned, ok bool) {
 	zone := ps.hints.zone()
-	if m.as == asUTC {
+	if m.kind == asUTC {
 		zone = time.UTC
 	}
-	if m.layout != "" {
-		if len(v) > len(m.layout) {
-			v = v[:len(m.layout)]
+	if m.timeLayout != "" {
+		if len(v) > len(m.timeLayout) {
+			v = v[:len(m.timeLayout)]
 		}
-		at, err := time.ParseInLocation(m.layout, string(v), zone)
-		return at, strings.Contains(m.layout, "-07") || strings.Contains(m.layout, "Z07"), err == nil
+		at, err := time.ParseInLocation(m.timeLayout, string(v), zone)
+		return at, strings.Contains(m.timeLayout, "-07") || strings.Contains(m.timeLayout, "Z07"), err == nil
 	}
 	at, zoned, n := logs.ReadTime(v, ps.hints.now(), zone)
 	return at, zoned, n > 0
@@ -362,7 +362,7 @@ func isWordByte(c byte) bool {
 }
 
 // parseIPv4Prefix parses a dotted IPv4 address at the start of v. used is its length in bytes.
-func parseIPv4Prefix(v []byte) (n uint32, used int, ok bool) {
+func parseIPv4Prefix(v []byte) (address uint32, used int, ok bool) {
 	for part := range 4 {
 		if part > 0 {
 			if used >= len(v) || v[used] != '.' {
@@ -370,31 +370,31 @@ func parseIPv4Prefix(v []byte) (n uint32, used int, ok bool) {
 			}
 			used++
 		}
-		m, from := uint32(0), used
+		octet, from := uint32(0), used
 		for used < len(v) && used < from+3 && isASCIIDigit(v[used]) {
-			m = m*10 + uint32(v[used]-'0')
+			octet = octet*10 + uint32(v[used]-'0')
 			used++
 		}
-		if used == from || m > 255 {
+		if used == from || octet > 255 {
 			return 0, 0, false
 		}
-		n = n<<8 | m
+		address = address<<8 | octet
 	}
-	return n, used, true
+	return address, used, true
 }
 
 // parseMAC parses twelve hexadecimal digits, optionally separated by ":", "-" or ".".
 func parseMAC(v []byte) (mac [6]byte, ok bool) {
 	digits := 0
-	group := 0 // digits since the last separator; 0:0:5e omits leading zeros
+	groupDigits := 0 // digits since the last separator; 0:0:5e omits leading zeros
 	for i := 0; i <= len(v); i++ {
 		if i == len(v) || v[i] == ':' || v[i] == '-' || v[i] == '.' {
 			// A group of one digit is the low half of its byte.
-			if group == 1 && digits < 12 {
+			if groupDigits == 1 && digits < 12 {
 				mac[digits/2] >>= 4
 				digits++
 			}
-			group = 0
+			groupDigits = 0
 			continue
 		}
 		d := unhex(v[i])
@@ -407,7 +407,7 @@ func parseMAC(v []byte) (mac [6]byte, ok bool) {
 			mac[digits/2] |= d
 		}
 		digits++
-		group++
+		groupDigits++
 	}
 	return mac, digits == 12 && mac != [6]byte{}
 }

@@ -26,7 +26,7 @@ var copiedFields = sync.OnceValue(func() map[[2]string][]string {
 		}
 		p.forEachMapping(func(m *fieldMapping) {
 			// A mapping that translates its value through a table, or joins several values, does not copy.
-			writesField := m.to == toField
+			writesField := m.destination == toField
 			changesValue := m.table != nil || m.joined
 			if !writesField || changesValue {
 				return
@@ -61,7 +61,7 @@ func Verdict(word string) string {
 // constantFor returns the constant that the pack always writes to the named field, or "".
 func (p *pack) constantFor(name event.Name) (text string) {
 	for i := range p.mappings {
-		if m := &p.mappings[i]; m.to == toField && m.customName == "" && m.name == name && len(m.constant) == 1 {
+		if m := &p.mappings[i]; m.destination == toField && m.customName == "" && m.name == name && len(m.constant) == 1 {
 			text = m.constant[0]
 		}
 	}

@@ -39,16 +39,16 @@ func (ps *parseState) deriveLevel() {
 	}
 	ps.event.Bytes(event.LogLevel, toLower(ps, word))
 	if tables, err := sharedTables(); err == nil && ps.event.Severity == event.SeverityNone {
-		grade, _ := tables["level"].lookup(word)
-		ps.event.Severity = severityByName[grade]
+		severityName, _ := tables["level"].lookup(word)
+		ps.event.Severity = severityByName[severityName]
 	}
 }
 
 // celeryLevel finds the level in Celery's "[time: ERROR/ForkPoolWorker-2]".
 func celeryLevel(body []byte) []byte {
 	head, _, closed := bytes.Cut(body[:min(len(body), 80)], []byte("]"))
-	word, _, named := bytes.Cut(head[bytes.LastIndexByte(head, ' ')+1:], []byte("/"))
-	if !closed || !named || levelWords.get(word) == 0 {
+	word, _, hasWorkerName := bytes.Cut(head[bytes.LastIndexByte(head, ' ')+1:], []byte("/"))
+	if !closed || !hasWorkerName || levelWords.get(word) == 0 {
 		return nil
 	}
 	return word
@@ -73,15 +73,15 @@ func levelLetter(line, body []byte) []byte {
 // splitRequestLine handles a URL field that holds a request line such as "GET /a HTTP/1.1". It splits the line into
 // fields and returns the URL.
 func (ps *parseState) splitRequestLine(url []byte) []byte {
-	first := bytes.IndexByte(url, ' ')
-	last := bytes.LastIndex(url, []byte(" HTTP/"))
+	methodEnd := bytes.IndexByte(url, ' ')
+	versionAt := bytes.LastIndex(url, []byte(" HTTP/"))
 	// A request line has a method of at least three capital letters, then the URL, then the version.
-	if first < 3 || first >= last || len(bytes.TrimLeft(url[:first], "ABCDEFGHIJKLMNOPQRSTUVWXYZ")) > 0 {
+	if methodEnd < 3 || methodEnd >= versionAt || len(bytes.TrimLeft(url[:methodEnd], "ABCDEFGHIJKLMNOPQRSTUVWXYZ")) > 0 {
 		return url
 	}
-	ps.setIfMissing(event.HTTPRequestMethod, url[:first])
-	ps.setIfMissing(event.HTTPVersion, url[last+len(" HTTP/"):])
-	url = url[first+1 : last]
+	ps.setIfMissing(event.HTTPRequestMethod, url[:methodEnd])
+	ps.setIfMissing(event.HTTPVersion, url[versionAt+len(" HTTP/"):])
+	url = url[methodEnd+1 : versionAt]
 	ps.event.Remove(event.URLOriginal)
 	ps.event.Bytes(event.URLOriginal, url)
 	return url
@@ -90,34 +90,34 @@ func (ps *parseState) splitRequestLine(url []byte) []byte {
 // deriveURLParts writes the components of a request target: "/a?b", "http://host/a?b", "host/a?b" or "host:443". It
 // does not overwrite fields that the pack wrote.
 func (ps *parseState) deriveURLParts(url []byte) {
-	fragment := bytes.IndexByte(url, '#')
-	if fragment >= 0 {
-		url = url[:fragment]
+	fragmentAt := bytes.IndexByte(url, '#')
+	if fragmentAt >= 0 {
+		url = url[:fragmentAt]
 	}
-	query := bytes.IndexByte(url, '?')
-	if query >= 0 {
-		ps.setIfMissing(event.URLQuery, url[query+1:])
-		url = url[:query]
+	queryAt := bytes.IndexByte(url, '?')
+	if queryAt >= 0 {
+		ps.setIfMissing(event.URLQuery, url[queryAt+1:])
+		url = url[:queryAt]
 	}
-	if scheme := bytes.Index(url, []byte("://")); scheme > 0 {
-		url = url[scheme+3:]
+	if schemeEnd := bytes.Index(url, []byte("://")); schemeEnd > 0 {
+		url = url[schemeEnd+3:]
 	} else if len(url) > 0 && url[0] != '/' && bytes.IndexByte(url, '.') < 0 {
 		return // "*", or no URL at all
 	}
-	path := bytes.IndexByte(url, '/')
-	if path < 0 {
-		path = len(url)
+	pathAt := bytes.IndexByte(url, '/')
+	if pathAt < 0 {
+		pathAt = len(url)
 	}
-	ps.setIfMissing(event.URLPath, url[path:])
-	if name := url[path:]; len(name) > 0 {
+	ps.setIfMissing(event.URLPath, url[pathAt:])
+	if name := url[pathAt:]; len(name) > 0 {
 		name = name[bytes.LastIndexByte(name, '/')+1:]
 		if dot := bytes.LastIndexByte(name, '.'); dot >= 0 {
 			ps.setIfMissing(event.URLExtension, name[dot+1:])
 		}
 	}
-	host := url[bytes.LastIndexByte(url[:path], '@')+1 : path]
-	if port := bytes.LastIndexByte(host, ':'); port >= 0 && bytes.IndexByte(host[port:], ']') < 0 {
-		host = host[:port]
+	host := url[bytes.LastIndexByte(url[:pathAt], '@')+1 : pathAt]
+	if portAt := bytes.LastIndexByte(host, ':'); portAt >= 0 && bytes.IndexByte(host[portAt:], ']') < 0 {
+		host = host[:portAt]
 	}
 	ps.setIfMissing(event.URLDomain, host)
 }

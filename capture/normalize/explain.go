@@ -59,7 +59,7 @@ func kindOfStep(s step) string {
 	switch s := s.(type) {
 	case *cefStep:
 		// The prefix of a cefStep's passthrough fields is the name of its format, such as "cef" or "leef".
-		return s.passthrough.to
+		return s.passthrough.fieldPrefix
 	case *forwardedStep:
 		return "forwarded"
 	case *winTextStep:

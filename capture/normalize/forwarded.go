@@ -25,11 +25,11 @@ func (c *compiler) compileForwarded(n yamlNode) step {
 
 func (s *forwardedStep) source() int { return slotMessage }
 
-func (s *forwardedStep) run(ps *parseState, from span) bool {
+func (s *forwardedStep) run(ps *parseState, line span) bool {
 	// The text before the timestamp is normally "client ident user". More words or a comma mean that it also holds
 	// forwarded addresses.
-	prefix := span{from: from.from, to: ps.slots[s.time].from - int32(len(" ["))}
-	if s.host != 0 && !prefix.empty() && prefix.to < from.to {
+	prefix := span{from: line.from, to: ps.slots[s.time].from - int32(len(" ["))}
+	if s.host != 0 && !prefix.empty() && prefix.to < line.to {
 		if text := ps.text(prefix); bytes.Count(text, []byte(" ")) > 2 || bytes.IndexByte(text, ',') >= 0 {
 			s.parsePrefix(ps, prefix)
 		}
@@ -49,9 +49,9 @@ func (s *forwardedStep) run(ps *parseState, from span) bool {
 
 // parsePrefix parses "client ident user" with forwarded addresses before, after or instead of the client.
 func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
-	var found [2]logToken
+	var addressTokens [2]logToken
 	n := 0
-	for !rest.empty() && n < len(found) {
+	for !rest.empty() && n < len(addressTokens) {
 		token, after := nextToken(ps, rest)
 		isAddress := token.addresses > 0
 		// The patterns take a virtual host of the form address:port for the client. It is recognized by another
@@ -61,7 +61,7 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 		if isVirtualHost {
 			ps.slots[s.host] = token.span
 		} else if isAddress {
-			found[n] = token
+			addressTokens[n] = token
 			n++
 		} else if n > 0 && !bytes.Equal(ps.text(token.span), []byte("unknown")) {
 			// The first word after an address is the ident field. "unknown" is skipped, because proxies write it in
@@ -75,7 +75,7 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 	}
 	// Decide which token is the peer, the address that connected to the server, and which is the forwarded list.
 	// Normally the peer comes first.
-	first, second := found[0], found[1]
+	first, second := addressTokens[0], addressTokens[1]
 	peer, forwardedList := first, second
 	if n == 1 && first.items > 1 {
 		// There is only a list. Its last address serves as the peer, because the nearest proxy saw that address. The
@@ -90,7 +90,7 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 		}
 	}
 	// Clear the virtual host if the patterns mistook one of the addresses for it.
-	if host := ps.slots[s.host]; host.to > found[0].from {
+	if host := ps.slots[s.host]; host.to > addressTokens[0].from {
 		ps.slots[s.host] = span{}
 	}
 	_, rest = nextToken(ps, rest) // skip the ident field
@@ -117,14 +117,14 @@ type logToken struct {
 	quoted, hasPort, private bool
 }
 
-func nextIsAddress(ps *parseState, from span) bool {
-	token, _ := nextToken(ps, from)
+func nextIsAddress(ps *parseState, input span) bool {
+	token, _ := nextToken(ps, input)
 	return token.addresses > 0
 }
 
 // nextToken parses the next value. For key=value, it counts addresses only if the key contains "forward" or "xff".
-func nextToken(ps *parseState, from span) (token logToken, rest span) {
-	text := ps.text(from)
+func nextToken(ps *parseState, input span) (token logToken, rest span) {
+	text := ps.text(input)
 	i := 0
 	for i < len(text) && (text[i] == ' ' || text[i] == '|') {
 		i++
@@ -134,7 +134,7 @@ func nextToken(ps *parseState, from span) (token logToken, rest span) {
 		countAddresses = containsFold(text[i:i+n], "forward") || containsFold(text[i:i+n], "xff")
 		i += n + 1
 	}
-	end, next := i, 0
+	end, restAt := i, 0
 	token.quoted = i < len(text) && (text[i] == '"' || text[i] == '(')
 	if token.quoted {
 		closing := byte('"')
@@ -146,7 +146,7 @@ func nextToken(ps *parseState, from span) (token logToken, rest span) {
 		for end < len(text) && text[end] != closing {
 			end++
 		}
-		next = min(end+1, len(text))
+		restAt = min(end+1, len(text))
 	} else {
 		// An unquoted value ends at "|" or at a space, except for a space after a comma within a list.
 		for ; end < len(text) && text[end] != '|'; end++ {
@@ -154,28 +154,28 @@ func nextToken(ps *parseState, from span) (token logToken, rest span) {
 				break
 			}
 		}
-		next = end
+		restAt = end
 	}
-	token.span = span{from.from + int32(i), from.from + int32(end)}
-	rest = span{from.from + int32(next), from.to}
+	token.span = span{input.from + int32(i), input.from + int32(end)}
+	rest = span{input.from + int32(restAt), input.to}
 	for countAddresses && i < end {
-		stop := end
+		itemEnd := end
 		if n := bytes.IndexByte(text[i:end], ','); n >= 0 {
-			stop = i + n
+			itemEnd = i + n
 		}
-		item := trim(text[i:stop])
+		item := trim(text[i:itemEnd])
 		token.items++
 		if bytes.ContainsAny(item, ".:") && !bytes.ContainsAny(item, " /") {
 			if a, ok := parseAddr(item); ok {
 				if token.addresses == 0 {
 					token.hasPort = bytes.Count(item, []byte(":")) == 1 || bytes.Contains(item, []byte("]:"))
 				}
-				token.last = span{from.from + int32(i), from.from + int32(stop)}
+				token.last = span{input.from + int32(i), input.from + int32(itemEnd)}
 				token.private = a.IsPrivate() || a.IsLoopback()
 				token.addresses++
 			}
 		}
-		i = stop + 1
+		i = itemEnd + 1
 	}
 	return token, rest
 }

@@ -16,31 +16,31 @@ import (
 // the outcome: failure, success or denied. If there is an outcome, @user is the account that the text names.
 //
 // The struct's fields are slot numbers. sourceSlot is the slot whose text is read.
-type freeTextStep struct{ sourceSlot, fromSlot, toSlot, portSlot, verdictSlot, userSlot int }
+type freeTextStep struct{ inputSlot, srcAddrSlot, dstAddrSlot, portSlot, outcomeSlot, userSlot int }
 
 func (c *compiler) compileFreeText(n yamlNode) step {
 	s := &freeTextStep{
-		sourceSlot:  slotMessage,
-		fromSlot:    c.slot(n, "@from"),
-		toSlot:      c.slot(n, "@to"),
+		inputSlot:   slotMessage,
+		srcAddrSlot: c.slot(n, "@from"),
+		dstAddrSlot: c.slot(n, "@to"),
 		portSlot:    c.slot(n, "@port"),
-		verdictSlot: c.slot(n, "@said"),
+		outcomeSlot: c.slot(n, "@said"),
 		userSlot:    c.slot(n, "@user"),
 	}
 	// The section's key "from" selects a slot to read instead of the message.
 	c.dispatchMembers(n,
-		map[string]func(yamlNode){"from": func(node yamlNode) { s.sourceSlot = c.slot(node, c.text(node)) }})
+		map[string]func(yamlNode){"from": func(node yamlNode) { s.inputSlot = c.slot(node, c.text(node)) }})
 	return s
 }
 
-func (s *freeTextStep) source() int { return s.sourceSlot }
+func (s *freeTextStep) source() int { return s.inputSlot }
 
 // run scans the text in the span from, fills the slots, and reports whether it found an address or an outcome. A span
 // is a byte range of the line, or of ps.scratch for text that the line does not contain.
-func (s *freeTextStep) run(ps *parseState, from span) bool {
-	text := ps.text(from)
-	var bySide [3]span // first address in each role; indexed by sideUnknown, sideFrom and sideTo
-	verdict := span{}
+func (s *freeTextStep) run(ps *parseState, input span) bool {
+	text := ps.text(input)
+	var addressByRole [3]span // first address in each role; indexed by roleUnknown, roleSource and roleDestination
+	outcome := span{}
 	for i := range text {
 		// Look only where a word, an address or a non-ASCII character can start.
 		if c := text[i]; c < utf8.RuneSelf {
@@ -53,28 +53,28 @@ func (s *freeTextStep) run(ps *parseState, from span) bool {
 			}
 		}
 		// Phrases are looked up by their first four bytes, so at least four must remain.
-		if verdict.empty() && i+4 <= len(text) {
-			if word := verdictAt(text, i); word != "" {
+		if outcome.empty() && i+4 <= len(text) {
+			if word := outcomeAt(text, i); word != "" {
 				start := len(ps.scratch)
 				ps.scratch = append(ps.scratch, word...)
-				verdict = ps.scratchSpan(start)
+				outcome = ps.scratchSpan(start)
 			}
 		}
 		// An address begins with a hexadecimal digit (for which unhex is below 16) or a colon.
 		if unhex(text[i]) < 16 || text[i] == ':' {
 			if n := addressLen(text[i:]); n > 0 && !isInErlangDate(text, i) {
-				if role := sideOf(text, i); bySide[role].empty() {
-					bySide[role] = span{from.from + int32(i), from.from + int32(i+n)}
+				if role := roleOf(text, i); addressByRole[role].empty() {
+					addressByRole[role] = span{input.from + int32(i), input.from + int32(i+n)}
 				}
 			}
 		}
 	}
 	// Without an explicit source, an address of unknown role is taken as the source.
-	if bySide[sideFrom].empty() {
-		bySide[sideFrom], bySide[sideUnknown] = bySide[sideUnknown], span{}
+	if addressByRole[roleSource].empty() {
+		addressByRole[roleSource], addressByRole[roleUnknown] = addressByRole[roleUnknown], span{}
 	}
-	if src := bySide[sideFrom]; !src.empty() {
-		srcStart, srcEnd := int(src.from-from.from), int(src.to-from.from)
+	if src := addressByRole[roleSource]; !src.empty() {
+		srcStart, srcEnd := int(src.from-input.from), int(src.to-input.from)
 		afterSrc := bytes.TrimLeft(text[srcEnd:], ",] ")
 		// The source's port may follow as "port 22", or be written with a thousands separator.
 		if port, ok := bytes.CutPrefix(afterSrc, []byte("port ")); ok {
@@ -82,7 +82,7 @@ func (s *freeTextStep) run(ps *parseState, from span) bool {
 			for n < len(port) && isASCIIDigit(port[n]) {
 				n++
 			}
-			begin := from.to - int32(len(port)) // port extends to the end of the input
+			begin := input.to - int32(len(port)) // port extends to the end of the input
 			ps.setSlot(s.portSlot, span{begin, begin + int32(n)})
 		} else if high, low := groupedPort(text[srcStart:], srcEnd-srcStart); low != nil {
 			start := len(ps.scratch)
@@ -90,22 +90,22 @@ func (s *freeTextStep) run(ps *parseState, from span) bool {
 			ps.setSlot(s.portSlot, ps.scratchSpan(start))
 		}
 	}
-	if !verdict.empty() {
+	if !outcome.empty() {
 		if begin, end := findAccount(text); end > begin {
-			ps.setSlot(s.userSlot, span{from.from + int32(begin), from.from + int32(end)})
+			ps.setSlot(s.userSlot, span{input.from + int32(begin), input.from + int32(end)})
 		}
 	}
-	ps.setSlot(s.fromSlot, bySide[sideFrom])
-	ps.setSlot(s.toSlot, bySide[sideTo])
-	ps.setSlot(s.verdictSlot, verdict)
-	return !bySide[sideFrom].empty() || !bySide[sideTo].empty() || !verdict.empty()
+	ps.setSlot(s.srcAddrSlot, addressByRole[roleSource])
+	ps.setSlot(s.dstAddrSlot, addressByRole[roleDestination])
+	ps.setSlot(s.outcomeSlot, outcome)
+	return !addressByRole[roleSource].empty() || !addressByRole[roleDestination].empty() || !outcome.empty()
 }
 
 // isInErlangDate reports whether offset at is the year in a date such as "15-Dec-2026::09:30:05", which otherwise looks
 // like an IPv6 address.
-func isInErlangDate(text []byte, at int) bool {
-	return at > 0 && text[at-1] == '-' && at+6 < len(text) && matchDigits.accepts(text[at:at+4]) &&
-		string(text[at+4:at+6]) == "::"
+func isInErlangDate(text []byte, pos int) bool {
+	return pos > 0 && text[pos-1] == '-' && pos+6 < len(text) && matchDigits.accepts(text[pos:pos+4]) &&
+		string(text[pos+4:pos+6]) == "::"
 }
 
 // groupedPort returns the digits of a port that Java has formatted with a thousands separator. For "192.0.2.1:51,234",
@@ -127,24 +127,24 @@ func groupedPort(text []byte, end int) (high, low []byte) {
 	return high, rest[1:4]
 }
 
-// verdictAt returns the outcome that the phrase at the given offset states, or "". Surrounding words can negate a
+// outcomeAt returns the outcome that the phrase at the given offset states, or "". Surrounding words can negate a
 // success.
-func verdictAt(text []byte, at int) string {
-	p := verdictPhrases.matchPrefix(text[at:])
+func outcomeAt(text []byte, pos int) string {
+	p := outcomePhrases.matchPrefix(text[pos:])
 	if p.meaning == "locked" {
-		if !endsWithAccount(text[:at]) {
+		if !endsWithAccount(text[:pos]) {
 			return ""
 		}
 		p.meaning = "failure"
 	}
-	if p.meaning == "failure" && isUnlockMessage(unsafeString(text), at, p.text) {
+	if p.meaning == "failure" && isUnlockMessage(unsafeString(text), pos, p.text) {
 		return ""
 	}
 	if p.meaning != "success" {
 		return p.meaning
 	}
-	before := strings.TrimRight(unsafeString(text[:at]), " ")
-	after := strings.TrimLeft(unsafeString(text[at+len(p.text):]), "fuly") // the rest of "successfully"
+	before := strings.TrimRight(unsafeString(text[:pos]), " ")
+	after := strings.TrimLeft(unsafeString(text[pos+len(p.text):]), "fuly") // the rest of "successfully"
 	for _, negation := range [...]string{" not", "n't", " never", " not been", " not be", "未", "未能", "没有", "无法", "不能"} {
 		if strings.HasSuffix(before, negation) {
 			return "failure"
@@ -187,9 +187,9 @@ func endsWithAccount(text []byte) bool {
 // isUnlockMessage reports whether the failure phrase at offset at only describes an earlier lockout, in a message that
 // unlocks the account. Such a message is not a failed login. "请联系管理员解锁" (ask an administrator to unlock) does not count
 // as an unlock.
-func isUnlockMessage(text string, at int, phrase string) bool {
-	before := text[max(0, at-lockContextBytes):at]
-	rest := text[at:min(len(text), at+lockContextBytes)]
+func isUnlockMessage(text string, pos int, phrase string) bool {
+	before := text[max(0, pos-lockContextBytes):pos]
+	rest := text[pos:min(len(text), pos+lockContextBytes)]
 	// The phrase must mention a lock (锁定), or be an error (错误) that is followed by one.
 	if !strings.Contains(phrase, "锁定") && (!strings.HasSuffix(phrase, "错误") || !strings.Contains(rest, "锁定")) {
 		return false
@@ -209,9 +209,9 @@ func isUnlockMessage(text string, at int, phrase string) bool {
 
 // The roles of an address in a sentence.
 const (
-	sideUnknown = iota
-	sideFrom
-	sideTo
+	roleUnknown = iota
+	roleSource
+	roleDestination
 	// roleNeutral is never the role of an address. It marks a word that leaves the role open, such as "host".
 	roleNeutral
 )
@@ -259,41 +259,41 @@ func addressLen(text []byte) int {
 // lookbehindWords is how many words before an address are examined to find its role.
 const lookbehindWords = 4
 
-// sideOf decides from the preceding words whether an address is a source or a destination.
-func sideOf(text []byte, at int) int {
+// roleOf decides from the preceding words whether an address is a source or a destination.
+func roleOf(text []byte, pos int) int {
 	for range lookbehindWords {
 		// Step back over everything but letters. An arrow, "->" or "=>", marks a destination.
-		for at > 0 && text[at-1] < utf8.RuneSelf && !isASCIILetter(text[at-1]) {
-			if text[at-1] == '>' && at > 1 && (text[at-2] == '-' || text[at-2] == '=') {
-				return sideTo
+		for pos > 0 && text[pos-1] < utf8.RuneSelf && !isASCIILetter(text[pos-1]) {
+			if text[pos-1] == '>' && pos > 1 && (text[pos-2] == '-' || text[pos-2] == '=') {
+				return roleDestination
 			}
-			at--
+			pos--
 		}
-		end := at
-		for at > 0 && (isASCIILetter(text[at-1]) || text[at-1] >= utf8.RuneSelf) {
-			at--
+		end := pos
+		for pos > 0 && (isASCIILetter(text[pos-1]) || text[pos-1] >= utf8.RuneSelf) {
+			pos--
 		}
-		if at == end {
+		if pos == end {
 			break
 		}
-		// sideWords gives sideUnknown for a word that it does not list, which ends the search. For a neutral word it
-		// gives a value above sideTo, and the search continues with the word before.
-		side := sideWords.get(text[at:end])
-		for _, s := range chineseSideWords {
-			if strings.HasSuffix(unsafeString(text[at:end]), s.word) {
-				side = s.side
+		// roleWords gives roleUnknown for a word that it does not list, which ends the search. For a neutral word it
+		// gives a value above roleDestination, and the search continues with the word before.
+		role := roleWords.get(text[pos:end])
+		for _, s := range chineseRoleWords {
+			if strings.HasSuffix(unsafeString(text[pos:end]), s.word) {
+				role = s.side
 			}
 		}
-		if side != roleNeutral {
-			return side
+		if role != roleNeutral {
+			return role
 		}
 	}
-	return sideUnknown
+	return roleUnknown
 }
 
-// sideWords maps words that precede an address to its role. Words of the third group are neutral, so the search
+// roleWords maps words that precede an address to its role. Words of the third group are neutral, so the search
 // continues before them, as in "from host" or "to the address". Read-only.
-var sideWords = func() *keyIndex {
+var roleWords = func() *keyIndex {
 	x := newKeyIndex(&caseFoldMap)
 	for i, words := range []string{
 		"from by client source src attacker offender remote rhost peer caller user clientip srcip sourceip remoteip",
@@ -301,31 +301,31 @@ var sideWords = func() *keyIndex {
 		"ip address addr host ipaddress hostname the an ipv node network interface tcp udp http https with port machine computer station on master",
 	} {
 		for w := range strings.FieldsSeq(words) {
-			// The groups are sideFrom (1), sideTo (2) and neutral (3).
+			// The groups are roleSource (1), roleDestination (2) and neutral (3).
 			x.set(w, i+1)
 		}
 	}
 	return x
 }()
 
-// chineseSideWords are matched as suffixes of the text before an address, because Chinese has no spaces between words.
+// chineseRoleWords are matched as suffixes of the text before an address, because Chinese has no spaces between words.
 // Read-only.
-var chineseSideWords = [...]struct {
+var chineseRoleWords = [...]struct {
 	word string
 	side int
 }{
-	{"从", sideFrom},
-	{"来自", sideFrom},
-	{"源", sideFrom},
-	{"客户端", sideFrom},
-	{"攻击者", sideFrom},
-	{"到", sideTo},
-	{"访问", sideTo},
-	{"向", sideTo},
-	{"目的", sideTo},
-	{"目标", sideTo},
-	{"服务器", sideTo},
-	{"监听", sideTo},
+	{"从", roleSource},
+	{"来自", roleSource},
+	{"源", roleSource},
+	{"客户端", roleSource},
+	{"攻击者", roleSource},
+	{"到", roleDestination},
+	{"访问", roleDestination},
+	{"向", roleDestination},
+	{"目的", roleDestination},
+	{"目标", roleDestination},
+	{"服务器", roleDestination},
+	{"监听", roleDestination},
 }
 
 // phraseTable finds which of many phrases a text starts with, ignoring case.
@@ -350,14 +350,14 @@ func (p *phraseTable) matchPrefix(text []byte) phrase {
 		return phrase{}
 	}
 	for _, s := range p.lists[h-1] {
-		if len(text) >= len(s.text) && equalNormalized(text[:len(s.text)], s.text) {
+		if len(text) >= len(s.text) && equalFolded(text[:len(s.text)], s.text) {
 			return s
 		}
 	}
 	return phrase{}
 }
 
-func equalNormalized(a []byte, b string) bool {
+func equalFolded(a []byte, b string) bool {
 	for i, c := range a {
 		if caseFoldMap[c] != caseFoldMap[b[i]] {
 			return false
@@ -366,9 +366,9 @@ func equalNormalized(a []byte, b string) bool {
 	return true
 }
 
-// verdictPhrases are the phrases with which programs report the outcome of a login or access. The first one in a text
+// outcomePhrases are the phrases with which programs report the outcome of a login or access. The first one in a text
 // wins. Read-only.
-var verdictPhrases = func() *phraseTable {
+var outcomePhrases = func() *phraseTable {
 	p := &phraseTable{}
 	for _, kind := range []phrase{
 		{

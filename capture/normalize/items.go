@@ -26,14 +26,14 @@ func (m *fieldMapping) writeList(ps *parseState, name event.Name, v []byte) bool
 		if len(item) == 0 || isPlaceholder(item) {
 			continue
 		}
-		if m.as == asIP {
+		if m.kind == asIP {
 			a, ok := parseAddr(item)
 			if !ok || a.IsUnspecified() {
 				continue
 			}
 			addrs[n] = a
 		}
-		if m.as == asMAC {
+		if m.kind == asMAC {
 			if mac, ok := parseMAC(item); ok {
 				start := len(ps.scratch)
 				for i, b := range mac {
@@ -51,7 +51,7 @@ func (m *fieldMapping) writeList(ps *parseState, name event.Name, v []byte) bool
 		texts[n] = unsafeString(item)
 		n++
 	}
-	if m.as == asIP {
+	if m.kind == asIP {
 		ps.event.Addrs(name, addrs[:n])
 	} else {
 		ps.event.Strs(name, texts[:n])

@@ -11,19 +11,19 @@ import (
 // scalars stays one value. Parsing is lenient: it starts at the first brace, because text may precede it, and keeps the
 // parsed part of a truncated object.
 type jsonStep struct {
-	from int
-	keys *keyIndex
-	rest []passthroughRule
+	sourceSlot   int
+	keys         *keyIndex
+	passthroughs []passthroughRule
 }
 
 // passthroughRule preserves members under their own names: those under path are written as fields under the prefix to.
-type passthroughRule struct{ path, to string }
+type passthroughRule struct{ path, fieldPrefix string }
 
 func (c *compiler) compileJSON(n yamlNode) step {
-	j := &jsonStep{from: slotMessage, keys: c.keys}
+	j := &jsonStep{sourceSlot: slotMessage, keys: c.keys}
 	c.dispatchMembers(n, map[string]func(yamlNode){
-		"from": func(node yamlNode) { j.from = c.slot(node, c.text(node)) },
-		"rest": func(node yamlNode) { j.rest = c.compilePassthroughRules(node) },
+		"from": func(node yamlNode) { j.sourceSlot = c.slot(node, c.text(node)) },
+		"rest": func(node yamlNode) { j.passthroughs = c.compilePassthroughRules(node) },
 	})
 	return j
 }
@@ -39,38 +39,38 @@ func (c *compiler) compilePassthroughRules(n yamlNode) []passthroughRule {
 	return list
 }
 
-func (j *jsonStep) source() int { return j.from }
+func (j *jsonStep) source() int { return j.sourceSlot }
 
-func (j *jsonStep) run(ps *parseState, from span) bool {
-	s := jsonScan{jsonStep: j, state: ps, text: ps.text(from), base: from.from}
+func (j *jsonStep) run(ps *parseState, input span) bool {
+	s := jsonScan{jsonStep: j, state: ps, text: ps.text(input), textOffset: input.from}
 	ps.path = ps.path[:0]
-	s.at = bytes.IndexByte(s.text, '{')
-	if s.at < 0 {
+	s.pos = bytes.IndexByte(s.text, '{')
+	if s.pos < 0 {
 		return false
 	}
 	s.parseObject(1)
-	return s.found > 0
+	return s.valueCount > 0
 }
 
 type jsonScan struct {
 	*jsonStep
-	state *parseState
-	text  []byte
-	base  int32
-	at    int
-	found int
+	state      *parseState
+	text       []byte
+	textOffset int32
+	pos        int
+	valueCount int
 }
 
 func (s *jsonScan) peek() byte {
-	if s.at < len(s.text) {
-		return s.text[s.at]
+	if s.pos < len(s.text) {
+		return s.text[s.pos]
 	}
 	return 0
 }
 
-func (s *jsonScan) skipSpace() {
-	for s.at < len(s.text) && (s.text[s.at] <= ' ' || s.text[s.at] == ',') {
-		s.at++
+func (s *jsonScan) skipSpaceAndCommas() {
+	for s.pos < len(s.text) && (s.text[s.pos] <= ' ' || s.text[s.pos] == ',') {
+		s.pos++
 	}
 }
 
@@ -79,36 +79,36 @@ const depthMax = 12
 
 // parseObject parses an object from its opening brace to its end, or to the end of the text.
 func (s *jsonScan) parseObject(depth int) {
-	s.at++
+	s.pos++
 	for {
-		s.skipSpace()
+		s.skipSpaceAndCommas()
 		if s.peek() != '"' {
 			if s.peek() == '}' {
-				s.at++
+				s.pos++
 			} else {
-				s.at = len(s.text) // the rest is not JSON
+				s.pos = len(s.text) // the rest is not JSON
 			}
 			return
 		}
 		name, ok := s.parseString()
-		s.skipSpace()
+		s.skipSpaceAndCommas()
 		if !ok || s.peek() != ':' && s.peek() != '=' { // some devices wrongly write "="
-			s.at = len(s.text)
+			s.pos = len(s.text)
 			return
 		}
-		s.at++
-		before := len(s.state.path)
-		if before > 0 {
+		s.pos++
+		parentPathLen := len(s.state.path)
+		if parentPathLen > 0 {
 			s.state.path = append(s.state.path, '.')
 		}
 		s.state.path = append(s.state.path, s.state.text(name)...)
 		s.parseValue(depth)
-		s.state.path = s.state.path[:before]
+		s.state.path = s.state.path[:parentPathLen]
 	}
 }
 
 func (s *jsonScan) parseValue(depth int) {
-	s.skipSpace()
+	s.skipSpaceAndCommas()
 	switch c := s.peek(); {
 	case c == '{' && depth < depthMax:
 		s.parseObject(depth + 1)
@@ -127,62 +127,62 @@ func (s *jsonScan) parseValue(depth int) {
 // parseArray parses an array. Objects are parsed in turn, and the first value for a slot wins. Scalars are stored as
 // one text; a single scalar is stored without its quotes.
 func (s *jsonScan) parseArray(depth int) {
-	s.at++
-	s.skipSpace()
-	from := s.at
-	count := 0
-	last := span{}
+	s.pos++
+	s.skipSpaceAndCommas()
+	start := s.pos
+	scalarCount := 0
+	lastScalar := span{}
 	for {
-		s.skipSpace()
+		s.skipSpaceAndCommas()
 		switch s.peek() {
 		case ']', 0:
-			if count == 1 {
-				s.storeLeaf(last)
-			} else if count > 1 {
-				s.storeLeaf(span{s.base + int32(from), s.base + int32(s.at)})
+			if scalarCount == 1 {
+				s.storeLeaf(lastScalar)
+			} else if scalarCount > 1 {
+				s.storeLeaf(span{s.textOffset + int32(start), s.textOffset + int32(s.pos)})
 			}
-			s.at = min(s.at+1, len(s.text))
+			s.pos = min(s.pos+1, len(s.text))
 			return
 		case '{', '[':
 			s.parseValue(depth)
 		case '"':
-			last, _ = s.parseString()
-			count++
+			lastScalar, _ = s.parseString()
+			scalarCount++
 		default:
-			last = s.parseUnquoted()
-			count++
+			lastScalar = s.parseUnquoted()
+			scalarCount++
 		}
 	}
 }
 
 // parseUnquoted parses a number, a boolean, null, or a string that lacks its quotes.
 func (s *jsonScan) parseUnquoted() span {
-	from := s.at
-	for s.at < len(s.text) && bytes.IndexByte([]byte(",}] \t\r\n"), s.text[s.at]) < 0 {
-		s.at++
+	start := s.pos
+	for s.pos < len(s.text) && bytes.IndexByte([]byte(",}] \t\r\n"), s.text[s.pos]) < 0 {
+		s.pos++
 	}
-	if s.at == from && s.at < len(s.text) {
-		s.at++ // skip an unexpected character
+	if s.pos == start && s.pos < len(s.text) {
+		s.pos++ // skip an unexpected character
 		return span{}
 	}
-	return span{s.base + int32(from), s.base + int32(s.at)}
+	return span{s.textOffset + int32(start), s.textOffset + int32(s.pos)}
 }
 
 // skipNested skips an object or array that is nested too deeply.
 func (s *jsonScan) skipNested() {
-	open := 0
-	for s.at < len(s.text) {
-		switch s.text[s.at] {
+	openBrackets := 0
+	for s.pos < len(s.text) {
+		switch s.text[s.pos] {
 		case '"':
 			s.parseString()
 			continue
 		case '{', '[':
-			open++
+			openBrackets++
 		case '}', ']':
-			open--
+			openBrackets--
 		}
-		s.at++
-		if open == 0 {
+		s.pos++
+		if openBrackets == 0 {
 			return
 		}
 	}
@@ -191,15 +191,15 @@ func (s *jsonScan) skipNested() {
 // storeLeaf stores a value in the slot for the current path, and records it for the first passthrough rule that covers
 // the path. A value with neither is recorded only for tracing.
 func (s *jsonScan) storeLeaf(v span) {
-	s.found++
+	s.valueCount++
 	slot := s.keys.get(s.state.path)
 	if slot != 0 {
 		s.state.setSlot(slot, v)
 	}
 	passedThrough := false
-	for i := range s.rest {
-		if isUnderPath(s.state.path, s.rest[i].path) {
-			s.state.addExtra(&s.rest[i], s.state.path, v)
+	for i := range s.passthroughs {
+		if isUnderPath(s.state.path, s.passthroughs[i].path) {
+			s.state.addExtra(&s.passthroughs[i], s.state.path, v)
 			passedThrough = true
 			break
 		}
@@ -217,29 +217,29 @@ func isUnderPath(path []byte, prefix string) bool {
 // parseString returns a span of the line, or of the decoded text if the string has escapes. ok is false if the string
 // is not terminated.
 func (s *jsonScan) parseString() (v span, ok bool) {
-	s.at++
-	from := s.at
-	for ; s.at < len(s.text); s.at++ {
-		switch s.text[s.at] {
+	s.pos++
+	start := s.pos
+	for ; s.pos < len(s.text); s.pos++ {
+		switch s.text[s.pos] {
 		case '"':
-			s.at++
-			return span{s.base + int32(from), s.base + int32(s.at-1)}, true
+			s.pos++
+			return span{s.textOffset + int32(start), s.textOffset + int32(s.pos-1)}, true
 		case '\\':
-			return s.parseEscapedString(from)
+			return s.parseEscapedString(start)
 		}
 	}
-	return span{s.base + int32(from), s.base + int32(s.at)}, false
+	return span{s.textOffset + int32(start), s.textOffset + int32(s.pos)}, false
 }
 
 // parseEscapedString decodes a string with escapes into the scratch buffer.
-func (s *jsonScan) parseEscapedString(from int) (v span, ok bool) {
+func (s *jsonScan) parseEscapedString(contentStart int) (v span, ok bool) {
 	ps := s.state
-	start := len(ps.scratch)
-	for i := from; i < len(s.text); i++ {
+	scratchStart := len(ps.scratch)
+	for i := contentStart; i < len(s.text); i++ {
 		switch c := s.text[i]; c {
 		case '"':
-			s.at = i + 1
-			return ps.scratchSpan(start), true
+			s.pos = i + 1
+			return ps.scratchSpan(scratchStart), true
 		case '\\':
 			i++
 			if i == len(s.text) {
@@ -274,8 +274,8 @@ func (s *jsonScan) parseEscapedString(from int) (v span, ok bool) {
 			ps.scratch = append(ps.scratch, c)
 		}
 	}
-	s.at = len(s.text)
-	return ps.scratchSpan(start), false
+	s.pos = len(s.text)
+	return ps.scratchSpan(scratchStart), false
 }
 
 // hex4 parses the four hexadecimal digits at text[at:]. It returns -1 if they are missing or invalid.

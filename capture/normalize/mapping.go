@@ -10,21 +10,21 @@ import (
 // fieldMapping writes one field of the event, from a constant or from the first of its slots that has a usable value. A
 // slot is a named piece of the log line, filled by the parsing steps of a mapping pack.
 type fieldMapping struct {
-	// target is the field's number within the pack, and its bit in parseState.written.
-	target     int
-	to         destination
-	name       event.Name
-	customName string // set if the field is not in the event dictionary
-	constant   []string
+	// targetIndex is the field's number within the pack, and its bit in parseState.written.
+	targetIndex int
+	destination destination
+	name        event.Name
+	customName  string // set if the field is not in the event dictionary
+	constant    []string
 
-	slots      []int
-	joined     bool // join all slots with spaces
-	transforms []transform
-	as         valueKind
-	list       bool
-	table      *table
-	layout     string
-	unit       float64
+	slots             []int
+	joined            bool // join all slots with spaces
+	transforms        []transform
+	kind              valueKind
+	isList            bool
+	table             *table
+	timeLayout        string
+	durationUnitNanos float64
 }
 
 // destination is the part of the event that a mapping writes.
@@ -70,24 +70,24 @@ func (c *compiler) compileMappings(n yamlNode) []fieldMapping {
 // compileMapping compiles one source of a target. The source is either "=constant", or slot names followed by
 // modifiers. "a|b" takes the first usable slot, and "a+b" joins the slots.
 func (c *compiler) compileMapping(m yamlMember, node yamlNode) (fieldMapping, bool) {
-	mapping := fieldMapping{target: c.target(m.keyNode, m.key), to: destinations[m.key]}
+	mapping := fieldMapping{targetIndex: c.target(m.keyNode, m.key), destination: destinations[m.key]}
 	typ := event.TypeText
-	if mapping.to == toField {
+	if mapping.destination == toField {
 		var ok bool
 		mapping.name, ok = event.Lookup(m.key)
 		if ok {
-			typ, mapping.list = mapping.name.Type()
+			typ, mapping.isList = mapping.name.Type()
 		} else if !strings.Contains(m.key, ".") {
 			c.fail(m.keyNode.errorf("%q is no field: docs/fields.md has the names, and others need a dot", m.key))
 		} else {
 			mapping.customName = m.key
 		}
 	}
-	mapping.as = defaultKind(m.key, typ)
+	mapping.kind = defaultKind(m.key, typ)
 	text := c.text(node)
 	if constant, ok := strings.CutPrefix(text, "="); ok {
 		mapping.constant = []string{constant}
-		if mapping.list {
+		if mapping.isList {
 			mapping.constant = strings.Split(constant, ",")
 		}
 		return mapping, c.checkConstant(&mapping, node)
@@ -127,20 +127,20 @@ func (c *compiler) compileModifiers(
 			continue
 		}
 		if k, ok := valueKinds[word]; ok {
-			mapping.as = k
+			mapping.kind = k
 			hasType = true
 			rest := strings.Join(words[i+1:], " ")
 			switch {
 			// The remaining words are the type's argument: a time layout, or the unit of a duration.
 			case k == asTime || k == asUTC:
-				mapping.layout = rest
+				mapping.timeLayout = rest
 				return hasType
 			case k == asDuration:
 				unit, err := time.ParseDuration("1" + rest)
 				if err != nil {
 					c.fail(node.errorf("%s: a duration needs the unit of its numbers: ns, us, ms, s, m, h", target))
 				}
-				mapping.unit = float64(unit)
+				mapping.durationUnitNanos = float64(unit)
 				return hasType
 			}
 			continue
@@ -157,7 +157,7 @@ func (c *compiler) compileModifiers(
 		mapping.table = c.tables[name]
 		if mapping.table == nil {
 			c.fail(node.errorf("%s: %q is neither a type nor a table of this pack", target, name))
-		} else if mapping.to == toSeverity {
+		} else if mapping.destination == toSeverity {
 			// Every entry must name a severity. texts[0] is not an entry: it stands for "no match".
 			for _, severityName := range mapping.table.texts[1:] {
 				if _, ok := severityByName[severityName]; !ok {
@@ -173,7 +173,7 @@ func (c *compiler) compileModifiers(
 func (c *compiler) checkConstant(mapping *fieldMapping, node yamlNode) bool {
 	text := mapping.constant[0]
 	ok := true
-	switch mapping.to {
+	switch mapping.destination {
 	case toSeverity:
 		_, ok = severityByName[text]
 	case toClass:
@@ -201,12 +201,12 @@ var classes = map[string]event.Class{"traffic": event.ClassTraffic, "log": event
 
 // run writes the field unless it was written before.
 func (m *fieldMapping) run(ps *parseState) {
-	bit := uint64(1) << (m.target % 64)
-	if ps.written[m.target/64]&bit != 0 {
+	bit := uint64(1) << (m.targetIndex % 64)
+	if ps.written[m.targetIndex/64]&bit != 0 {
 		return
 	}
 	if m.write(ps) {
-		ps.written[m.target/64] |= bit
+		ps.written[m.targetIndex/64] |= bit
 	}
 }
 
@@ -248,7 +248,7 @@ func (ps *parseState) markConsumed(slot int, verbatim bool) {
 
 func (m *fieldMapping) writeConstant(ps *parseState) bool {
 	text := m.constant[0]
-	switch m.to {
+	switch m.destination {
 	case toSeverity:
 		ps.event.Severity = severityByName[text]
 	case toDataset:
@@ -258,8 +258,8 @@ func (m *fieldMapping) writeConstant(ps *parseState) bool {
 	case toDrop:
 		ps.outcome = Dropped
 	default:
-		name := m.field(ps)
-		if m.list {
+		name := m.fieldName(ps)
+		if m.isList {
 			ps.event.Strs(name, m.constant)
 		} else {
 			ps.event.Str(name, text)
@@ -268,7 +268,7 @@ func (m *fieldMapping) writeConstant(ps *parseState) bool {
 	return true
 }
 
-func (m *fieldMapping) field(ps *parseState) event.Name {
+func (m *fieldMapping) fieldName(ps *parseState) event.Name {
 	if m.customName != "" {
 		return ps.event.Name(m.customName)
 	}
@@ -283,12 +283,12 @@ func (m *fieldMapping) writeValue(ps *parseState, v []byte) bool {
 	ps.transformed = false
 	for _, t := range m.transforms {
 		// A transform has changed the value if its result begins at another address.
-		from := &v[0]
+		firstByte := &v[0]
 		v = t(ps, v)
 		if len(v) == 0 {
 			return false
 		}
-		ps.transformed = ps.transformed || from != &v[0]
+		ps.transformed = ps.transformed || firstByte != &v[0]
 	}
 	if m.table != nil {
 		text, ok := m.table.lookup(v)
@@ -296,7 +296,7 @@ func (m *fieldMapping) writeValue(ps *parseState, v []byte) bool {
 			return false
 		}
 		// A placeholder such as "-" counts only if the table lists it explicitly.
-		if isPlaceholder(v) && m.table.choice.exact.get(v) == 0 {
+		if isPlaceholder(v) && m.table.matcher.exact.get(v) == 0 {
 			return false
 		}
 		return m.writeTableResult(ps, text)
@@ -304,7 +304,7 @@ func (m *fieldMapping) writeValue(ps *parseState, v []byte) bool {
 	if isPlaceholder(v) {
 		return false
 	}
-	switch m.to {
+	switch m.destination {
 	case toTime:
 		at, zoned, ok := m.parseTime(ps, v)
 		if ok {
@@ -315,12 +315,12 @@ func (m *fieldMapping) writeValue(ps *parseState, v []byte) bool {
 		// The dataset is never taken directly from the text of a line.
 		return false
 	}
-	return m.writeTyped(ps, m.field(ps), v)
+	return m.writeTyped(ps, m.fieldName(ps), v)
 }
 
 // writeTableResult writes the result of a table lookup.
 func (m *fieldMapping) writeTableResult(ps *parseState, text string) bool {
-	switch m.to {
+	switch m.destination {
 	case toSeverity:
 		ps.event.Severity = severityByName[text]
 	case toClass:
@@ -331,11 +331,11 @@ func (m *fieldMapping) writeTableResult(ps *parseState, text string) bool {
 		if text == "" {
 			return false
 		}
-		if m.list {
+		if m.isList {
 			one := [1]string{text}
-			ps.event.Strs(m.field(ps), one[:])
+			ps.event.Strs(m.fieldName(ps), one[:])
 		} else {
-			ps.event.Str(m.field(ps), text)
+			ps.event.Str(m.fieldName(ps), text)
 		}
 	}
 	return true

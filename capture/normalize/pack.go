@@ -39,8 +39,8 @@ type startPosition uint8
 const (
 	atMarker startPosition = iota
 	atMessage
-	atHost
-	atTime
+	afterHost
+	afterTime
 	atDate
 )
 
@@ -173,7 +173,7 @@ func (c *compiler) target(n yamlNode, name string) int {
 
 // compilePack compiles one pack. all holds the packs that it may inherit from with "like", and shared holds the tables
 // available to every pack.
-func compilePack(n yamlNode, all []yamlNode, shared map[string]*table) (*pack, error) {
+func compilePack(n yamlNode, allPacks []yamlNode, shared map[string]*table) (*pack, error) {
 	c := &compiler{
 		pack:    &pack{},
 		keys:    newKeyIndex(&caseSensitiveMap),
@@ -187,7 +187,7 @@ func compilePack(n yamlNode, all []yamlNode, shared map[string]*table) (*pack, e
 	if err != nil {
 		return nil, err
 	}
-	members = c.inheritMembers(members, all)
+	members = c.inheritMembers(members, allPacks)
 	// Compile "fold" (case-insensitive slot names) and "tables" (lookup tables) first, wherever they appear, because
 	// other sections depend on them.
 	for _, m := range members {
@@ -217,21 +217,21 @@ func compilePack(n yamlNode, all []yamlNode, shared map[string]*table) (*pack, e
 
 // inheritMembers appends the sections that a pack inherits from the pack that its "like" section names. Only the
 // sections that map values to fields are inherited, not those that parse the line.
-func (c *compiler) inheritMembers(members []yamlMember, all []yamlNode) []yamlMember {
+func (c *compiler) inheritMembers(members []yamlMember, allPacks []yamlNode) []yamlMember {
 	for _, m := range members {
 		if m.key != "like" {
 			continue
 		}
 		name := c.text(m.value)
-		for _, other := range all {
-			theirs, _ := other.members() // errors are reported when that pack is compiled
-			isNamedPack := slices.ContainsFunc(theirs, func(member yamlMember) bool {
+		for _, other := range allPacks {
+			otherMembers, _ := other.members() // errors are reported when that pack is compiled
+			isNamedPack := slices.ContainsFunc(otherMembers, func(member yamlMember) bool {
 				return member.key == "pack" && member.value.isText(name)
 			})
 			if !isNamedPack {
 				continue
 			}
-			for _, t := range theirs {
+			for _, t := range otherMembers {
 				if slices.Contains([]string{"fold", "tables", "by", "fields", "logsource"}, t.key) {
 					members = append(members, t)
 				}
@@ -246,7 +246,7 @@ func (c *compiler) inheritMembers(members []yamlMember, all []yamlNode) []yamlMe
 // compileSection compiles one top-level section of a pack. Steps run in the order in which they appear.
 func (c *compiler) compileSection(m yamlMember) {
 	p, v := c.pack, m.value
-	steps := func(compile func(yamlNode) step) {
+	addSteps := func(compile func(yamlNode) step) {
 		for _, i := range v.items() {
 			p.steps = append(p.steps, compile(i))
 		}
@@ -271,29 +271,29 @@ func (c *compiler) compileSection(m yamlMember) {
 	case "read":
 		p.patterns = c.compilePatterns(v)
 	case "pairs":
-		steps(c.compilePairs)
+		addSteps(c.compilePairs)
 	case "json":
-		steps(c.compileJSON)
+		addSteps(c.compileJSON)
 	case "xml":
-		steps(c.compileXML)
+		addSteps(c.compileXML)
 	case "csv":
-		steps(c.compileCSV)
+		addSteps(c.compileCSV)
 	case "windows":
-		steps(c.compileWinEvent)
+		addSteps(c.compileWinEvent)
 	case "windows_text":
-		steps(c.compileWinText)
+		addSteps(c.compileWinText)
 	case "cef", "leef":
-		steps(func(n yamlNode) step { return c.compileCEF(n, m.key) })
+		addSteps(func(n yamlNode) step { return c.compileCEF(n, m.key) })
 	case "forwarded":
-		steps(c.compileForwarded)
+		addSteps(c.compileForwarded)
 	case "regex":
-		steps(c.compileRegex)
+		addSteps(c.compileRegex)
 	case "speech":
 		// This step extracts addresses, an account and an outcome from free text.
-		steps(c.compileFreeText)
+		addSteps(c.compileFreeText)
 	case "sides":
 		// This step decides which of two addresses is the client.
-		steps(c.compileSides)
+		addSteps(c.compileSides)
 	case "inside":
 		c.compileInside(v)
 	case "by":
@@ -326,9 +326,9 @@ func (c *compiler) compileStartPosition(n yamlNode) {
 	case "message":
 		c.pack.begin = atMessage
 	case "host":
-		c.pack.begin = atHost
+		c.pack.begin = afterHost
 	case "time":
-		c.pack.begin = atTime
+		c.pack.begin = afterTime
 	case "date":
 		c.pack.begin = atDate
 	default:
@@ -357,9 +357,9 @@ func (c *compiler) compileLogSource(n yamlNode) {
 		target := "fengsui.logsource." + m.key
 		name, _ := event.Lookup(target)
 		c.pack.mappings = append(c.pack.mappings, fieldMapping{
-			target:   c.target(m.keyNode, target),
-			name:     name,
-			constant: []string{c.text(m.value)},
+			targetIndex: c.target(m.keyNode, target),
+			name:        name,
+			constant:    []string{c.text(m.value)},
 		})
 	}
 }
@@ -370,12 +370,12 @@ func (c *compiler) compileTables(n yamlNode) {
 	c.fail(err)
 	for _, m := range tables {
 		// Index 0 of texts is a placeholder, because the matcher returns 0 if no value matches.
-		t := &table{name: m.key, choice: newValueMatcher(), texts: []string{""}}
+		t := &table{name: m.key, matcher: newValueMatcher(), texts: []string{""}}
 		values, err := m.value.members()
 		c.fail(err)
 		for _, v := range values {
 			t.texts = append(t.texts, c.text(v.value))
-			t.choice.add(v.key, len(t.texts)-1)
+			t.matcher.add(v.key, len(t.texts)-1)
 		}
 		c.tables[m.key] = t
 	}
@@ -440,12 +440,12 @@ func (c *compiler) finish(n yamlNode) {
 
 func (c *compiler) addSenderMapping(n yamlNode, target string, slot int, as valueKind) {
 	name, _ := event.Lookup(target)
-	_, list := name.Type()
+	_, isList := name.Type()
 	c.pack.senderMappings = append(c.pack.senderMappings, fieldMapping{
-		target: c.target(n, target),
-		name:   name,
-		slots:  []int{slot},
-		as:     as,
-		list:   list,
+		targetIndex: c.target(n, target),
+		name:        name,
+		slots:       []int{slot},
+		kind:        as,
+		isList:      isList,
 	})
 }

@@ -10,19 +10,19 @@ import (
 // sentence before the first key, and omit spaces or add them around "=". The parser therefore looks ahead: a value ends
 // where another key begins.
 type pairsStep struct {
-	from          int
-	separators    []string // between pairs; the one that occurs first in the text is used
-	assignOps     []string // between key and value; any of them
-	quote         string   // quote characters
-	terminators   string   // characters that may follow the last pair
-	freeText      []bool   // by slot: the value ends only at a key that the pack knows
-	altSeparator  string   // also ends a value, if a key that the pack knows follows
-	lengths       bool     // values have an Oracle length prefix such as [8]
-	minPairs      int      // the step fails with fewer pairs
-	keys          *keyIndex
-	rest          passthroughRule
-	keepRest      bool // also write the pairs to the event under their own names, with the prefix rest.to
-	leftoversOnly bool // write under their own names only the pairs whose text no field holds
+	sourceSlot      int
+	separators      []string // between pairs; the one that occurs first in the text is used
+	assignOps       []string // between key and value; any of them
+	quote           string   // quote characters
+	terminators     string   // characters that may follow the last pair
+	freeText        []bool   // by slot: the value ends only at a key that the pack knows
+	altSeparator    string   // also ends a value, if a key that the pack knows follows
+	hasLengthPrefix bool     // values have an Oracle length prefix such as [8]
+	minPairs        int      // the step fails with fewer pairs
+	keys            *keyIndex
+	passthrough     passthroughRule
+	keepAllPairs    bool // also write the pairs to the event under their own names, with the prefix rest.to
+	leftoversOnly   bool // write under their own names only the pairs whose text no field holds
 }
 
 // keyMax is the maximum length of a key in bytes.
@@ -37,7 +37,7 @@ const (
 // compilePairs compiles the YAML options of a pack's key-value step.
 func (c *compiler) compilePairs(n yamlNode) step {
 	p := &pairsStep{
-		from:        slotMessage,
+		sourceSlot:  slotMessage,
 		separators:  []string{" "},
 		assignOps:   []string{"="},
 		quote:       `"`,
@@ -46,14 +46,14 @@ func (c *compiler) compilePairs(n yamlNode) step {
 	}
 	var freeTextKeys []string
 	c.dispatchMembers(n, map[string]func(yamlNode){
-		"from":    func(node yamlNode) { p.from = c.slot(node, c.text(node)) },
+		"from":    func(node yamlNode) { p.sourceSlot = c.slot(node, c.text(node)) },
 		"between": func(node yamlNode) { p.separators = c.texts(node) },
 		"is":      func(node yamlNode) { p.assignOps = c.texts(node) },
 		"quote":   func(node yamlNode) { p.quote = c.text(node) },
 		"end":     func(node yamlNode) { p.terminators = c.text(node) },
 		"long":    func(node yamlNode) { freeTextKeys = c.texts(node) },
 		"also":    func(node yamlNode) { p.altSeparator = c.text(node) },
-		"lengths": func(node yamlNode) { p.lengths = c.boolean(node) },
+		"lengths": func(node yamlNode) { p.hasLengthPrefix = c.boolean(node) },
 		"least":   func(node yamlNode) { p.minPairs = c.number(node) },
 		"keys": func(node yamlNode) {
 			for _, name := range c.texts(node) {
@@ -61,8 +61,8 @@ func (c *compiler) compilePairs(n yamlNode) step {
 			}
 		},
 		"rest": func(node yamlNode) {
-			p.rest = passthroughRule{"", c.text(node)}
-			p.keepRest = true
+			p.passthrough = passthroughRule{"", c.text(node)}
+			p.keepAllPairs = true
 		},
 		"left": func(node yamlNode) { p.leftoversOnly = c.boolean(node) },
 	})
@@ -85,34 +85,34 @@ type pairKey struct {
 	valueOffset int
 }
 
-func (p *pairsStep) source() int { return p.from }
+func (p *pairsStep) source() int { return p.sourceSlot }
 
-func (p *pairsStep) run(ps *parseState, from span) bool {
-	text := ps.text(from)
+func (p *pairsStep) run(ps *parseState, input span) bool {
+	text := ps.text(input)
 	s := pairScan{pairsStep: p, text: text, pairSeparator: p.chooseSeparator(text)}
-	k, ok := s.firstKey()
-	if ok && strings.IndexByte(p.terminators, ')') >= 0 {
+	k, haveKey := s.firstKey()
+	if haveKey && strings.IndexByte(p.terminators, ')') >= 0 {
 		// k.name is a subslice of text, so the difference in capacity is its offset.
 		before := bytes.TrimRight(text[:cap(text)-cap(k.name)], " ")
 		s.inBrackets = len(before) > 0 && before[len(before)-1] == '('
 	}
-	n := 0
-	for ; ok; n++ {
-		value, next, more := s.parseValue(k)
-		v := span{from.from + value.from, from.from + value.to}
+	pairCount := 0
+	for ; haveKey; pairCount++ {
+		value, next, haveNext := s.parseValue(k)
+		valueInLine := span{input.from + value.from, input.from + value.to}
 		if k.slot != 0 {
-			ps.setSlot(k.slot, v)
+			ps.setSlot(k.slot, valueInLine)
 		}
 		if p.leftoversOnly {
-			ps.addLeftover(&p.rest, k, v)
-		} else if p.keepRest {
-			ps.addExtra(&p.rest, k.name, v)
+			ps.addLeftover(&p.passthrough, k, valueInLine)
+		} else if p.keepAllPairs {
+			ps.addExtra(&p.passthrough, k.name, valueInLine)
 		} else if k.slot == 0 {
-			ps.addExtra(nil, k.name, v)
+			ps.addExtra(nil, k.name, valueInLine)
 		}
-		k, ok = next, more
+		k, haveKey = next, haveNext
 	}
-	return n > 0 && n >= p.minPairs
+	return pairCount > 0 && pairCount >= p.minPairs
 }
 
 // chooseSeparator returns the configured separator that occurs first in text.
@@ -130,11 +130,11 @@ func (p *pairsStep) chooseSeparator(text []byte) string {
 	// space after the value and the byte before that space.
 	if best == " " && len(p.separators) > 1 {
 		_, value, _ := bytes.Cut(text[at:], unsafeBytes(p.assignOps[0]))
-		n := bytes.IndexByte(value, ' ')
-		sentenceComesFirst := n > 0 && bytes.IndexByte(text[:at], p.assignOps[0][0]) < 0
-		if sentenceComesFirst && !bytes.ContainsAny(value[:n], `"'`) {
+		spaceAt := bytes.IndexByte(value, ' ')
+		sentenceComesFirst := spaceAt > 0 && bytes.IndexByte(text[:at], p.assignOps[0][0]) < 0
+		if sentenceComesFirst && !bytes.ContainsAny(value[:spaceAt], `"'`) {
 			for _, s := range p.separators {
-				if s == unsafeString(value[n-1:n+1]) {
+				if s == unsafeString(value[spaceAt-1:spaceAt+1]) {
 					return s
 				}
 			}
@@ -285,7 +285,7 @@ func (s *pairScan) makeKey(from, to, valueOffset int, mustBeKnown bool) (pairKey
 // parseValue parses the value of k and the key that follows it.
 func (s *pairScan) parseValue(k pairKey) (v span, next pairKey, more bool) {
 	i := k.valueOffset
-	if s.lengths {
+	if s.hasLengthPrefix {
 		i = s.skipLengthPrefix(i)
 	}
 	for i < len(s.text) && s.text[i] == ' ' && s.pairSeparator[0] != ' ' {
@@ -366,7 +366,7 @@ func (s *pairScan) skipLengthPrefix(i int) int {
 
 // parseQuoted parses a quoted value. The closing quote is the one followed by a key or by the end of the pairs. If no
 // quote closes the value, ok is false and the quotes are literal text, unless the value was truncated.
-func (s *pairScan) parseQuoted(i int) (v span, next pairKey, more, ok bool) {
+func (s *pairScan) parseQuoted(i int) (v span, next pairKey, more, closed bool) {
 	quote := s.text[i]
 	i++
 	firstClose, sawQuote := -1, false
@@ -378,7 +378,7 @@ func (s *pairScan) parseQuoted(i int) (v span, next pairKey, more, ok bool) {
 		j += n
 		sawQuote = true
 		// This quote closes the value if a key follows that is either known or preceded by a separator.
-		if next, ok := s.keyAt(j+1, keyWithSpaces, anyKey); ok && (next.slot != 0 || s.isSeparatorAt(j+1)) {
+		if next, closed := s.keyAt(j+1, keyWithSpaces, anyKey); closed && (next.slot != 0 || s.isSeparatorAt(j+1)) {
 			return span{int32(i), int32(j)}, next, true, true
 		}
 		if s.isOnlyTerminatorsFrom(j + 1) {

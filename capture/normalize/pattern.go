@@ -42,19 +42,19 @@ const partsMax = 24
 // when it matches.
 func (c *compiler) compilePatterns(n yamlNode) []*pattern {
 	var list []*pattern
-	for _, i := range n.items() {
+	for _, item := range n.items() {
 		name := ""
-		patterns := []yamlNode{i}
-		if i.isMapping() {
-			members, err := i.members()
+		patterns := []yamlNode{item}
+		if item.isMapping() {
+			members, err := item.members()
 			if err != nil || len(members) != 1 {
-				c.fail(i.errorf("a pattern has at most one name"))
+				c.fail(item.errorf("a pattern has at most one name"))
 				continue
 			}
 			name, patterns = members[0].key, members[0].value.items()
 		}
-		for _, one := range patterns {
-			if p := c.compilePattern(one); p != nil {
+		for _, patternNode := range patterns {
+			if p := c.compilePattern(patternNode); p != nil {
 				p.name = name
 				list = append(list, p)
 			}
@@ -74,7 +74,7 @@ func (c *compiler) compilePattern(n yamlNode) *pattern {
 	p := &pattern{source: source}
 	rest := source
 	// literal consumes rest up to the next slot, and returns the text before it. more is true if a slot follows.
-	literal := func() (lit string, more bool) {
+	readLiteral := func() (lit string, hasNextSlot bool) {
 		var b strings.Builder
 		for {
 			i := strings.IndexByte(rest, '{')
@@ -93,7 +93,7 @@ func (c *compiler) compilePattern(n yamlNode) *pattern {
 		}
 	}
 	var more bool
-	p.prefix, more = literal()
+	p.prefix, more = readLiteral()
 	for more {
 		name, after, closed := strings.Cut(rest, "}")
 		if !closed {
@@ -118,7 +118,7 @@ func (c *compiler) compilePattern(n yamlNode) *pattern {
 		}
 		name, part.greedy = strings.CutSuffix(name, "*")
 		part.slot = c.slot(n, name)
-		part.literal, more = literal()
+		part.literal, more = readLiteral()
 		if part.literal == "" && more {
 			c.fail(n.errorf("%q: two slots need something between them", source))
 		}
@@ -139,11 +139,11 @@ type mismatch struct {
 
 // run matches the pattern against a span and fills the slots. On failure it leaves the slots unchanged and returns the
 // mismatch.
-func (p *pattern) run(ps *parseState, from span) (bool, mismatch) {
-	for !from.empty() && ps.text(from)[0] == ' ' {
-		from.from++
+func (p *pattern) run(ps *parseState, input span) (bool, mismatch) {
+	for !input.empty() && ps.text(input)[0] == ' ' {
+		input.from++
 	}
-	text := ps.text(from)
+	text := ps.text(input)
 	if len(text) < len(p.prefix) || string(text[:len(p.prefix)]) != p.prefix {
 		return false, mismatch{0, p.prefix}
 	}
@@ -153,7 +153,7 @@ func (p *pattern) run(ps *parseState, from span) (bool, mismatch) {
 	}
 	for i := range p.parts {
 		if s := p.parts[i].slot; s > 0 {
-			ps.setSlot(s, span{from.from + m.found[i].from, from.from + m.found[i].to})
+			ps.setSlot(s, span{input.from + m.values[i].from, input.from + m.values[i].to})
 		}
 	}
 	if p.name != "" {
@@ -171,7 +171,7 @@ const backtracksMax = 64
 type matcher struct {
 	*pattern
 	text           []byte
-	found          [partsMax]span
+	values         [partsMax]span
 	backtracksLeft int
 	furthest       mismatch // the mismatch at the highest offset
 }
@@ -180,10 +180,10 @@ type matcher struct {
 func (m *matcher) match(i, at int) bool {
 	for ; i < len(m.parts); i++ {
 		part := &m.parts[i]
-		end, next := len(m.text), len(m.text)
+		valueEnd, nextPartStart := len(m.text), len(m.text)
 		switch {
 		case part.literal == "" && part.constraint != matchAny: // the text may continue after the last slot
-			end = part.constraint.tokenEnd(m.text, at)
+			valueEnd = part.constraint.tokenEnd(m.text, at)
 		case part.literal != "" && part.greedy:
 			return m.matchGreedy(i, at)
 		case part.literal != "":
@@ -196,17 +196,17 @@ func (m *matcher) match(i, at int) bool {
 			if j < 0 {
 				return m.fail(at, part.literal)
 			}
-			end = at + j
-			next = at + j + len(part.literal)
+			valueEnd = at + j
+			nextPartStart = at + j + len(part.literal)
 		}
-		if part.constraint != matchAny && !part.constraint.accepts(trim(m.text[at:end])) {
+		if part.constraint != matchAny && !part.constraint.accepts(trim(m.text[at:valueEnd])) {
 			wanted := [...]string{
 				matchWord: "one word", matchDigits: "a number", matchAddress: "an address", matchLevel: "a level",
 			}
 			return m.fail(at, wanted[part.constraint])
 		}
-		m.found[i] = span{int32(at), int32(end)}
-		at = next
+		m.values[i] = span{int32(at), int32(valueEnd)}
+		at = nextPartStart
 	}
 	return true
 }
@@ -224,7 +224,7 @@ func (m *matcher) matchGreedy(i, at int) bool {
 			continue
 		}
 		if m.match(i+1, end+len(part.literal)) {
-			m.found[i] = span{int32(at), int32(end)}
+			m.values[i] = span{int32(at), int32(end)}
 			return true
 		}
 		// Search again for an earlier occurrence of the literal, which may overlap this one.
@@ -252,13 +252,13 @@ var levelWords = func() *keyIndex {
 
 // tokenEnd returns where a pattern's final slot ends: at the end of its word or its digits.
 func (s slotConstraint) tokenEnd(text []byte, at int) int {
-	from := at
+	start := at
 	for ; at < len(text) && text[at] != ' '; at++ {
 		if s == matchDigits && !isASCIIDigit(text[at]) {
 			return at
 		}
 	}
-	for at > from && bytes.IndexByte([]byte(".,;:)!"), text[at-1]) >= 0 {
+	for at > start && bytes.IndexByte([]byte(".,;:)!"), text[at-1]) >= 0 {
 		at--
 	}
 	return at

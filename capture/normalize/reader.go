@@ -72,9 +72,9 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 	ps.line = trimLineEnd(line)
 	e.Class = event.ClassLog
 	ps.unwrapRelayHeader()
-	p := r.choosePack(r.packs.current())
+	matchedPack := r.choosePack(r.packs.current())
 	h = ps.header // may have changed to the device's header, if a relay's came first
-	r.last = p
+	r.last = matchedPack
 	ps.assumedZone = nil
 	if !h.Time.IsZero() {
 		e.Time = h.Time.UnixNano()
@@ -82,22 +82,22 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 			ps.assumedZone = hints.zone()
 		}
 	}
-	if p == nil {
+	if matchedPack == nil {
 		e.Kind = KindUnread
 		ps.outcome = Unread
 		ps.writeHeaderFields()
 		ps.deriveFields(nil)
 	} else {
-		e.Kind = p.name
+		e.Kind = matchedPack.name
 		// If neither the line nor the sender's configuration gives a zone, read the header's time in the pack's zone.
-		if p.zone != nil && !h.Zoned && hints.Zone == nil && !h.Time.IsZero() {
+		if matchedPack.zone != nil && !h.Zoned && hints.Zone == nil && !h.Time.IsZero() {
 			y, m, d := h.Time.Date()
 			e.Time = time.Date(y, m, d, h.Time.Hour(), h.Time.Minute(), h.Time.Second(), h.Time.Nanosecond(),
-				p.zone).UnixNano()
-			ps.assumedZone = p.zone
+				matchedPack.zone).UnixNano()
+			ps.assumedZone = matchedPack.zone
 		}
-		ps.writeFields(p)
-		ps.deriveFields(p)
+		ps.writeFields(matchedPack)
+		ps.deriveFields(matchedPack)
 	}
 	ps.event = nil
 	ps.header = nil
@@ -206,11 +206,11 @@ func (ps *parseState) suffixOffset(piece []byte) int {
 // (identifying substrings) in the line, and finally the fallback packs.
 func (r *Reader) choosePack(s *Set) *pack {
 	ps := &r.state
-	message := ps.suffixOffset(ps.header.Message)
+	messageStart := ps.suffixOffset(ps.header.Message)
 	var configured *pack
 	if ps.hints.Pack != "" {
 		configured = s.packByName(ps.hints.Pack)
-		if configured != nil && ps.tryPack(configured, configured.markerOffset(ps.line, message)) {
+		if configured != nil && ps.tryPack(configured, configured.markerOffset(ps.line, messageStart)) {
 			return configured
 		}
 	}
@@ -220,7 +220,7 @@ func (r *Reader) choosePack(s *Set) *pack {
 	}
 	if len(program) > 0 {
 		for _, p := range s.byProgram(program) {
-			if p != configured && ps.tryPack(p, p.markerOffset(ps.line, message)) {
+			if p != configured && ps.tryPack(p, p.markerOffset(ps.line, messageStart)) {
 				return p
 			}
 		}
@@ -259,11 +259,11 @@ func (p *pack) markerOffset(line []byte, fallback int) int {
 // tryPack runs the steps of p to fill its slots, and reports whether p matches the line. marker is the offset in the
 // line at which p starts to parse if p.begin is atMarker.
 func (ps *parseState) tryPack(p *pack, marker int) bool {
-	outer := ps.header
+	original := ps.header
 	// Doubtful means that the header has a word that may or may not be a host name. If p is the pack of a device, the
 	// word is taken as the host, unless that would consume the marker.
-	if p.isDevice && outer.Doubtful {
-		ps.headerWithHost = *outer
+	if p.isDevice && original.Doubtful {
+		ps.headerWithHost = *original
 		ps.headerWithHost.TakeHost()
 		if p.begin != atMarker || ps.suffixOffset(ps.headerWithHost.Body) <= marker {
 			ps.header = &ps.headerWithHost
@@ -274,7 +274,7 @@ func (ps *parseState) tryPack(p *pack, marker int) bool {
 	}
 	matched := ps.tryWithHeader(ps.header, p, marker)
 	if !matched {
-		ps.header = outer
+		ps.header = original
 	}
 	return matched
 }
@@ -297,8 +297,8 @@ func (ps *parseState) parseRelayedHeader(marker int) {
 		ps.relayedHeader = *ps.header
 	}
 	// Without a time, the text may still name the program, as in "host NAME: ".
-	if last := trim(before); ps.relayedHeader.Program == nil && len(last) > 1 && last[len(last)-1] == ':' {
-		ps.relayedHeader.Program = last[bytes.LastIndexByte(last, ' ')+1 : len(last)-1]
+	if text := trim(before); ps.relayedHeader.Program == nil && len(text) > 1 && text[len(text)-1] == ':' {
+		ps.relayedHeader.Program = text[bytes.LastIndexByte(text, ' ')+1 : len(text)-1]
 	}
 	ps.relayedHeader.Body = ps.header.Body
 	ps.relayedHeader.Message = ps.header.Message
@@ -312,13 +312,13 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 	ps.scratch = ps.scratch[:0]
 	ps.extras = ps.extras[:0]
 	ps.windows.filled = false
-	// Find the offset at which the pack starts to parse. atHost starts after the header's host, atTime after its time,
+	// Find the offset at which the pack starts to parse. afterHost starts after the header's host, afterTime after its time,
 	// and atMessage after the whole header. atDate starts at a date, and atMarker at the marker.
 	begin := marker
 	switch {
-	case p.begin == atHost:
+	case p.begin == afterHost:
 		begin = ps.suffixOffset(h.Body)
-	case p.begin == atTime:
+	case p.begin == afterTime:
 		begin = ps.suffixOffset(h.Body)
 		if host := ps.spanOf(h.Host); !host.empty() {
 			begin = int(host.from)
@@ -421,9 +421,9 @@ func (ps *parseState) writeFields(p *pack) {
 				break
 			}
 		}
-		list := b.cases[b.choice.match(v)]
-		for j := range list {
-			list[j].run(ps)
+		selected := b.cases[b.choice.match(v)]
+		for j := range selected {
+			selected[j].run(ps)
 		}
 	}
 	for i := range p.mappings {
@@ -462,8 +462,8 @@ func (ps *parseState) writeExtra(extra *extraMember) {
 	name, known := event.LookupAlias(unsafeString(path))
 	if !known {
 		start := len(ps.scratch)
-		if extra.passthrough.to != "" {
-			ps.scratch = append(append(ps.scratch, extra.passthrough.to...), '.')
+		if extra.passthrough.fieldPrefix != "" {
+			ps.scratch = append(append(ps.scratch, extra.passthrough.fieldPrefix...), '.')
 		}
 		ps.scratch = append(ps.scratch, path...)
 		text := unsafeString(ps.scratch[start:])
@@ -476,11 +476,11 @@ func (ps *parseState) writeExtra(extra *extraMember) {
 	if known && ps.event.Find(name) != nil {
 		return
 	}
-	typ, list := event.TypeText, false
+	typ, isList := event.TypeText, false
 	if known {
-		typ, list = name.Type()
+		typ, isList = name.Type()
 	}
-	m := fieldMapping{as: defaultKind(name.String(), typ), list: list}
+	m := fieldMapping{kind: defaultKind(name.String(), typ), isList: isList}
 	if !m.writeTyped(ps, name, v) {
 		ps.event.Bytes(name, v)
 	}

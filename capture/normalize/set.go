@@ -80,9 +80,9 @@ func Compile(sources []Source) (*Set, error) {
 		return nil, err
 	}
 	s := &Set{programs: map[string][]*pack{}}
-	texts, errs := parseAll(sources)
-	for _, n := range texts {
-		p, err := compilePack(n, texts, shared)
+	definitions, errs := parseAll(sources)
+	for _, definition := range definitions {
+		p, err := compilePack(definition, definitions, shared)
 		if err != nil {
 			errs = append(errs, err)
 			continue
@@ -111,11 +111,11 @@ func Compile(sources []Source) (*Set, error) {
 
 // CompileOverBuiltin compiles the built-in packs together with more. A pack in more replaces a built-in pack of the
 // same name.
-func CompileOverBuiltin(more []Source) (*Set, error) {
-	if len(more) == 0 {
+func CompileOverBuiltin(extra []Source) (*Set, error) {
+	if len(extra) == 0 {
 		return builtinSet()
 	}
-	return Compile(append(Builtin(), more...))
+	return Compile(append(Builtin(), extra...))
 }
 
 // builtinSet compiles the built-in packs once, which takes 40 ms. The result is read-only.
@@ -254,19 +254,19 @@ type markerEntry struct {
 func hashPrefix(prefix uint32) uint32 { return prefix * 2654435761 >> 20 }
 
 func (f *markerFinder) add(text string, p *pack) {
-	h := &f.buckets[hashPrefix(binary.LittleEndian.Uint32(unsafeBytes(text)))]
-	if *h == 0 {
+	listNumber := &f.buckets[hashPrefix(binary.LittleEndian.Uint32(unsafeBytes(text)))]
+	if *listNumber == 0 {
 		if len(f.lists) == 255 { // a bucket holds one byte, so further markers share the last list
-			*h = 255
+			*listNumber = 255
 		} else {
 			f.lists = append(f.lists, nil)
-			*h = uint8(len(f.lists))
+			*listNumber = uint8(len(f.lists))
 		}
 	}
 	// Of the markers that match at one offset, the longest is the most specific.
-	list := append(f.lists[*h-1], markerEntry{text, p})
+	list := append(f.lists[*listNumber-1], markerEntry{text, p})
 	slices.SortStableFunc(list, func(a, b markerEntry) int { return cmp.Compare(len(b.text), len(a.text)) })
-	f.lists[*h-1] = list
+	f.lists[*listNumber-1] = list
 }
 
 // next finds the first offset, starting from at, where any marker occurs. It returns the packs of the markers that
@@ -274,11 +274,11 @@ func (f *markerFinder) add(text string, p *pack) {
 func (f *markerFinder) next(line []byte, at int, found []*pack) ([]*pack, int) {
 	found = found[:0]
 	for ; at+4 <= len(line); at++ {
-		h := f.buckets[hashPrefix(binary.LittleEndian.Uint32(line[at:]))]
-		if h == 0 {
+		listNumber := f.buckets[hashPrefix(binary.LittleEndian.Uint32(line[at:]))]
+		if listNumber == 0 {
 			continue
 		}
-		for _, m := range f.lists[h-1] {
+		for _, m := range f.lists[listNumber-1] {
 			if strings.HasPrefix(unsafeString(line[at:]), m.text) {
 				found = append(found, m.pack)
 			}

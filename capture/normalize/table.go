@@ -4,22 +4,22 @@ import "strings"
 
 // caseSensitiveMap and caseFoldMap normalize bytes for key comparison. Both treat a space as "_". caseFoldMap also
 // treats "-" as "_" and ignores ASCII case. Both are read-only.
-var caseSensitiveMap, caseFoldMap = func() (p, f [256]byte) {
-	for i := range p {
+var caseSensitiveMap, caseFoldMap = func() (sensitive, folded [256]byte) {
+	for i := range sensitive {
 		c := byte(i)
 		if c == ' ' {
 			c = '_'
 		}
-		p[i] = c
-		f[i] = c
+		sensitive[i] = c
+		folded[i] = c
 		if c == '-' {
-			f[i] = '_'
+			folded[i] = '_'
 		}
 		if c >= 'A' && c <= 'Z' {
-			f[i] = c + 'a' - 'A'
+			folded[i] = c + 'a' - 'A'
 		}
 	}
-	return p, f
+	return sensitive, folded
 }()
 
 // keyIndex is a hash table from short keys to positive numbers, whose lookups do not allocate. It is modified only
@@ -77,19 +77,19 @@ func (k *keyIndex) set(key string, value int) {
 // get returns the number of a key, 0 when there is none.
 func (k *keyIndex) get(key []byte) int {
 	for i := k.hash(key); ; i++ {
-		c := &k.entries[i&uint32(len(k.entries)-1)]
-		if c.value == 0 || k.keysEqual(key, c.key) {
-			return int(c.value)
+		entry := &k.entries[i&uint32(len(k.entries)-1)]
+		if entry.value == 0 || k.keysEqual(key, entry.key) {
+			return int(entry.value)
 		}
 	}
 }
 
-func (k *keyIndex) keysEqual(a []byte, b string) bool {
-	if len(a) != len(b) {
+func (k *keyIndex) keysEqual(key []byte, stored string) bool {
+	if len(key) != len(stored) {
 		return false
 	}
-	for i, c := range a {
-		if k.byteMap[c] != k.byteMap[b[i]] {
+	for i, c := range key {
+		if k.byteMap[c] != k.byteMap[stored[i]] {
 			return false
 		}
 	}
@@ -184,13 +184,13 @@ func containsFold(text []byte, lower string) bool {
 
 // table is a lookup table that maps values to strings.
 type table struct {
-	name   string
-	choice *valueMatcher
-	texts  []string // indexed by the result of choice
+	name    string
+	matcher *valueMatcher
+	texts   []string // indexed by the result of choice
 }
 
 // lookup returns the table's entry for value. ok reports whether there is one.
 func (t *table) lookup(value []byte) (text string, ok bool) {
-	n := t.choice.match(value)
+	n := t.matcher.match(value)
 	return t.texts[n], n != 0
 }

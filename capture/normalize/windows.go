@@ -18,22 +18,22 @@ import (
 // event's fields. All fields are also copied to the output event under those names, because detection rules refer to
 // them.
 type winEventStep struct {
-	from      int
-	keys      *keyIndex
-	xmlParser *xmlStep
+	sourceSlot int
+	keys       *keyIndex
+	xmlParser  *xmlStep
 }
 
 func (c *compiler) compileWinEvent(n yamlNode) step {
-	s := &winEventStep{from: slotMessage, keys: c.keys}
-	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.from = c.slot(node, c.text(node)) }})
+	s := &winEventStep{sourceSlot: slotMessage, keys: c.keys}
+	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.sourceSlot = c.slot(node, c.text(node)) }})
 	// A rule with an empty path makes the XML parser append every member to ps.extras, where parseXML reads them. The
 	// prefix "x" is a placeholder that is never written to an event.
-	recordAll := []passthroughRule{{path: "", to: "x"}}
-	s.xmlParser = &xmlStep{from: s.from, keys: newKeyIndex(&caseSensitiveMap), rest: recordAll}
+	recordAll := []passthroughRule{{path: "", fieldPrefix: "x"}}
+	s.xmlParser = &xmlStep{inputSlot: s.sourceSlot, keys: newKeyIndex(&caseSensitiveMap), passthrough: recordAll}
 	return s
 }
 
-func (s *winEventStep) source() int { return s.from }
+func (s *winEventStep) source() int { return s.sourceSlot }
 
 // windowsState is the part of parseState that is used only for Windows events.
 type windowsState struct {
@@ -42,8 +42,8 @@ type windowsState struct {
 	filled bool
 }
 
-func (s *winEventStep) run(ps *parseState, from span) bool {
-	text := ps.text(from)
+func (s *winEventStep) run(ps *parseState, input span) bool {
+	text := ps.text(input)
 	e := &ps.windows.event
 	e.Reset("", time.Time{})
 	i := bytes.IndexAny(text, "{<")
@@ -54,7 +54,7 @@ func (s *winEventStep) run(ps *parseState, from span) bool {
 	if text[i] == '{' {
 		parsed = s.parseJSON(ps, e, text[i:])
 	} else {
-		parsed = s.parseXML(ps, e, from)
+		parsed = s.parseXML(ps, e, input)
 	}
 	if !parsed {
 		return false
@@ -81,31 +81,31 @@ func (ps *parseState) fillWindowsSlots(keys *keyIndex) {
 // winTextStep parses the values of a Windows event from its message text. Earlier steps of the pack must already have
 // filled the slots for the event's id and provider.
 type winTextStep struct {
-	from, id, provider int
-	keys               *keyIndex
+	sourceSlot, idSlot, providerSlot int
+	keys                             *keyIndex
 }
 
 func (c *compiler) compileWinText(n yamlNode) step {
 	s := &winTextStep{
-		from:     slotMessage,
-		id:       c.slot(n, "winlog.event_id"),
-		provider: c.slot(n, "winlog.provider_name"),
-		keys:     c.keys,
+		sourceSlot:   slotMessage,
+		idSlot:       c.slot(n, "winlog.event_id"),
+		providerSlot: c.slot(n, "winlog.provider_name"),
+		keys:         c.keys,
 	}
-	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.from = c.slot(node, c.text(node)) }})
+	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.sourceSlot = c.slot(node, c.text(node)) }})
 	return s
 }
 
-func (s *winTextStep) source() int { return s.from }
+func (s *winTextStep) source() int { return s.sourceSlot }
 
-func (s *winTextStep) run(ps *parseState, from span) bool {
+func (s *winTextStep) run(ps *parseState, input span) bool {
 	e := &ps.windows.event
 	e.Reset("", time.Time{})
-	id, _, _ := parseIntPrefix(trim(ps.text(ps.slots[s.id])))
+	id, _, _ := parseIntPrefix(trim(ps.text(ps.slots[s.idSlot])))
 	// The id is set only for the next two calls. Text parses the message, and Complete adds the fields that rules
 	// expect of a process creation.
 	e.Uint(event.WinlogEventID, uint64(id))
-	windows.Text(e, uint64(id), unsafeString(ps.text(ps.slots[s.provider])), unsafeString(ps.text(from)))
+	windows.Text(e, uint64(id), unsafeString(ps.text(ps.slots[s.providerSlot])), unsafeString(ps.text(input)))
 	windows.Complete(e)
 	e.Remove(event.WinlogEventID) // the pack writes the id itself
 	ps.fillWindowsSlots(s.keys)
@@ -118,16 +118,16 @@ func (s *winEventStep) parseJSON(ps *parseState, e *event.Event, text []byte) bo
 }
 
 // parseXML parses an <Event> element and adds its parts to e according to their paths.
-func (s *winEventStep) parseXML(ps *parseState, e *event.Event, from span) bool {
+func (s *winEventStep) parseXML(ps *parseState, e *event.Event, input span) bool {
 	before := len(ps.extras)
-	if !s.xmlParser.run(ps, from) {
+	if !s.xmlParser.run(ps, input) {
 		return false
 	}
-	found := false
-	for _, o := range ps.extras[before:] {
-		path, value := string(ps.text(o.name)), string(ps.text(o.value))
+	hasEventID := false
+	for _, member := range ps.extras[before:] {
+		path, value := string(ps.text(member.name)), string(ps.text(member.value))
 		if part, ok := strings.CutPrefix(path, "System."); ok {
-			found = found || part == "EventID"
+			hasEventID = hasEventID || part == "EventID"
 			windows.System(e, strings.ReplaceAll(part, ".", "_"), value)
 		} else if strings.HasPrefix(path, "EventData.") || strings.HasPrefix(path, "UserData.") {
 			windows.Data(e, path[strings.LastIndexByte(path, '.')+1:], value)
@@ -135,30 +135,30 @@ func (s *winEventStep) parseXML(ps *parseState, e *event.Event, from span) bool 
 	}
 	ps.extras = ps.extras[:before]
 	windows.Complete(e)
-	return found
+	return hasEventID
 }
 
 // copyWindowsFields copies the parsed Windows event into the output event.
 func (ps *parseState) copyWindowsFields() {
-	from, e := &ps.windows.event, ps.event
-	from.RemoveReservedFields()
-	if from.Time != 0 {
-		e.Time = from.Time
+	parsed, e := &ps.windows.event, ps.event
+	parsed.RemoveReservedFields()
+	if parsed.Time != 0 {
+		e.Time = parsed.Time
 	}
-	list := from.Fields()
+	list := parsed.Fields()
 	for i := range list {
 		f := &list[i]
-		name := e.Name(from.NameOf(f))
+		name := e.Name(parsed.NameOf(f))
 		switch {
 		// f is the second or a later item of a list.
 		case !f.StartsValue():
-			e.AppendListItem(string(from.AppendValue(nil, f)))
+			e.AppendListItem(string(parsed.AppendValue(nil, f)))
 		case f.Type() == event.TypeUint:
 			e.Uint(name, f.Number())
 		case f.Type() == event.TypeIP:
-			e.Addr(name, from.Address(f))
+			e.Addr(name, parsed.Address(f))
 		default:
-			e.Bytes(name, from.AppendValue(nil, f))
+			e.Bytes(name, parsed.AppendValue(nil, f))
 		}
 	}
 }

@@ -11,28 +11,28 @@ import (
 // element. A Windows element such as <Data Name="Image"> is named by its Name attribute. Namespaces, comments and
 // declarations are skipped, and the parsed part of a truncated document is kept.
 type xmlStep struct {
-	from int
-	keys *keyIndex
-	rest []passthroughRule
+	inputSlot   int
+	keys        *keyIndex
+	passthrough []passthroughRule
 }
 
 func (c *compiler) compileXML(n yamlNode) step {
-	m := &xmlStep{from: slotMessage, keys: c.keys}
+	x := &xmlStep{inputSlot: slotMessage, keys: c.keys}
 	c.dispatchMembers(n, map[string]func(yamlNode){
-		"from": func(node yamlNode) { m.from = c.slot(node, c.text(node)) },
-		"rest": func(node yamlNode) { m.rest = c.compilePassthroughRules(node) },
+		"from": func(node yamlNode) { x.inputSlot = c.slot(node, c.text(node)) },
+		"rest": func(node yamlNode) { x.passthrough = c.compilePassthroughRules(node) },
 	})
-	return m
+	return x
 }
 
-func (x *xmlStep) source() int { return x.from }
+func (x *xmlStep) source() int { return x.inputSlot }
 
-func (x *xmlStep) run(ps *parseState, from span) bool {
-	s := xmlScan{state: ps, text: ps.text(from), base: from.from}
-	s.leaves = jsonScan{jsonStep: &jsonStep{keys: x.keys, rest: x.rest}, state: ps}
+func (x *xmlStep) run(ps *parseState, input span) bool {
+	s := xmlScan{state: ps, text: ps.text(input), textOffset: input.from}
+	s.leaves = jsonScan{jsonStep: &jsonStep{keys: x.keys, passthroughs: x.passthrough}, state: ps}
 	ps.path = ps.path[:0]
 	s.read()
-	return s.leaves.found > 0
+	return s.leaves.valueCount > 0
 }
 
 type xmlScan struct {
@@ -40,31 +40,31 @@ type xmlScan struct {
 	leaves     jsonScan
 	state      *parseState
 	text       []byte
-	base       int32
-	at         int
+	textOffset int32
+	pos        int
 	pathStarts [depthMax + 1]int // where the path of each open element begins
 	depth      int
 }
 
 func (s *xmlScan) read() {
-	from := -1 // where the text of the innermost element begins
-	for s.at < len(s.text) {
-		i := bytes.IndexByte(s.text[s.at:], '<')
-		if i < 0 || s.at+i+1 >= len(s.text) {
+	contentStart := -1 // where the text of the innermost element begins
+	for s.pos < len(s.text) {
+		i := bytes.IndexByte(s.text[s.pos:], '<')
+		if i < 0 || s.pos+i+1 >= len(s.text) {
 			return
 		}
-		s.at += i + 1
-		switch s.text[s.at] {
+		s.pos += i + 1
+		switch s.text[s.pos] {
 		case '?', '!':
 			s.skipPast('>')
 		case '/':
 			if s.depth == 0 {
 				return
 			}
-			if from >= 0 && s.depth <= depthMax {
-				s.storeLeaf(from, s.at-1)
+			if contentStart >= 0 && s.depth <= depthMax {
+				s.storeLeaf(contentStart, s.pos-1)
 			}
-			from = -1
+			contentStart = -1
 			s.skipPast('>')
 			if s.depth <= depthMax {
 				s.state.path = s.state.path[:s.pathStarts[s.depth]]
@@ -72,19 +72,19 @@ func (s *xmlScan) read() {
 			s.depth--
 		default:
 			if s.parseStartTag() {
-				from = s.at
+				contentStart = s.pos
 			} else {
-				from = -1
+				contentStart = -1
 			}
 		}
 	}
 }
 
 func (s *xmlScan) skipPast(c byte) {
-	if i := bytes.IndexByte(s.text[s.at:], c); i >= 0 {
-		s.at += i + 1
+	if i := bytes.IndexByte(s.text[s.pos:], c); i >= 0 {
+		s.pos += i + 1
 	} else {
-		s.at = len(s.text)
+		s.pos = len(s.text)
 	}
 }
 
@@ -93,9 +93,9 @@ func (s *xmlScan) parseStartTag() bool {
 	name := s.parseName()
 	s.depth++
 	if s.depth > depthMax {
-		i := bytes.IndexByte(s.text[s.at:], '>')
+		i := bytes.IndexByte(s.text[s.pos:], '>')
 		s.skipPast('>')
-		selfClosing := i > 0 && s.text[s.at-2] == '/'
+		selfClosing := i > 0 && s.text[s.pos-2] == '/'
 		if selfClosing {
 			s.depth--
 		}
@@ -105,17 +105,17 @@ func (s *xmlScan) parseStartTag() bool {
 	if s.depth > 1 {
 		s.pushPath(name)
 	}
-	for s.at < len(s.text) {
-		switch c := s.text[s.at]; {
+	for s.pos < len(s.text) {
+		switch c := s.text[s.pos]; {
 		case c <= ' ':
-			s.at++
+			s.pos++
 		case c == '/':
 			s.skipPast('>')
 			s.state.path = s.state.path[:s.pathStarts[s.depth]]
 			s.depth--
 			return false
 		case c == '>':
-			s.at++
+			s.pos++
 			return true
 		default:
 			s.parseAttribute()
@@ -125,11 +125,11 @@ func (s *xmlScan) parseStartTag() bool {
 }
 
 func (s *xmlScan) parseName() []byte {
-	from := s.at
-	for s.at < len(s.text) && s.text[s.at] > ' ' && bytes.IndexByte([]byte("=/>"), s.text[s.at]) < 0 {
-		s.at++
+	start := s.pos
+	for s.pos < len(s.text) && s.text[s.pos] > ' ' && bytes.IndexByte([]byte("=/>"), s.text[s.pos]) < 0 {
+		s.pos++
 	}
-	name := s.text[from:s.at]
+	name := s.text[start:s.pos]
 	return name[bytes.IndexByte(name, ':')+1:]
 }
 
@@ -142,35 +142,35 @@ func (s *xmlScan) pushPath(name []byte) {
 
 func (s *xmlScan) parseAttribute() {
 	name := s.parseName()
-	for s.at < len(s.text) && (s.text[s.at] == '=' || s.text[s.at] <= ' ') {
-		s.at++
+	for s.pos < len(s.text) && (s.text[s.pos] == '=' || s.text[s.pos] <= ' ') {
+		s.pos++
 	}
-	hasQuotedValue := s.at < len(s.text) && (s.text[s.at] == '"' || s.text[s.at] == '\'')
+	hasQuotedValue := s.pos < len(s.text) && (s.text[s.pos] == '"' || s.text[s.pos] == '\'')
 	if !hasQuotedValue {
-		s.at = min(s.at+1, len(s.text))
+		s.pos = min(s.pos+1, len(s.text))
 		return
 	}
-	quote := s.text[s.at]
-	s.at++
-	from := s.at
+	quote := s.text[s.pos]
+	s.pos++
+	valueStart := s.pos
 	s.skipPast(quote)
-	to := max(from, s.at-1)
-	before := len(s.state.path)
+	valueEnd := max(valueStart, s.pos-1)
+	elementPathLen := len(s.state.path)
 	switch {
 	// In <Data Name="X">, X replaces "Data" in the path.
 	case s.depth > 2 && string(name) == "Name" && string(s.state.path[s.pathStarts[s.depth]:]) == ".Data":
-		s.state.path = append(s.state.path[:s.pathStarts[s.depth]+1], s.text[from:to]...)
+		s.state.path = append(s.state.path[:s.pathStarts[s.depth]+1], s.text[valueStart:valueEnd]...)
 	case s.depth > 1:
 		s.pushPath(name)
-		s.storeLeaf(from, to)
-		s.state.path = s.state.path[:before]
+		s.storeLeaf(valueStart, valueEnd)
+		s.state.path = s.state.path[:elementPathLen]
 	}
 }
 
 // storeLeaf decodes the entities in text[from:to] and stores the result in the slot for the current path.
-func (s *xmlScan) storeLeaf(from, to int) {
-	text := s.text[from:to]
-	v := span{s.base + int32(from), s.base + int32(to)}
+func (s *xmlScan) storeLeaf(textStart, textEnd int) {
+	text := s.text[textStart:textEnd]
+	v := span{s.textOffset + int32(textStart), s.textOffset + int32(textEnd)}
 	if bytes.IndexByte(text, '&') >= 0 {
 		start := len(s.state.scratch)
 		s.decodeEntities(text)
