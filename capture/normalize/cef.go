@@ -8,8 +8,11 @@ import (
 )
 
 // cefStep parses CEF or LEEF: a header of values separated by "|", followed by key=value pairs. Both parts use
-// backslash escapes. The values are stored in slots, the named pieces of a line from which a mapping pack writes event
-// fields.
+// backslash escapes.
+//
+// The values are stored in slots, which are named pieces of the line. A mapping pack, the YAML description of one log
+// format, later turns slots into event fields. keys maps the key of a pair to its slot. passthrough also keeps every
+// pair as an event field of its own, under the prefix "cef" or "leef".
 type cefStep struct {
 	leef        bool
 	header      []int // slots of the header values after the format version
@@ -33,6 +36,7 @@ func (c *compiler) compileCEF(n yamlNode, format string) step {
 
 func (s *cefStep) source() int { return slotMessage }
 
+// run parses the given span of the line. It reports whether the span has a complete header.
 func (s *cefStep) run(ps *parseState, input span) bool {
 	text := ps.text(input)
 	at := bytes.IndexByte(text, '|') + 1
@@ -58,6 +62,7 @@ func (s *cefStep) run(ps *parseState, input span) bool {
 	if at >= len(text) {
 		return true
 	}
+	// escapes lists the characters that may follow a backslash in a value. Only CEF has \n and \r.
 	delim, escapes := []byte(" "), `\|=nr`
 	if s.leef {
 		var size int
@@ -69,9 +74,11 @@ func (s *cefStep) run(ps *parseState, input span) bool {
 	return true
 }
 
-// leefDelimiter parses the delimiter field that precedes the pairs in LEEF 2.0, and returns the delimiter and the
-// field's length. If no delimiter is declared, it is a tab or one of the substitutes that senders and relays use for a
-// tab.
+// leefDelimiter returns the delimiter between the pairs of a LEEF message. In LEEF 2.0, a field before the pairs may
+// declare it, and size is the length of that field.
+//
+// If no delimiter is declared, leefDelimiter looks for a tab, or for one of the substitutes that senders and relays use
+// for a tab. The last resort is a space.
 func leefDelimiter(ps *parseState, text []byte, isVersion2 bool) (delim []byte, size int) {
 	if isVersion2 {
 		// The declared delimiter is "|" itself, with or without a backslash before it.
@@ -131,6 +138,7 @@ func (s *cefStep) parsePairs(ps *parseState, input span, delim []byte, escapes s
 	text := ps.text(input)
 	var key []byte
 	valueStart := 0
+	// storePair stores the current pair, whose value ends at the index end. Before the first key it does nothing.
 	storePair := func(end int) {
 		if key == nil {
 			return
@@ -143,7 +151,7 @@ func (s *cefStep) parsePairs(ps *parseState, input span, delim []byte, escapes s
 		}
 		ps.addExtra(&s.passthrough, key, v)
 	}
-	// Look for a key at the start of the text and after each delimiter. next is the index at which that key would
+	// Look for a key at the start of the text and after each delimiter. keyStart is the index at which that key would
 	// begin. A key ends the previous value.
 	for i := 0; i < len(text); {
 		atStart := i == 0
@@ -186,8 +194,8 @@ func (s *cefStep) parsePairs(ps *parseState, input span, delim []byte, escapes s
 // unescapeCEF removes the backslash escapes from the span s. escapes lists the characters that may be escaped, besides
 // the delimiter.
 //
-// Some senders do not escape backslashes, as in C:\temp\new. A backslash before any other character reveals such a
-// sender. In that case, only the backslashes before "=", "|" and the delimiter are removed.
+// Some senders do not escape backslashes, as in C:\temp\new. A backslash before a character that may not be escaped
+// reveals such a sender. In that case, only the backslashes before "=", "|" and the delimiter are removed.
 func (ps *parseState) unescapeCEF(s span, escapes string, delimiter []byte) span {
 	text := ps.text(s)
 	if bytes.IndexByte(text, '\\') < 0 {
@@ -208,7 +216,8 @@ func (ps *parseState) unescapeCEF(s span, escapes string, delimiter []byte) span
 			if !isEscapable(i) {
 				escapes = "=|"
 				// A doubled backslash shows that the sender does escape backslashes, and merely escapes other
-				// characters needlessly.
+				// characters needlessly. The first byte is left out, because a network path such as \\server begins
+				// with two backslashes even when it is not escaped.
 				if bytes.Contains(text[1:], []byte(`\\`)) {
 					escapes = `=|\`
 				}

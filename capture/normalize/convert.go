@@ -13,7 +13,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// valueKind is the type as which a value is parsed.
+// valueKind is the type that a value is parsed as.
 type valueKind uint8
 
 const (
@@ -81,9 +81,11 @@ func defaultKind(name string, t event.Type) valueKind {
 	}[t]
 }
 
-// writeTyped parses v as the type m.as, and writes it to the named field of the event. It reports whether v was valid.
+// writeTyped parses v as the kind that the mapping specifies (m.as), and writes it to the named field of the event. It
+// reports whether v was valid.
 func (m *fieldMapping) writeTyped(ps *parseState, name event.Name, v []byte) bool {
 	e := ps.event
+	// CVE IDs are always written as a list, by putCVEs below.
 	if m.isList && m.kind != asCVE {
 		return m.writeList(ps, name, v)
 	}
@@ -119,7 +121,7 @@ func (m *fieldMapping) writeTyped(ps *parseState, name event.Name, v []byte) boo
 			e.Float(name, f)
 		}
 	case asBool:
-		// The first character decides: 1, true or yes, in either case.
+		// The first character decides: 1, t(rue) and y(es) mean true. c|0x20 is an ASCII letter in lower case.
 		e.Bool(name, len(v) > 0 && (v[0] == '1' || v[0]|0x20 == 't' || v[0]|0x20 == 'y'))
 	case asTime, asUTC:
 		at, _, ok := m.parseTime(ps, v)
@@ -160,6 +162,7 @@ func putCVEs(ps *parseState, name event.Name, v []byte) bool {
 	found := 0
 	for {
 		start := len(ps.scratch)
+		// appendCVE leaves the ID at the end of ps.scratch, the buffer for text that is derived from the line.
 		rest := appendCVE(ps, v)
 		if rest == nil {
 			break
@@ -177,6 +180,7 @@ func putCVEs(ps *parseState, name event.Name, v []byte) bool {
 
 // trimDomain removes a port and a final dot from a domain name.
 func trimDomain(v []byte) []byte {
+	// Only a single colon can introduce a port. Several colons suggest an IPv6 address.
 	if i := bytes.LastIndexByte(v, ':'); i > 0 && bytes.IndexByte(v[:i], ':') < 0 {
 		if n, rest, ok := parseIntPrefix(v[i+1:]); ok && n > 0 && len(rest) == 0 {
 			v = v[:i]
@@ -210,6 +214,7 @@ func (m *fieldMapping) parseTime(ps *parseState, v []byte) (at time.Time, zoned,
 		zone = time.UTC
 	}
 	if m.timeLayout != "" {
+		// Ignore any text after the timestamp, which is assumed to be as long as the layout.
 		if len(v) > len(m.timeLayout) {
 			v = v[:len(m.timeLayout)]
 		}
@@ -239,6 +244,7 @@ func isPlaceholder(v []byte) bool {
 	}
 	switch v[0] {
 	case '-', '*':
+		// This matches values such as "--", "***" and "-@-".
 		return len(bytes.Trim(v, "-@*")) == 0
 	case '?':
 		return len(v) == 1
@@ -383,13 +389,14 @@ func parseIPv4Prefix(v []byte) (address uint32, used int, ok bool) {
 	return address, used, true
 }
 
-// parseMAC parses twelve hexadecimal digits, optionally separated by ":", "-" or ".".
+// parseMAC parses twelve hexadecimal digits, optionally separated by ":", "-" or ".". It rejects the all-zero address.
 func parseMAC(v []byte) (mac [6]byte, ok bool) {
 	digits := 0
-	groupDigits := 0 // digits since the last separator; 0:0:5e omits leading zeros
+	groupDigits := 0 // a group can have one digit if leading zeros are omitted, as in 0:0:5e
 	for i := 0; i <= len(v); i++ {
 		if i == len(v) || v[i] == ':' || v[i] == '-' || v[i] == '.' {
-			// A group of one digit is the low half of its byte.
+			// The single digit was stored as the high half of its byte. Move it to the low half, and count the omitted
+			// zero.
 			if groupDigits == 1 && digits < 12 {
 				mac[digits/2] >>= 4
 				digits++
@@ -446,6 +453,7 @@ var transforms = map[string]transform{
 	"hex":      decodeHex,
 	"base64":   decodeBase64,
 	"unescape": unescape,
+	// This transform discards common words that are not account names.
 	"username": dropStopWord,
 }
 

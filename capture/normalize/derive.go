@@ -12,8 +12,9 @@ func (ps *parseState) deriveFields(p *pack) {
 	if f := ps.event.Find(event.URLOriginal); f != nil {
 		ps.deriveURLParts(ps.splitRequestLine(ps.event.Raw(f)))
 	}
-	// Derive the log source if no pack matched, or only a generic one. A generic pack is selected neither by a program
-	// name nor by a marker (an identifying substring of the line).
+	// Derive the log source (the product and service by which Sigma rules select events) if no pack matched, or only a
+	// generic one. A generic pack is selected neither by a program name nor by a marker (an identifying substring of
+	// the line).
 	if p == nil || len(p.programs)+len(p.markers) == 0 {
 		ps.deriveLogSource()
 	}
@@ -38,6 +39,7 @@ func (ps *parseState) deriveLevel() {
 		return
 	}
 	ps.event.Bytes(event.LogLevel, toLower(ps, word))
+	// Unless the event has a severity already, translate the level word with the lookup table that all packs share.
 	if tables, err := sharedTables(); err == nil && ps.event.Severity == event.SeverityNone {
 		severityName, _ := tables["level"].lookup(word)
 		ps.event.Severity = severityByName[severityName]
@@ -64,6 +66,7 @@ func levelLetter(line, body []byte) []byte {
 	case len(line) > 5 && line[5] == ' ' && matchDigits.accepts(line[1:5]):
 		letter = line[:1]
 	}
+	// The letters stand for fatal, error, warning, info and debug.
 	if !bytes.ContainsAny(letter, "FEWID") {
 		return nil
 	}
@@ -115,6 +118,7 @@ func (ps *parseState) deriveURLParts(url []byte) {
 			ps.setIfMissing(event.URLExtension, name[dot+1:])
 		}
 	}
+	// The host lies between any "user@" and the path. A colon inside the brackets of an IPv6 address starts no port.
 	host := url[bytes.LastIndexByte(url[:pathAt], '@')+1 : pathAt]
 	if portAt := bytes.LastIndexByte(host, ':'); portAt >= 0 && bytes.IndexByte(host[portAt:], ']') < 0 {
 		host = host[:portAt]

@@ -7,7 +7,7 @@ import (
 
 // Explanation is a step-by-step trace of how a line was parsed. `normalize test` prints it.
 type Explanation struct {
-	Tries []Try // in the order tried; the last one matched, unless Fate is Unread (no pack matched)
+	Tries []Try // in the order tried; the last one matched, unless no pack did
 	// Fate is the outcome: the line matched no pack, was parsed, or was discarded.
 	Fate Fate
 
@@ -25,10 +25,10 @@ type Try struct {
 	Unused []Slot // filled or found in the line, but not mapped to any field
 }
 
-// Step is the result of one parsing step. Fits is true if it matched.
+// Step is the result of one parsing step of a pack. Fits is true if it matched.
 type Step struct {
-	Reader string // the pattern, or the kind of step
-	Slot   string // the input slot
+	Reader string // identifies the step: the text of its pattern, or its kind, such as "json"
+	Slot   string // name of the slot whose text the step parsed; "message" is the log message itself
 	Fits   bool
 	At     int    // for a failed pattern, the offset in the slot where matching stopped
 	Want   string // for a failed pattern, the text expected at that offset
@@ -54,11 +54,13 @@ func (e *Explanation) recordStep(p *pack, s step, ok bool) {
 	e.steps = append(e.steps, Step{Reader: kindOfStep(s), Slot: p.slots[s.source()], Fits: ok})
 }
 
-// kindOfStep returns the name under which a step appears in the trace.
+// kindOfStep returns the name under which a step appears in the trace. "speech" extracts values from free text. "sides"
+// decides which of two endpoints is the client. "inside" stands for the only remaining kind, insideStep.
 func kindOfStep(s step) string {
 	switch s := s.(type) {
 	case *cefStep:
-		// The prefix of a cefStep's passthrough fields is the name of its format, such as "cef" or "leef".
+		// A cefStep parses both CEF and LEEF. It writes unmapped values to fields under the prefix passthrough.to,
+		// which is the name of its format: "cef" or "leef".
 		return s.passthrough.fieldPrefix
 	case *forwardedStep:
 		return "forwarded"
@@ -100,7 +102,8 @@ func (e *Explanation) recordTry(ps *parseState, p *pack, matched bool) {
 			t.Unused = append(t.Unused, s)
 		}
 	}
-	// Extras are other values found in the line. An extra is unused if no passthrough rule (rest) writes it to a field.
+	// Extras are key-value pairs that the steps found in the line, but that have no slot. An extra is unused unless a
+	// passthrough rule writes it to a field under its own name.
 	for _, extra := range ps.extras {
 		if extra.passthrough == nil {
 			t.Unused = append(t.Unused, Slot{string(ps.text(extra.name)), string(ps.text(extra.value))})
@@ -109,7 +112,8 @@ func (e *Explanation) recordTry(ps *parseState, p *pack, matched bool) {
 	e.Tries = append(e.Tries, t)
 }
 
-// usedSlots reports for each slot whether a mapping, branch or step reads it.
+// usedSlots reports for each slot whether a mapping, a branch or a step reads it. A branch selects further mappings by
+// the values of slots.
 func (p *pack) usedSlots() [slotsMax]bool {
 	var used [slotsMax]bool
 	markUsed := func(list []fieldMapping) {

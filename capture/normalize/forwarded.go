@@ -2,9 +2,9 @@ package normalize
 
 import "bytes"
 
-// forwardedStep finds the X-Forwarded-For value in an access log line that patterns have already split into slots
-// (named pieces of the line). It stores the value in the slot "forwarded". The struct's fields are slot numbers. host
-// is the slot of the virtual host, or 0 if the log format has none.
+// forwardedStep finds the X-Forwarded-For value in an access log line, and stores it in the slot "forwarded". A slot is
+// a named piece of the line, which earlier patterns have filled, and a span is its byte range. The struct's fields are
+// slot numbers. host is the slot of the virtual host, or 0 if the log format has none.
 //
 // The value is either in the slot "tail", which holds the end of the line, or before the timestamp. In the second case
 // it has shifted the client and user fields, so those are parsed again.
@@ -27,13 +27,14 @@ func (s *forwardedStep) source() int { return slotMessage }
 
 func (s *forwardedStep) run(ps *parseState, line span) bool {
 	// The text before the timestamp is normally "client ident user". More words or a comma mean that it also holds
-	// forwarded addresses.
+	// forwarded addresses. This is checked only for formats that have a slot for the virtual host.
 	prefix := span{from: line.from, to: ps.slots[s.time].from - int32(len(" ["))}
 	if s.host != 0 && !prefix.empty() && prefix.to < line.to {
 		if text := ps.text(prefix); bytes.Count(text, []byte(" ")) > 2 || bytes.IndexByte(text, ',') >= 0 {
 			s.parsePrefix(ps, prefix)
 		}
 	}
+	// Search the tail. If several tokens qualify, the last one wins.
 	for rest := ps.slots[s.tail]; !rest.empty(); {
 		var token logToken
 		token, rest = nextToken(ps, rest)
@@ -49,6 +50,7 @@ func (s *forwardedStep) run(ps *parseState, line span) bool {
 
 // parsePrefix parses "client ident user" with forwarded addresses before, after or instead of the client.
 func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
+	// Collect up to two tokens with addresses. n is their count.
 	var addressTokens [2]logToken
 	n := 0
 	for !rest.empty() && n < len(addressTokens) {
@@ -108,12 +110,14 @@ func (s *forwardedStep) parsePrefix(ps *parseState, rest span) {
 	}
 }
 
-// logToken is one value of a log line: a word, a quoted string, or a comma-separated list.
+// logToken is one value of a log line: a word, a quoted string, or a comma-separated list. items counts its
+// comma-separated items, and addresses counts those that are IP addresses.
 type logToken struct {
 	span
 	last             span // the last address
 	items, addresses int
-	// hasPort means that the first address has a port, as upstream servers do. private refers to the last address.
+	// hasPort means that the first address has a port, as upstream servers do. private means that the last address is a
+	// private or loopback address. quoted also covers parentheses.
 	quoted, hasPort, private bool
 }
 
@@ -122,7 +126,8 @@ func nextIsAddress(ps *parseState, input span) bool {
 	return token.addresses > 0
 }
 
-// nextToken parses the next value. For key=value, it counts addresses only if the key contains "forward" or "xff".
+// nextToken parses the next value in input, and returns the input after it. For key=value, it counts addresses only if
+// the key contains "forward" or "xff".
 func nextToken(ps *parseState, input span) (token logToken, rest span) {
 	text := ps.text(input)
 	i := 0
@@ -134,6 +139,7 @@ func nextToken(ps *parseState, input span) (token logToken, rest span) {
 		countAddresses = containsFold(text[i:i+n], "forward") || containsFold(text[i:i+n], "xff")
 		i += n + 1
 	}
+	// The value will be text[i:end], and the remaining input will begin at restAt.
 	end, restAt := i, 0
 	token.quoted = i < len(text) && (text[i] == '"' || text[i] == '(')
 	if token.quoted {
@@ -158,6 +164,7 @@ func nextToken(ps *parseState, input span) (token logToken, rest span) {
 	}
 	token.span = span{input.from + int32(i), input.from + int32(end)}
 	rest = span{input.from + int32(restAt), input.to}
+	// Examine each comma-separated item.
 	for countAddresses && i < end {
 		itemEnd := end
 		if n := bytes.IndexByte(text[i:end], ','); n >= 0 {

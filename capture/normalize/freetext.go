@@ -8,14 +8,14 @@ import (
 	"unicode/utf8"
 )
 
-// freeTextStep implements the section "speech" of a pack, which is a set of parsing rules for log lines. For a line
-// that no pattern matches, it extracts addresses and the outcome (verdict) of a login or access from the free text.
+// freeTextStep extracts addresses, and the outcome of a login or access, from a log line that no pattern matches. It
+// implements the section "speech" of a pack. A pack is a set of parsing rules for log lines.
 //
 // The results go into slots, which are named pieces of the line. @from is the first source address and @to the first
 // destination address, each with any ":port" suffix. @port is a source port that is written in another way. @said is
 // the outcome: failure, success or denied. If there is an outcome, @user is the account that the text names.
 //
-// The struct's fields are slot numbers. sourceSlot is the slot whose text is read.
+// The struct's fields are slot numbers. inputSlot is the slot whose text is read.
 type freeTextStep struct{ inputSlot, srcAddrSlot, dstAddrSlot, portSlot, outcomeSlot, userSlot int }
 
 func (c *compiler) compileFreeText(n yamlNode) step {
@@ -35,8 +35,9 @@ func (c *compiler) compileFreeText(n yamlNode) step {
 
 func (s *freeTextStep) source() int { return s.inputSlot }
 
-// run scans the text in the span from, fills the slots, and reports whether it found an address or an outcome. A span
-// is a byte range of the line, or of ps.scratch for text that the line does not contain.
+// run scans the text in the span input, fills the slots, and reports whether it found an address or an outcome. A span
+// is a byte range [from, to) of the line, or of ps.scratch for text that the line does not contain. Offsets in text are
+// relative to input.from.
 func (s *freeTextStep) run(ps *parseState, input span) bool {
 	text := ps.text(input)
 	var addressByRole [3]span // first address in each role; indexed by roleUnknown, roleSource and roleDestination
@@ -101,8 +102,8 @@ func (s *freeTextStep) run(ps *parseState, input span) bool {
 	return !addressByRole[roleSource].empty() || !addressByRole[roleDestination].empty() || !outcome.empty()
 }
 
-// isInErlangDate reports whether offset at is the year in a date such as "15-Dec-2026::09:30:05", which otherwise looks
-// like an IPv6 address.
+// isInErlangDate reports whether offset pos is the year in a date such as "15-Dec-2026::09:30:05", which otherwise
+// looks like an IPv6 address.
 func isInErlangDate(text []byte, pos int) bool {
 	return pos > 0 && text[pos-1] == '-' && pos+6 < len(text) && matchDigits.accepts(text[pos:pos+4]) &&
 		string(text[pos+4:pos+6]) == "::"
@@ -127,10 +128,10 @@ func groupedPort(text []byte, end int) (high, low []byte) {
 	return high, rest[1:4]
 }
 
-// outcomeAt returns the outcome that the phrase at the given offset states, or "". Surrounding words can negate a
-// success.
+// outcomeAt returns the outcome that the phrase at offset pos states, or "". Surrounding words can negate a success.
 func outcomeAt(text []byte, pos int) string {
 	p := outcomePhrases.matchPrefix(text[pos:])
+	// "locked" is not an outcome itself. It counts as a failure only if the thing that is locked is an account.
 	if p.meaning == "locked" {
 		if !endsWithAccount(text[:pos]) {
 			return ""
@@ -184,7 +185,7 @@ func endsWithAccount(text []byte) bool {
 	}
 }
 
-// isUnlockMessage reports whether the failure phrase at offset at only describes an earlier lockout, in a message that
+// isUnlockMessage reports whether the failure phrase at offset pos only describes an earlier lockout, in a message that
 // unlocks the account. Such a message is not a failed login. "请联系管理员解锁" (ask an administrator to unlock) does not count
 // as an unlock.
 func isUnlockMessage(text string, pos int, phrase string) bool {
@@ -196,10 +197,12 @@ func isUnlockMessage(text string, pos int, phrase string) bool {
 	}
 	for _, unlock := range [...]string{"解锁", "解除锁定"} {
 		if head, tail, ok := strings.Cut(before, unlock); ok {
-			// The unlock (解锁) does not count next to "failed", "not", "unable", "cannot" or "after".
+			// An unlock (解锁) is mentioned before the phrase. It does not count next to "failed", "not", "unable",
+			// "cannot" or "after".
 			negates := func(no string) bool { return strings.HasSuffix(head, no) || strings.HasPrefix(tail, no) }
 			return !slices.ContainsFunc([]string{"失败", "未", "无法", "不能", "后"}, negates)
 		}
+		// After the phrase, only "already unlocked" or "unlocked successfully" counts.
 		if strings.Contains(rest, "已"+unlock) || strings.Contains(rest, unlock+"成功") {
 			return true
 		}
@@ -259,7 +262,7 @@ func addressLen(text []byte) int {
 // lookbehindWords is how many words before an address are examined to find its role.
 const lookbehindWords = 4
 
-// roleOf decides from the preceding words whether an address is a source or a destination.
+// roleOf decides from the preceding words whether the address at offset pos is a source or a destination.
 func roleOf(text []byte, pos int) int {
 	for range lookbehindWords {
 		// Step back over everything but letters. An arrow, "->" or "=>", marks a destination.
@@ -276,8 +279,8 @@ func roleOf(text []byte, pos int) int {
 		if pos == end {
 			break
 		}
-		// roleWords gives roleUnknown for a word that it does not list, which ends the search. For a neutral word it
-		// gives a value above roleDestination, and the search continues with the word before.
+		// A word that is not listed gives roleUnknown, which ends the search. After a neutral word, the search
+		// continues with the word before it.
 		role := roleWords.get(text[pos:end])
 		for _, s := range chineseRoleWords {
 			if strings.HasSuffix(unsafeString(text[pos:end]), s.word) {
@@ -301,7 +304,7 @@ var roleWords = func() *keyIndex {
 		"ip address addr host ipaddress hostname the an ipv node network interface tcp udp http https with port machine computer station on master",
 	} {
 		for w := range strings.FieldsSeq(words) {
-			// The groups are roleSource (1), roleDestination (2) and neutral (3).
+			// The groups are roleSource (1), roleDestination (2) and roleNeutral (3).
 			x.set(w, i+1)
 		}
 	}
@@ -330,7 +333,7 @@ var chineseRoleWords = [...]struct {
 
 // phraseTable finds which of many phrases a text starts with, ignoring case.
 type phraseTable struct {
-	buckets [1 << 10]uint8 // by hash of the first four bytes: index in lists plus one
+	buckets [1 << 10]uint8 // by hash of the first four bytes: index in lists plus one, or 0 for no list
 	lists   [][]phrase
 }
 
@@ -367,7 +370,7 @@ func equalFolded(a []byte, b string) bool {
 }
 
 // outcomePhrases are the phrases with which programs report the outcome of a login or access. The first one in a text
-// wins. Read-only.
+// wins. In each entry below, the text lists phrases of the same meaning, separated by "|". Read-only.
 var outcomePhrases = func() *phraseTable {
 	p := &phraseTable{}
 	for _, kind := range []phrase{

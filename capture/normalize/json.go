@@ -16,7 +16,8 @@ type jsonStep struct {
 	passthroughs []passthroughRule
 }
 
-// passthroughRule preserves members under their own names: those under path are written as fields under the prefix to.
+// passthroughRule keeps members under their own names. Each member under path is written as an event field whose name
+// begins with fieldPrefix.
 type passthroughRule struct{ path, fieldPrefix string }
 
 func (c *compiler) compileJSON(n yamlNode) step {
@@ -41,6 +42,7 @@ func (c *compiler) compilePassthroughRules(n yamlNode) []passthroughRule {
 
 func (j *jsonStep) source() int { return j.sourceSlot }
 
+// run parses the JSON in input, and reports whether it found any value.
 func (j *jsonStep) run(ps *parseState, input span) bool {
 	s := jsonScan{jsonStep: j, state: ps, text: ps.text(input), textOffset: input.from}
 	ps.path = ps.path[:0]
@@ -52,6 +54,9 @@ func (j *jsonStep) run(ps *parseState, input span) bool {
 	return s.valueCount > 0
 }
 
+// jsonScan is the state of one run of a jsonStep. pos is the read position in text. Values are returned as spans, which
+// are byte ranges of the whole line or of the scratch buffer that follows it. Adding textOffset converts a position in
+// text to such an offset.
 type jsonScan struct {
 	*jsonStep
 	state      *parseState
@@ -61,6 +66,7 @@ type jsonScan struct {
 	valueCount int
 }
 
+// peek returns the next byte, or 0 at the end of the text.
 func (s *jsonScan) peek() byte {
 	if s.pos < len(s.text) {
 		return s.text[s.pos]
@@ -189,7 +195,8 @@ func (s *jsonScan) skipNested() {
 }
 
 // storeLeaf stores a value in the slot for the current path, and records it for the first passthrough rule that covers
-// the path. A value with neither is recorded only for tracing.
+// the path. Slot 0 means that the path has no slot. A value with neither a slot nor a rule is passed to addExtra with a
+// nil rule, which records it only while the parsing is being traced.
 func (s *jsonScan) storeLeaf(v span) {
 	s.valueCount++
 	slot := s.keys.get(s.state.path)
@@ -260,6 +267,7 @@ func (s *jsonScan) parseEscapedString(contentStart int) (v span, ok bool) {
 					continue
 				}
 				i += 4
+				// If a second \uXXXX follows and completes a surrogate pair, decode both as one character.
 				if utf16.IsSurrogate(rune(r)) && i+2 < len(s.text) && s.text[i+1] == '\\' && s.text[i+2] == 'u' {
 					if pair := utf16.DecodeRune(rune(r), rune(hex4(s.text, i+3))); pair != utf8.RuneError {
 						r = int(pair)

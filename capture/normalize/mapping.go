@@ -7,10 +7,15 @@ import (
 	"fengsui/capture/event"
 )
 
-// fieldMapping writes one field of the event, from a constant or from the first of its slots that has a usable value. A
-// slot is a named piece of the log line, filled by the parsing steps of a mapping pack.
+// fieldMapping writes one target, from a constant or from the first of its slots that has a usable value. A mapping
+// pack describes one log format. Its parsing steps fill slots, which are named pieces of the log line. A target is the
+// key of a mapping in the pack. It names either a field of the event or a special destination, such as the event's
+// time.
+//
+// A slot's text first passes through the transforms. It is then looked up in table if there is one, and otherwise
+// converted to the type that kind names.
 type fieldMapping struct {
-	// targetIndex is the field's number within the pack, and its bit in parseState.written.
+	// targetIndex is the target's number within the pack, and its bit in parseState.written.
 	targetIndex int
 	destination destination
 	name        event.Name
@@ -27,7 +32,8 @@ type fieldMapping struct {
 	durationUnitNanos float64
 }
 
-// destination is the part of the event that a mapping writes.
+// destination is the part of the event that a mapping writes: an ordinary field, or the event's time, severity, dataset
+// or class. toDrop writes nothing, and discards the line instead.
 type destination uint8
 
 const (
@@ -52,7 +58,8 @@ var tablesByTarget = map[string]string{
 	"severity": "risk", "event.type": "verdict", "event.outcome": "outcome", "network.transport": "transport",
 }
 
-// compileMappings compiles {target: source}. A list of sources is tried in order.
+// compileMappings compiles a YAML map from targets to sources. A target with a list of sources gets one mapping for
+// each. They are tried in order, and the first that writes a value wins.
 func (c *compiler) compileMappings(n yamlNode) []fieldMapping {
 	members, err := n.members()
 	c.fail(err)
@@ -170,6 +177,8 @@ func (c *compiler) compileModifiers(
 	return hasType
 }
 
+// checkConstant reports whether a mapping's constant is valid for its destination, and records an error if it is not.
+// The event's time cannot be a constant.
 func (c *compiler) checkConstant(mapping *fieldMapping, node yamlNode) bool {
 	text := mapping.constant[0]
 	ok := true
@@ -199,7 +208,7 @@ var severityByName = map[string]event.Severity{
 // classes are the valid values of the target "route". Read-only.
 var classes = map[string]event.Class{"traffic": event.ClassTraffic, "log": event.ClassLog, "alert": event.ClassAlert}
 
-// run writes the field unless it was written before.
+// run writes the target, unless an earlier mapping has already written it for this line.
 func (m *fieldMapping) run(ps *parseState) {
 	bit := uint64(1) << (m.targetIndex % 64)
 	if ps.written[m.targetIndex/64]&bit != 0 {
@@ -231,6 +240,7 @@ func (m *fieldMapping) write(ps *parseState) bool {
 	}
 	for _, s := range m.slots {
 		if v := ps.slots[s]; !v.empty() && m.writeValue(ps, trim(ps.text(v))) {
+			// The field holds the slot's text verbatim only if no table or transform has replaced it.
 			ps.markConsumed(s, m.table == nil && !ps.transformed)
 			return true
 		}
@@ -238,8 +248,10 @@ func (m *fieldMapping) write(ps *parseState) bool {
 	return false
 }
 
-// markConsumed records that a field holds the text of slot, if verbatim is true. That text is then not written again as
-// a leftover, which is a parsed key-value pair that is kept under its own name.
+// markConsumed records that a field holds the text of slot. It does nothing unless verbatim is true.
+//
+// Parsed key-value pairs that no mapping uses are kept in the event under their own names. Marking a slot as consumed
+// prevents its text from being stored a second time in that way.
 func (ps *parseState) markConsumed(slot int, verbatim bool) {
 	if verbatim {
 		ps.consumed[slot/64] |= 1 << (slot % 64)
@@ -295,7 +307,8 @@ func (m *fieldMapping) writeValue(ps *parseState, v []byte) bool {
 		if !ok {
 			return false
 		}
-		// A placeholder such as "-" counts only if the table lists it explicitly.
+		// A placeholder such as "-" means that the log has no value. It counts only if it is an exact key of the table.
+		// exact.get returns 0 for any other key.
 		if isPlaceholder(v) && m.table.matcher.exact.get(v) == 0 {
 			return false
 		}

@@ -33,7 +33,8 @@ type pack struct {
 	senderMappings []fieldMapping // default mappings for the host and process that sent the line
 }
 
-// startPosition is where in the line a pack starts to parse.
+// startPosition is where in the line a pack starts to parse: at its marker, at the message that follows the syslog
+// header, after the header's host name, after the header's time, or at a date.
 type startPosition uint8
 
 const (
@@ -44,13 +45,15 @@ const (
 	atDate
 )
 
-// step parses the text of its source slot and fills other slots. The pack language calls it a reader.
+// step parses the text of its source slot and fills other slots. The YAML of a pack and its error messages call a step
+// a reader.
 type step interface {
 	source() int
 	run(ps *parseState, from span) bool
 }
 
-// insideStep matches patterns against a slot.
+// insideStep implements the "inside" section. It splits the text of a slot further, with the first pattern that
+// matches.
 type insideStep struct {
 	slot     int
 	patterns []*pattern
@@ -67,7 +70,7 @@ func (s *insideStep) run(ps *parseState, from span) bool {
 	return false
 }
 
-// branch selects field mappings by the value of a slot.
+// branch selects a list of field mappings by the value of the first of its slots that is not empty.
 type branch struct {
 	slots  []int
 	choice *valueMatcher
@@ -171,11 +174,12 @@ func (c *compiler) target(n yamlNode, name string) int {
 	return i
 }
 
-// compilePack compiles one pack. all holds the packs that it may inherit from with "like", and shared holds the tables
-// available to every pack.
+// compilePack compiles one pack. allPacks holds the packs that it may inherit from with "like", and shared holds the
+// tables available to every pack.
 func compilePack(n yamlNode, allPacks []yamlNode, shared map[string]*table) (*pack, error) {
 	c := &compiler{
-		pack:    &pack{},
+		pack: &pack{},
+		// keys maps slot names to slot numbers. Its byte map is applied to names before they are compared.
 		keys:    newKeyIndex(&caseSensitiveMap),
 		tables:  map[string]*table{},
 		targets: map[string]int{},
@@ -200,7 +204,9 @@ func compilePack(n yamlNode, allPacks []yamlNode, shared map[string]*table) (*pa
 			c.compileTables(m.value)
 		}
 	}
-	// These built-in slots come first in every pack. Slot 0, "_", discards its value.
+	// These built-in slots come first in every pack. Slot 0, "_", discards its value. @host, @program, @pid, @data
+	// (structured data) and @id (MSGID) come from the syslog header. @before is the text between the header and the
+	// marker, and @case is the name of the pattern that matched.
 	c.pack.slots = []string{"_", "message", "@host", "@program", "@pid", "@data", "@before", "@case", "@id"}
 	for i, name := range c.pack.slots[1:] {
 		c.keys.set(name, i+1)
@@ -265,10 +271,12 @@ func (c *compiler) compileSection(m yamlMember) {
 	case "zone":
 		c.compileZone(v)
 	case "need":
+		// The pack matches a line only if it fills all of these slots.
 		for _, name := range c.texts(v) {
 			p.requiredSlots = append(p.requiredSlots, c.slot(v, name))
 		}
 	case "read":
+		// These patterns are matched against the message before any step runs. One of them must match.
 		p.patterns = c.compilePatterns(v)
 	case "pairs":
 		addSteps(c.compilePairs)
@@ -302,7 +310,7 @@ func (c *compiler) compileSection(m yamlMember) {
 		p.mappings = append(p.mappings, c.compileMappings(v)...)
 	case "logsource":
 		c.compileLogSource(v)
-	// compilePack has already handled these.
+	// compilePack has already handled these sections, so there is nothing to do.
 	case "fold", "tables", "like":
 	default:
 		c.fail(m.keyNode.errorf("%q is no part of a pack", m.key))

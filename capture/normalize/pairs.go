@@ -15,14 +15,14 @@ type pairsStep struct {
 	assignOps       []string // between key and value; any of them
 	quote           string   // quote characters
 	terminators     string   // characters that may follow the last pair
-	freeText        []bool   // by slot: the value ends only at a key that the pack knows
+	freeText        []bool   // by slot: true for free text, which ends only at a key that the pack knows
 	altSeparator    string   // also ends a value, if a key that the pack knows follows
 	hasLengthPrefix bool     // values have an Oracle length prefix such as [8]
 	minPairs        int      // the step fails with fewer pairs
 	keys            *keyIndex
 	passthrough     passthroughRule
-	keepAllPairs    bool // also write the pairs to the event under their own names, with the prefix rest.to
-	leftoversOnly   bool // write under their own names only the pairs whose text no field holds
+	keepAllPairs    bool // also write every pair as a field named passthrough.to + key
+	leftoversOnly   bool // write such a field only for a pair whose value no other field holds
 }
 
 // keyMax is the maximum length of a key in bytes.
@@ -78,7 +78,7 @@ func (c *compiler) compilePairs(n yamlNode) step {
 	return p
 }
 
-// pairKey is a key found in the text. slot is 0 if the pack does not use the key.
+// pairKey is a key found in the text. The pack "knows" a key if it has a slot of that name. Otherwise slot is 0.
 type pairKey struct {
 	name        []byte
 	slot        int
@@ -99,6 +99,7 @@ func (p *pairsStep) run(ps *parseState, input span) bool {
 	pairCount := 0
 	for ; haveKey; pairCount++ {
 		value, next, haveNext := s.parseValue(k)
+		// value is relative to text, so convert it to offsets in the whole line.
 		valueInLine := span{input.from + value.from, input.from + value.to}
 		if k.slot != 0 {
 			ps.setSlot(k.slot, valueInLine)
@@ -108,6 +109,7 @@ func (p *pairsStep) run(ps *parseState, input span) bool {
 		} else if p.keepAllPairs {
 			ps.addExtra(&p.passthrough, k.name, valueInLine)
 		} else if k.slot == 0 {
+			// With a nil rule, the unused pair is recorded only for an explanation of the parse.
 			ps.addExtra(nil, k.name, valueInLine)
 		}
 		k, haveKey = next, haveNext
@@ -125,9 +127,10 @@ func (p *pairsStep) chooseSeparator(text []byte) string {
 			}
 		}
 	}
-	// A space that comes first may only be part of a leading sentence, as in "login failed, user=li, ip=…". If so, use
-	// the separator that ends the first value, provided that it is a configured one. The two bytes tested are the first
-	// space after the value and the byte before that space.
+	// A space that comes first may only be part of a leading sentence, as in "login failed, user=li, ip=…". That is the
+	// case if no key-value delimiter precedes the space. The real separator then follows the first value, here ", "
+	// after "li". It is recognized as the first space after that value together with the byte before the space, and is
+	// used only if it is a configured separator.
 	if best == " " && len(p.separators) > 1 {
 		_, value, _ := bytes.Cut(text[at:], unsafeBytes(p.assignOps[0]))
 		spaceAt := bytes.IndexByte(value, ' ')
@@ -205,6 +208,7 @@ func (s *pairScan) canKeyStartAfter(i int) bool {
 // requires a key that the pack knows.
 func (s *pairScan) keyAt(i int, allowSpaces, mustBeKnown bool) (pairKey, bool) {
 	for i < len(s.text) {
+		// Some devices, such as DPtech firewalls, write backticks after a separator.
 		if s.text[i] == ' ' || s.text[i] == '`' {
 			i++
 		} else if s.text[i] == s.pairSeparator[0] && strings.HasPrefix(unsafeString(s.text[i:]), s.pairSeparator) {
@@ -213,6 +217,7 @@ func (s *pairScan) keyAt(i int, allowSpaces, mustBeKnown bool) (pairKey, bool) {
 			break
 		}
 	}
+	// If spaces do not separate the pairs, a key may always contain them.
 	allowSpaces = allowSpaces || s.pairSeparator[0] != ' '
 	for j := i; j < len(s.text) && j < i+keyMax; j++ {
 		c := s.text[j]
@@ -254,6 +259,7 @@ func (s *pairScan) makeKey(from, to, valueOffset int, mustBeKnown bool) (pairKey
 	for to > from && s.text[to-1] == ' ' {
 		to--
 	}
+	// Skip leading spaces, and an opening bracket that the key does not close.
 	for ; from < to; from++ {
 		unclosedBracket := s.text[from] == '(' && s.text[to-1] != ')'
 		if s.text[from] != ' ' && !unclosedBracket {
@@ -282,7 +288,8 @@ func (s *pairScan) makeKey(from, to, valueOffset int, mustBeKnown bool) (pairKey
 	return pairKey{name: name, slot: slot, valueOffset: valueOffset}, slot != 0 || !mustBeKnown
 }
 
-// parseValue parses the value of k and the key that follows it.
+// parseValue parses the value of k and the key that follows it. v is relative to s.text, and more reports whether there
+// is a next key.
 func (s *pairScan) parseValue(k pairKey) (v span, next pairKey, more bool) {
 	i := k.valueOffset
 	if s.hasLengthPrefix {
@@ -364,8 +371,9 @@ func (s *pairScan) skipLengthPrefix(i int) int {
 	return i
 }
 
-// parseQuoted parses a quoted value. The closing quote is the one followed by a key or by the end of the pairs. If no
-// quote closes the value, ok is false and the quotes are literal text, unless the value was truncated.
+// parseQuoted parses the value whose opening quote is at offset i. The closing quote is the one followed by a key or by
+// the end of the pairs. v, next and more are as for parseValue. If no quote closes the value, closed is false and the
+// caller treats the quotes as literal text. A truncated value counts as closed.
 func (s *pairScan) parseQuoted(i int) (v span, next pairKey, more, closed bool) {
 	quote := s.text[i]
 	i++
@@ -416,8 +424,9 @@ func (s *pairScan) isOnlyTerminatorsFrom(j int) bool {
 	return true
 }
 
-// bracketedEnd returns the end of the last value. If the pairs are in brackets within a sentence, that is the last
-// closing bracket that the value did not open.
+// bracketedEnd returns the end of the last value, which starts at offset i. That is normally the end of the text. If
+// the pairs are in brackets, it examines the last ")" that has no matching "(" in the value. If a space follows that
+// bracket, the sentence continues after it, and the value ends at the bracket.
 func (s *pairScan) bracketedEnd(i int) int {
 	to, depth := len(s.text), 0
 	for j := i; s.inBrackets && j < len(s.text); j++ {

@@ -5,18 +5,20 @@ import (
 	"strings"
 )
 
-// pattern splits a text at literals, as in "Accepted {method} for {user*} from {ip}". It stores each piece in the slot
-// (a named variable of the parser) that its braces name. The text must start with the first literal and contain the
-// others in order. It may continue after the last one.
+// pattern splits a text at literals, as in "Accepted {method} for {user*} from {ip}". Each pair of braces names a slot,
+// which is a variable of the parser. The slot receives the text between the surrounding literals. The text must start
+// with the first literal and contain the others in order. It may continue after the last one.
 type pattern struct {
-	// optional; on a match it is stored in the special slot "@case", so that later steps can tell which pattern matched
+	// name is optional. On a match it is stored in the special slot "@case", so that later steps can tell which pattern
+	// matched.
 	name   string
 	source string
 	prefix string
 	parts  []patternPart
 }
 
-// patternPart is a slot and the literal that ends it. With an empty literal, the slot ends with the text.
+// patternPart is a slot and the literal that follows it. Only the last part can have an empty literal. Its value then
+// extends to the end of the text or, if the part has a constraint, to the end of one token.
 type patternPart struct {
 	slot       int // the slot's number, or 0 to discard the value
 	greedy     bool
@@ -63,8 +65,9 @@ func (c *compiler) compilePatterns(n yamlNode) []*pattern {
 	return list
 }
 
-// compilePattern compiles a pattern with {slot}, {slot*} (greedy), {slot:word|int|ip|level} and {_}. "{{" is a literal
-// brace.
+// compilePattern compiles one pattern. {slot} takes the text up to the first occurrence of the next literal, and the
+// greedy {slot*} takes as much as it can. {slot:word}, {slot:int}, {slot:ip} and {slot:level} constrain the value. {_}
+// discards it. "{{" is a literal brace.
 func (c *compiler) compilePattern(n yamlNode) *pattern {
 	source, err := n.text()
 	if err != nil {
@@ -73,7 +76,8 @@ func (c *compiler) compilePattern(n yamlNode) *pattern {
 	}
 	p := &pattern{source: source}
 	rest := source
-	// literal consumes rest up to the next slot, and returns the text before it. more is true if a slot follows.
+	// readLiteral consumes rest up to the next slot, and returns the text before that slot. It also reports whether a
+	// slot follows.
 	readLiteral := func() (lit string, hasNextSlot bool) {
 		var b strings.Builder
 		for {
@@ -180,9 +184,10 @@ type matcher struct {
 func (m *matcher) match(i, at int) bool {
 	for ; i < len(m.parts); i++ {
 		part := &m.parts[i]
+		// If no case applies, this is an unconstrained last slot, which takes the rest of the text.
 		valueEnd, nextPartStart := len(m.text), len(m.text)
 		switch {
-		case part.literal == "" && part.constraint != matchAny: // the text may continue after the last slot
+		case part.literal == "" && part.constraint != matchAny: // a constrained last slot takes only one token
 			valueEnd = part.constraint.tokenEnd(m.text, at)
 		case part.literal != "" && part.greedy:
 			return m.matchGreedy(i, at)
@@ -250,7 +255,8 @@ var levelWords = func() *keyIndex {
 	return x
 }()
 
-// tokenEnd returns where a pattern's final slot ends: at the end of its word or its digits.
+// tokenEnd returns where a pattern's final slot ends: at the end of its word or its digits. Punctuation at the end of a
+// word is left out.
 func (s slotConstraint) tokenEnd(text []byte, at int) int {
 	start := at
 	for ; at < len(text) && text[at] != ' '; at++ {

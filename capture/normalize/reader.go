@@ -37,7 +37,7 @@ func (h *Hints) now() time.Time {
 	return h.Received
 }
 
-// Fate is the outcome of parsing a line.
+// Fate is the outcome of parsing a line. In the names of its values, "read" means that a pack understood the line.
 type Fate uint8
 
 // Values of Fate.
@@ -61,8 +61,11 @@ type Reader struct {
 // NewReader returns a Reader that uses the current Set of p.
 func NewReader(p *Packs) *Reader { return &Reader{packs: p, found: make([]*pack, 0, 8)} }
 
-// Line parses a UTF-8 line and adds its fields, kind, class, severity and, if present, time to e. h is the parsed
-// header of the line. Line does not allocate unless a pack uses regular expressions.
+// Line parses a UTF-8 line and adds its fields, kind, class, severity and, if present, time to e. Line does not
+// allocate unless a pack uses regular expressions.
+//
+// h is the parsed header of the line. It holds three suffixes of the line: h.Line starts after the syslog priority,
+// h.Body after the time and host, and h.Message after the program name.
 func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) Fate {
 	ps := &r.state
 	ps.event = e
@@ -125,7 +128,8 @@ func (r *Reader) Structured() bool {
 // Listen makes the Reader record a trace of the following lines in explanation.
 func (r *Reader) Listen(explanation *Explanation) { r.state.explanation = explanation }
 
-// setTime sets the event's time to one that a pack has parsed.
+// setTime sets the event's time to one that a pack has parsed. zoned reports whether the text stated its zone. If it
+// did not, and the time was read in the zone from the hints, that zone is recorded for AssumedZone.
 func (ps *parseState) setTime(at time.Time, zoned bool) {
 	ps.event.Time = at.UnixNano()
 	ps.assumedZone = nil
@@ -146,6 +150,7 @@ func trimLineEnd(line []byte) []byte {
 // prepended its header. A missing time or host is taken from the relay's header.
 func (ps *parseState) unwrapRelayHeader() {
 	text := trim(ps.header.Message)
+	// Shorter text is not taken for a header. The checks below may therefore index its first bytes.
 	if len(text) < 16 {
 		return
 	}
@@ -159,12 +164,13 @@ func (ps *parseState) unwrapRelayHeader() {
 	}
 	ps.deviceHeader.Read(text, ps.hints.now(), ps.hints.zone())
 	inner, outer := &ps.deviceHeader, ps.header
-	// These two forms come from a device, so a first word that may or may not be a host name is taken as the host.
+	// A line with a syslog priority, like a console message, comes from a device. For such a line, TakeHost resolves an
+	// ambiguous first word by taking it as the host name.
 	if isConsoleLine || inner.Priority >= 0 {
 		inner.TakeHost()
 	}
-	// Without a priority, the text is a header only if it has a time, and also a host after a month or a program after
-	// an ISO time.
+	// Without a syslog priority, the text counts as a header only if it has a time. A time that starts with a month
+	// must also be followed by a host, and an ISO time by a program.
 	if inner.Priority < 0 {
 		lacksHost := startsWithMonth && inner.Host == nil
 		lacksProgram := startsWithISOTime && inner.Program == nil
@@ -192,7 +198,8 @@ func (ps *parseState) spanOf(piece []byte) span {
 	return span{}
 }
 
-// suffixOffset returns the offset in the line of piece, which is a suffix of it.
+// suffixOffset returns the offset in the line of piece, which is a suffix of the line. For a nil piece it returns the
+// length of the line.
 func (ps *parseState) suffixOffset(piece []byte) int {
 	if piece == nil {
 		return len(ps.line)
@@ -201,9 +208,11 @@ func (ps *parseState) suffixOffset(piece []byte) int {
 	return int(ps.spanOf(piece[:0]).from)
 }
 
-// choosePack returns the pack that matches the line, with its slots (named pieces of the line) filled, or nil. It tries
-// the pack configured for the sender, then the packs for the program, then packs in the order of their markers
-// (identifying substrings) in the line, and finally the fallback packs.
+// choosePack returns the pack that matches the line, or nil. On a match, the pack's slots are filled. A slot is a named
+// piece of the line.
+//
+// The packs are tried in this order: the pack configured for the sender, the packs for the program, the packs whose
+// marker occurs in the line, and the fallback packs. A marker is a substring that identifies a pack's format.
 func (r *Reader) choosePack(s *Set) *pack {
 	ps := &r.state
 	messageStart := ps.suffixOffset(ps.header.Message)
@@ -225,6 +234,8 @@ func (r *Reader) choosePack(s *Set) *pack {
 			}
 		}
 	}
+	// Scan the line from left to right. next returns the next offset at which any marker occurs, and the packs of the
+	// markers there.
 	for at := 0; ; at++ {
 		r.found, at = s.markers.next(ps.line, at, r.found)
 		if at < 0 {
@@ -244,7 +255,8 @@ func (r *Reader) choosePack(s *Set) *pack {
 	return nil
 }
 
-// markerOffset returns the offset of the first of the pack's markers that occurs in line, or fallback.
+// markerOffset returns the offset of the first of the pack's markers that occurs in line. It returns fallback if none
+// occurs, or if the pack does not start parsing at a marker.
 func (p *pack) markerOffset(line []byte, fallback int) int {
 	if p.begin == atMarker {
 		for _, m := range p.markers {
@@ -312,8 +324,9 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 	ps.scratch = ps.scratch[:0]
 	ps.extras = ps.extras[:0]
 	ps.windows.filled = false
-	// Find the offset at which the pack starts to parse. afterHost starts after the header's host, afterTime after its time,
-	// and atMessage after the whole header. atDate starts at a date, and atMarker at the marker.
+	// Find the offset at which the pack starts to parse. Despite their names, afterHost starts after the header's host,
+	// and afterTime after the header's time, which is where the host begins. atMessage starts after the whole header,
+	// atDate at a date, and atMarker at the marker.
 	begin := marker
 	switch {
 	case p.begin == afterHost:
@@ -345,9 +358,12 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 	ps.slots[slotPID] = ps.spanOf(h.PID)
 	ps.slots[slotData] = ps.spanOf(h.Data)
 	ps.slots[slotID] = ps.spanOf(h.MsgID)
+	// slotBefore holds the text between the start of the message and the marker.
 	if from := ps.suffixOffset(h.Message); p.begin == atMarker && from < begin {
 		ps.slots[slotBefore] = span{int32(from), int32(begin)}
 	}
+	// A slot refers either to the line or to the scratch buffer. The program from the hints is not in the line, so copy
+	// it to that buffer.
 	if h.Program == nil && ps.hints.Program != "" {
 		ps.scratch = append(ps.scratch, ps.hints.Program...)
 		ps.slots[slotProgram] = ps.scratchSpan(0)
@@ -411,7 +427,8 @@ func (ps *parseState) writeFields(p *pack) {
 			ps.assumedZone = nil
 		}
 	}
-	// A branch selects a list of mappings by the value of its first non-empty slot.
+	// A mapping writes an event field from a slot. A branch chooses one of several lists of mappings by the value of
+	// its first non-empty slot. The pack's unconditional mappings run after the branches.
 	for i := range p.branches {
 		b := &p.branches[i]
 		var v []byte
@@ -429,8 +446,9 @@ func (ps *parseState) writeFields(p *pack) {
 	for i := range p.mappings {
 		p.mappings[i].run(ps)
 	}
-	// Extras are parsed key-value members that may be written under their own names. A leftover is written only if no
-	// field already holds its text. An extra without a passthrough rule (rest) was recorded only for the trace.
+	// Extras are parsed key-value members that may be written under their own names. An extra that is marked as a
+	// leftover is written only if no field already holds its text. Any other extra is written if the pack has a
+	// passthrough rule for it. The remaining extras were recorded only for the trace.
 	for i := range ps.extras {
 		switch extra := &ps.extras[i]; {
 		case extra.isLeftover:
@@ -447,9 +465,9 @@ func (ps *parseState) writeFields(p *pack) {
 	}
 }
 
-// writeExtra writes an extra member to the event under its own name. The member's passthrough rule, extra.rest,
-// replaces the prefix rest.path of that name with rest.to. A name that is an alias of a known field is written to that
-// field instead.
+// writeExtra writes an extra member to the event under its own name. The member's passthrough rule replaces the prefix
+// passthrough.path of that name with passthrough.to. If the name without the prefix is an alias of a known field, the
+// value is written to that field instead. A known field that already has a value is not overwritten.
 func (ps *parseState) writeExtra(extra *extraMember) {
 	v := ps.text(extra.value)
 	path := ps.text(extra.name)
@@ -481,6 +499,7 @@ func (ps *parseState) writeExtra(extra *extraMember) {
 		typ, isList = name.Type()
 	}
 	m := fieldMapping{kind: defaultKind(name.String(), typ), isList: isList}
+	// If the value cannot be converted to the field's type, keep it as text.
 	if !m.writeTyped(ps, name, v) {
 		ps.event.Bytes(name, v)
 	}

@@ -109,7 +109,7 @@ func Compile(sources []Source) (*Set, error) {
 	return s, errors.Join(errs...)
 }
 
-// CompileOverBuiltin compiles the built-in packs together with more. A pack in more replaces a built-in pack of the
+// CompileOverBuiltin compiles the built-in packs together with extra. A pack in extra replaces a built-in pack of the
 // same name.
 func CompileOverBuiltin(extra []Source) (*Set, error) {
 	if len(extra) == 0 {
@@ -162,7 +162,7 @@ type About struct {
 	Name     string   `json:"name"`
 	Programs []string `json:"programs"` // matched against the header
 	Markers  []string `json:"markers"`  // matched anywhere in the line
-	Guesses  bool     `json:"guesses"`  // tried when no other pack matches
+	Guesses  bool     `json:"guesses"`  // a fallback pack, tried when no other pack matches
 }
 
 // Describe describes all packs, sorted by name.
@@ -256,14 +256,14 @@ func hashPrefix(prefix uint32) uint32 { return prefix * 2654435761 >> 20 }
 func (f *markerFinder) add(text string, p *pack) {
 	listNumber := &f.buckets[hashPrefix(binary.LittleEndian.Uint32(unsafeBytes(text)))]
 	if *listNumber == 0 {
-		if len(f.lists) == 255 { // a bucket holds one byte, so further markers share the last list
+		if len(f.lists) == 255 { // a list number must fit in a byte, so further buckets share the last list
 			*listNumber = 255
 		} else {
 			f.lists = append(f.lists, nil)
 			*listNumber = uint8(len(f.lists))
 		}
 	}
-	// Of the markers that match at one offset, the longest is the most specific.
+	// Keep the list sorted longest first. Of the markers that match at one offset, the longest is the most specific.
 	list := append(f.lists[*listNumber-1], markerEntry{text, p})
 	slices.SortStableFunc(list, func(a, b markerEntry) int { return cmp.Compare(len(b.text), len(a.text)) })
 	f.lists[*listNumber-1] = list

@@ -22,8 +22,8 @@ var caseSensitiveMap, caseFoldMap = func() (sensitive, folded [256]byte) {
 	return sensitive, folded
 }()
 
-// keyIndex is a hash table from short keys to positive numbers, whose lookups do not allocate. It is modified only
-// while packs are compiled.
+// keyIndex is a hash table from short keys to positive numbers, whose lookups do not allocate. It uses linear probing.
+// It is modified only while mapping packs, the definitions of log formats, are compiled.
 type keyIndex struct {
 	byteMap *[256]byte
 	entries []indexEntry // the length is a power of two
@@ -32,7 +32,7 @@ type keyIndex struct {
 
 type indexEntry struct {
 	key   string
-	value int32 // 0: free
+	value int32 // 0 means that the entry is free
 }
 
 func newKeyIndex(byteMap *[256]byte) *keyIndex {
@@ -51,6 +51,7 @@ func (k *keyIndex) hash(key []byte) uint32 {
 
 // set maps key to value, which must be positive.
 func (k *keyIndex) set(key string, value int) {
+	// Double the table when it is half full.
 	if 2*k.count >= len(k.entries) {
 		old := k.entries
 		k.entries = make([]indexEntry, 2*len(old))
@@ -102,9 +103,10 @@ type valueMatcher struct {
 	exact     *keyIndex
 	wildcards []wildcard
 	fallback  int
-	ifEmpty   int // the number that was added for the empty key; 0 if there is none, and then fallback applies
+	ifEmpty   int // the number for the empty value; 0 means that fallback applies
 }
 
+// wildcard is a lower-case pattern of the form prefix*suffix or prefix*infix*suffix. Any of the parts may be empty.
 type wildcard struct {
 	prefix, infix, suffix string
 	value                 int
@@ -128,6 +130,7 @@ func (m *valueMatcher) add(keys string, value int) {
 			parts := strings.Split(strings.ToLower(key), "*")
 			w.prefix = parts[0]
 			w.suffix = parts[len(parts)-1]
+			// Only one infix is supported. Any further ones are ignored.
 			if len(parts) > 2 {
 				w.infix = parts[1]
 			}
@@ -161,6 +164,7 @@ func (m *valueMatcher) match(value []byte) int {
 	return m.fallback
 }
 
+// equalFold reports whether a equals lower, ignoring the ASCII case of a. Both must have the same length.
 func equalFold(a []byte, lower string) bool {
 	for i, c := range a {
 		if c >= 'A' && c <= 'Z' {
@@ -186,7 +190,7 @@ func containsFold(text []byte, lower string) bool {
 type table struct {
 	name    string
 	matcher *valueMatcher
-	texts   []string // indexed by the result of choice
+	texts   []string // indexed by the matcher's number; index 0 stands for no match
 }
 
 // lookup returns the table's entry for value. ok reports whether there is one.

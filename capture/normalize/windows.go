@@ -11,12 +11,11 @@ import (
 	"fengsui/capture/windows"
 )
 
-// winEventStep is a parsing step of a mapping pack, the rules that map one product's log format to event fields. Steps
-// fill slots, which are named pieces of the line that the pack then writes to the event.
+// winEventStep is a parsing step of a mapping pack. A pack is the set of rules that map one product's log format to
+// event fields. Its steps fill slots, which are named pieces of the line that the pack then writes to the event.
 //
-// This step parses a Windows event in JSON or XML from the slot from, and fills the slots that are named after the
-// event's fields. All fields are also copied to the output event under those names, because detection rules refer to
-// them.
+// This step parses a Windows event in JSON or XML from sourceSlot, and fills the slots that are named after the event's
+// fields. All fields are also copied to the output event under those names, because detection rules refer to them.
 type winEventStep struct {
 	sourceSlot int
 	keys       *keyIndex
@@ -26,8 +25,8 @@ type winEventStep struct {
 func (c *compiler) compileWinEvent(n yamlNode) step {
 	s := &winEventStep{sourceSlot: slotMessage, keys: c.keys}
 	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.sourceSlot = c.slot(node, c.text(node)) }})
-	// A rule with an empty path makes the XML parser append every member to ps.extras, where parseXML reads them. The
-	// prefix "x" is a placeholder that is never written to an event.
+	// A passthrough rule selects the XML elements and attributes that the parser appends to ps.extras, where parseXML
+	// reads them. An empty path selects all of them. The prefix "x" is a placeholder that is never written to an event.
 	recordAll := []passthroughRule{{path: "", fieldPrefix: "x"}}
 	s.xmlParser = &xmlStep{inputSlot: s.sourceSlot, keys: newKeyIndex(&caseSensitiveMap), passthrough: recordAll}
 	return s
@@ -35,7 +34,8 @@ func (c *compiler) compileWinEvent(n yamlNode) step {
 
 func (s *winEventStep) source() int { return s.sourceSlot }
 
-// windowsState is the part of parseState that is used only for Windows events.
+// windowsState is the part of parseState that is used only for Windows events. filled is set if the current line was
+// parsed as a Windows event.
 type windowsState struct {
 	parser fastjson.Parser
 	event  event.Event // holds the parsed fields until the pack is known to match
@@ -102,8 +102,8 @@ func (s *winTextStep) run(ps *parseState, input span) bool {
 	e := &ps.windows.event
 	e.Reset("", time.Time{})
 	id, _, _ := parseIntPrefix(trim(ps.text(ps.slots[s.idSlot])))
-	// The id is set only for the next two calls. Text parses the message, and Complete adds the fields that rules
-	// expect of a process creation.
+	// windows.Text parses the message, and windows.Complete adds the fields that rules expect of a process creation.
+	// The event ID is put into e only for these two calls, and is removed afterwards.
 	e.Uint(event.WinlogEventID, uint64(id))
 	windows.Text(e, uint64(id), unsafeString(ps.text(ps.slots[s.providerSlot])), unsafeString(ps.text(input)))
 	windows.Complete(e)

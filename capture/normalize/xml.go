@@ -6,13 +6,16 @@ import (
 	"unicode/utf8"
 )
 
-// xmlStep parses XML into slots, the named pieces of a line from which event fields are written. Slots are named by
-// path, without the root element: <Event><System><EventID>1 fills System.EventID. An attribute is a member of its
-// element. A Windows element such as <Data Name="Image"> is named by its Name attribute. Namespaces, comments and
-// declarations are skipped, and the parsed part of a truncated document is kept.
+// xmlStep parses XML into slots. A slot is a named variable of the parser, from which event fields are written.
+//
+// Each slot is named by its path, without the root element: <Event><System><EventID>1 fills System.EventID. An
+// attribute is treated like a child of its element. A Windows element such as <Data Name="Image"> is named by its Name
+// attribute. Namespaces, comments and declarations are skipped. If the document is truncated, the part that was parsed
+// is kept.
 type xmlStep struct {
-	inputSlot   int
-	keys        *keyIndex
+	inputSlot int
+	keys      *keyIndex
+	// passthrough selects the paths whose values become event fields under their own names.
 	passthrough []passthroughRule
 }
 
@@ -35,6 +38,8 @@ func (x *xmlStep) run(ps *parseState, input span) bool {
 	return s.leaves.valueCount > 0
 }
 
+// xmlScan is the state of parsing one document. state.path holds the dotted path of the current element. Elements that
+// are nested deeper than depthMax count in depth, but are otherwise ignored.
 type xmlScan struct {
 	// leaves is used only to store values by path, in the same way as for JSON.
 	leaves     jsonScan
@@ -42,12 +47,12 @@ type xmlScan struct {
 	text       []byte
 	textOffset int32
 	pos        int
-	pathStarts [depthMax + 1]int // where the path of each open element begins
+	pathStarts [depthMax + 1]int // by depth: the length of state.path before the open element was added
 	depth      int
 }
 
 func (s *xmlScan) read() {
-	contentStart := -1 // where the text of the innermost element begins
+	contentStart := -1 // offset of the current element's text; -1 if there is no text to store
 	for s.pos < len(s.text) {
 		i := bytes.IndexByte(s.text[s.pos:], '<')
 		if i < 0 || s.pos+i+1 >= len(s.text) {
@@ -55,8 +60,10 @@ func (s *xmlScan) read() {
 		}
 		s.pos += i + 1
 		switch s.text[s.pos] {
+		// A declaration or a comment.
 		case '?', '!':
 			s.skipPast('>')
+		// An end tag. The element's text is stored only if the element has no child elements.
 		case '/':
 			if s.depth == 0 {
 				return
@@ -88,7 +95,8 @@ func (s *xmlScan) skipPast(c byte) {
 	}
 }
 
-// parseStartTag parses a start tag after its "<", and reports whether the element has content.
+// parseStartTag parses a start tag after its "<". It reports whether content follows that may be stored. That is not so
+// for a self-closing tag, a truncated tag, or an element that is nested too deeply.
 func (s *xmlScan) parseStartTag() bool {
 	name := s.parseName()
 	s.depth++
@@ -109,6 +117,7 @@ func (s *xmlScan) parseStartTag() bool {
 		switch c := s.text[s.pos]; {
 		case c <= ' ':
 			s.pos++
+		// A self-closing tag ends its element at once.
 		case c == '/':
 			s.skipPast('>')
 			s.state.path = s.state.path[:s.pathStarts[s.depth]]
@@ -124,6 +133,7 @@ func (s *xmlScan) parseStartTag() bool {
 	return false
 }
 
+// parseName reads the name of an element or attribute, and returns it without its namespace prefix.
 func (s *xmlScan) parseName() []byte {
 	start := s.pos
 	for s.pos < len(s.text) && s.text[s.pos] > ' ' && bytes.IndexByte([]byte("=/>"), s.text[s.pos]) < 0 {
@@ -167,7 +177,8 @@ func (s *xmlScan) parseAttribute() {
 	}
 }
 
-// storeLeaf decodes the entities in text[from:to] and stores the result in the slot for the current path.
+// storeLeaf decodes the entities in text[textStart:textEnd], and stores the result in the slot for the current path. It
+// ignores text that is only white space.
 func (s *xmlScan) storeLeaf(textStart, textEnd int) {
 	text := s.text[textStart:textEnd]
 	v := span{s.textOffset + int32(textStart), s.textOffset + int32(textEnd)}
@@ -181,6 +192,7 @@ func (s *xmlScan) storeLeaf(textStart, textEnd int) {
 	}
 }
 
+// decodeEntities appends text to the scratch buffer, with its entities decoded. Invalid entities are copied unchanged.
 func (s *xmlScan) decodeEntities(text []byte) {
 	for len(text) > 0 {
 		i := bytes.IndexByte(text, '&')
