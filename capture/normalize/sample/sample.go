@@ -159,11 +159,11 @@ func sortedStrings(v any) []string {
 		list = []any{v}
 	}
 	var out []string
-	for _, i := range list {
-		if f, ok := i.(float64); ok && f == float64(int64(f)) {
-			i = int64(f)
+	for _, item := range list {
+		if f, ok := item.(float64); ok && f == float64(int64(f)) {
+			item = int64(f)
 		}
-		out = append(out, fmt.Sprint(i))
+		out = append(out, fmt.Sprint(item))
 	}
 	slices.Sort(out)
 	return slices.Compact(out)
