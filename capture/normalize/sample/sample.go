@@ -66,10 +66,11 @@ func Read(path string) ([]Line, error) {
 // Difference is an expectation that does not hold.
 type Difference struct{ Field, Want, Got string }
 
-// Result is the outcome of checking one line. Wrong lists the fields that differ from the expectation.
+// Result is the outcome of checking one line. Wrong lists the fields that differ from the expectation. A pack is the
+// set of rules that parses one log format.
 type Result struct {
 	Line     Line
-	Pack     string // "" if no pack matched
+	Pack     string // name of the pack that matched; "" if none did
 	Fields   int    // number of expected fields
 	Wrong    []Difference
 	Severity string // the parsed severity
@@ -83,7 +84,7 @@ func (r *Result) SeverityCorrect() bool {
 	return r.Line.Severity == "" || r.Severity == r.Line.Severity
 }
 
-// Text returns a line as UTF-8: GB 18030 is converted.
+// Text returns a line as UTF-8. A line that is not valid UTF-8 is decoded as GB 18030.
 func Text(raw []byte) []byte {
 	if !utf8.Valid(raw) {
 		if b, err := simplifiedchinese.GB18030.NewDecoder().Bytes(raw); err == nil {
@@ -112,6 +113,7 @@ func Check(r *normalize.Reader, l Line, received time.Time) Result {
 	}
 	slices.Sort(names)
 	got := fieldValues(&e)
+	// Skip each field that has the expected value, and record the others as differences.
 	for _, name := range names {
 		want := sortedStrings(l.Expect[name])
 		have := got[name]
@@ -160,6 +162,7 @@ func sortedStrings(v any) []string {
 	}
 	var out []string
 	for _, item := range list {
+		// JSON numbers are decoded as float64. Print a whole number as an integer, so that it gets no exponent.
 		if f, ok := item.(float64); ok && f == float64(int64(f)) {
 			item = int64(f)
 		}
