@@ -36,15 +36,15 @@ type DefragStats struct {
 
 // Defragmenter reassembles IPv4 and IPv6 fragments. See the package comment for the overlap policy.
 type Defragmenter struct {
-	limits     DefragLimits
-	trackers   map[fragKey]*fragTracker
-	head, tail *fragTracker // least and most recently used
-	free       *fragTracker // one spare, so that steady traffic does not allocate trackers
-	clock      Clock
-	age        time.Duration // monotonic packet time, as last read from clock
-	bytes      int
-	out        []byte
-	stats      DefragStats
+	limits         DefragLimits
+	trackers       map[fragKey]*fragTracker
+	oldest, newest *fragTracker // least and most recently used
+	spare          *fragTracker // one spare, so that steady traffic does not allocate trackers
+	clock          Clock
+	age            time.Duration // monotonic packet time, as last read from clock
+	bytes          int
+	out            []byte
+	stats          DefragStats
 }
 
 type fragKey struct {
@@ -68,12 +68,12 @@ type fragTracker struct {
 	deliverableContiguous int        // like contiguous, but only from fragments that will reach the host
 	deliverableEnd        int        // highest end offset of the fragments that will reach the host
 	emitted               bool       // already returned once, as a dubious packet
-	total                 int        // payload length; -1 until the last fragment arrives
+	totalLength           int        // payload length; -1 until the last fragment arrives
 	header                []byte     // IP header of the first fragment
 	proto                 Proto
 	haveFirst             bool
 	maxTTL                uint8 // highest TTL among the fragments
-	totalTTL              uint8 // TTL of the fragment that set total
+	lastFragmentTTL       uint8 // TTL of the fragment that set total
 	extHeaders            uint16
 	events                EventSet
 }
@@ -94,7 +94,7 @@ func (d *Defragmenter) Held() int { return d.bytes }
 func (d *Defragmenter) EvictOlderHalf() {
 	for range (len(d.trackers) + 1) / 2 {
 		d.stats.Evicted++
-		d.drop(d.head)
+		d.drop(d.oldest)
 	}
 }
 
@@ -118,8 +118,8 @@ func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 		d.stats.Refused++
 		return false
 	}
-	for d.bytes > d.limits.BytesMax && d.head != nil {
-		evicted := d.head
+	for d.bytes > d.limits.BytesMax && d.oldest != nil {
+		evicted := d.oldest
 		d.stats.Evicted++
 		d.drop(evicted)
 		if evicted == t {
@@ -174,14 +174,14 @@ func (d *Defragmenter) trackerFor(p *Packet) *fragTracker {
 	} else {
 		for len(d.trackers) >= d.limits.TrackersMax {
 			d.stats.Evicted++
-			d.drop(d.head)
+			d.drop(d.oldest)
 		}
-		t = d.free
-		d.free = nil
+		t = d.spare
+		d.spare = nil
 		if t == nil {
 			t = &fragTracker{}
 		}
-		*t = fragTracker{key: k, total: -1, data: t.data[:0], parts: t.parts[:0], header: t.header[:0]}
+		*t = fragTracker{key: k, totalLength: -1, data: t.data[:0], parts: t.parts[:0], header: t.header[:0]}
 		d.bytes += cap(t.data)
 		d.trackers[k] = t
 	}
@@ -209,10 +209,10 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bufferedBytes *in
 	// replaces the total only if the first one will not reach the host.
 	if !p.MoreFrags {
 		switch {
-		case t.total < 0 || ExpiresInTransit(t.totalTTL, ttl):
-			t.total = end
-			t.totalTTL = ttl
-		case t.total != end:
+		case t.totalLength < 0 || ExpiresInTransit(t.lastFragmentTTL, ttl):
+			t.totalLength = end
+			t.lastFragmentTTL = ttl
+		case t.totalLength != end:
 			t.events.Add(eventForIPVersion(p, EventIPv4FragOverlap, EventIPv6FragOverlap))
 		}
 	}
@@ -244,18 +244,18 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bufferedBytes *in
 
 // isComplete reports whether every byte has arrived. Hosts do not accept a packet that has fragments beyond its end.
 func (t *fragTracker) isComplete() bool {
-	return t.total >= 0 && t.haveFirst && t.contiguous >= max(t.total, t.deliverableEnd)
+	return t.totalLength >= 0 && t.haveFirst && t.contiguous >= max(t.totalLength, t.deliverableEnd)
 }
 
 // rebuild writes the reassembled packet to d.out: the first fragment's header with its fragment fields cleared, then
 // the data.
 func (d *Defragmenter) rebuild(t *fragTracker, p *Packet) {
 	d.out = append(d.out[:0], t.header...)
-	d.out = append(d.out, t.data[:t.total]...)
+	d.out = append(d.out, t.data[:t.totalLength]...)
 	h := d.out
 	if p.IPVersion == 6 {
 		// Set the payload length and the next header.
-		binary.BigEndian.PutUint16(h[4:], uint16(t.total))
+		binary.BigEndian.PutUint16(h[4:], uint16(t.totalLength))
 		h[6] = byte(t.proto) // headers before the fragment header are omitted
 		return
 	}
@@ -277,33 +277,33 @@ func (d *Defragmenter) rebuild(t *fragTracker, p *Packet) {
 // expire sets the current age and drops the packets whose latest fragment is older than the timeout.
 func (d *Defragmenter) expire(age time.Duration) {
 	d.age = age
-	for d.head != nil && age-d.head.lastSeen > d.limits.Timeout {
+	for d.oldest != nil && age-d.oldest.lastSeen > d.limits.Timeout {
 		d.stats.TimedOut++
-		d.drop(d.head)
+		d.drop(d.oldest)
 	}
 }
 
 func (d *Defragmenter) pushBack(t *fragTracker) {
-	t.prev = d.tail
+	t.prev = d.newest
 	t.next = nil
-	if d.tail != nil {
-		d.tail.next = t
+	if d.newest != nil {
+		d.newest.next = t
 	} else {
-		d.head = t
+		d.oldest = t
 	}
-	d.tail = t
+	d.newest = t
 }
 
 func (d *Defragmenter) unlink(t *fragTracker) {
 	if t.prev != nil {
 		t.prev.next = t.next
 	} else {
-		d.head = t.next
+		d.oldest = t.next
 	}
 	if t.next != nil {
 		t.next.prev = t.prev
 	} else {
-		d.tail = t.prev
+		d.newest = t.prev
 	}
 	t.next = nil
 	t.prev = nil
@@ -314,5 +314,5 @@ func (d *Defragmenter) drop(t *fragTracker) {
 	d.unlink(t)
 	delete(d.trackers, t.key)
 	d.bytes -= cap(t.data)
-	d.free = t
+	d.spare = t
 }

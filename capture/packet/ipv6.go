@@ -156,17 +156,17 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 }
 
 // markExtension sets bit in p.ExtHdrs, and records the event duplicate if it was already set.
-func (p *Packet) markExtension(bit uint16, duplicate Event) {
+func (p *Packet) markExtension(bit uint16, duplicateEvent Event) {
 	if p.ExtHdrs&bit != 0 {
-		p.Events.Add(duplicate)
+		p.Events.Add(duplicateEvent)
 	}
 	p.ExtHdrs |= bit
 }
 
 // checkExtension validates the extension header h, whose type is next. It sets p.Dubious if hosts would drop the
 // packet.
-func (p *Packet) checkExtension(next byte, h []byte) {
-	switch next {
+func (p *Packet) checkExtension(headerType byte, h []byte) {
+	switch headerType {
 	case nextHopByHop:
 		p.Dubious = p.Dubious || p.ExtHdrs != 0 // hop-by-hop must be the first extension header
 		p.markExtension(ExtHopByHop, EventIPv6ExtDuplicateHH)
@@ -200,7 +200,7 @@ func (p *Packet) checkExtension(next byte, h []byte) {
 // checkOptions validates the options of a hop-by-hop or destination header. It records unknown for an unknown option,
 // and onlyPadding if the header holds nothing but padding. The top two bits of an option's type specify what a host
 // does if it does not know the option: it drops the packet unless both are zero.
-func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
+func (p *Packet) checkOptions(b []byte, unknownEvent, onlyPaddingEvent Event) {
 	const (
 		optionPad1   = 0
 		optionPadN   = 1
@@ -237,13 +237,13 @@ func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
 			p.Dubious = p.Dubious || b[0]&actionBits == actionBits
 		default:
 			hasOther = true
-			p.Events.Add(unknown)
+			p.Events.Add(unknownEvent)
 			p.Dubious = p.Dubious || b[0]&actionBits != 0
 		}
 		b = b[2+int(b[1]):]
 	}
 	if hasPadding && !hasOther {
-		p.Events.Add(onlyPadding)
+		p.Events.Add(onlyPaddingEvent)
 	}
 }
 

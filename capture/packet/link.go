@@ -209,14 +209,14 @@ const shimsMax = 4
 // followEtherType continues decoding with the EtherType at offset off, unless shimsMax is exceeded. If that EtherType
 // is not recognized, decoding fails with the event unknown. The exception is EventEthernetUnknownType, which is
 // recorded without being a failure.
-func (p *Packet) followEtherType(b []byte, off int, unknown Event) Event {
+func (p *Packet) followEtherType(b []byte, off int, unknownTypeEvent Event) Event {
 	p.shims++
 	if p.shims > shimsMax {
 		return p.fail(EventTunnelTooDeep)
 	}
 	e := p.decodeEtherType(binary.BigEndian.Uint16(b[off:]), b[off+2:])
-	if p.Events.Has(EventEthernetUnknownType) && unknown != EventEthernetUnknownType {
-		return p.fail(unknown)
+	if p.Events.Has(EventEthernetUnknownType) && unknownTypeEvent != EventEthernetUnknownType {
+		return p.fail(unknownTypeEvent)
 	}
 	return e
 }

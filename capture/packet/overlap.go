@@ -21,11 +21,11 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	// Find t.parts[first:last], the parts that may overlap the fragment. overlapEnd is the highest end of those that
 	// do. coveredEnd is how far they cover the fragment without a gap, not counting parts that lose to it because of
 	// their TTL.
-	last := first
+	limit := first
 	overlapEnd := start
 	coveredEnd := start
-	for ; last < len(t.parts) && t.parts[last].start < end; last++ {
-		if old := &t.parts[last]; old.end > start {
+	for ; limit < len(t.parts) && t.parts[limit].start < end; limit++ {
+		if old := &t.parts[limit]; old.end > start {
 			if !ExpiresInTransit(old.ttl, ttl) && old.start <= coveredEnd {
 				coveredEnd = max(coveredEnd, old.end)
 			}
@@ -44,7 +44,7 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	copyFrom := start
 	newPartStart := start
 	pastFirstOverlap := false
-	for i := first; i < last; i++ {
+	for i := first; i < limit; i++ {
 		old := &t.parts[i]
 		if old.end <= start {
 			continue
@@ -129,5 +129,5 @@ func (t *fragTracker) contiguousEnd(at, pos int, usualTTL uint8) int {
 // isDubious reports whether some of the packet's bytes, or its length, came only from fragments that will not reach the
 // host.
 func (t *fragTracker) isDubious() bool {
-	return t.deliverableContiguous < t.total || ExpiresInTransit(t.totalTTL, t.maxTTL)
+	return t.deliverableContiguous < t.totalLength || ExpiresInTransit(t.lastFragmentTTL, t.maxTTL)
 }
