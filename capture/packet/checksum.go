@@ -42,7 +42,8 @@ func (p *Packet) TransportChecksum() Checksum {
 
 func (p *Packet) verifyTransport() Checksum {
 	b := p.IPPayload
-	// Sound means that the capture source has already verified the checksum.
+	// Sound means that the capture source has already verified the checksum. The kinds from KindTCP on are TCP, UDP,
+	// ICMP and ICMPv6.
 	if p.Sound && p.Kind >= KindTCP {
 		return ChecksumGood
 	}
@@ -56,7 +57,7 @@ func (p *Packet) verifyTransport() Checksum {
 			return ChecksumBad // mandatory over IPv6 (RFC 8200 8.1)
 		}
 		b = b[:udpHeaderBytes+len(p.Payload)]
-	// These are verified below, together with the pseudo header.
+	// These kinds need no preparation. They are verified after the switch, together with the pseudo header.
 	case KindTCP, KindICMPv6:
 	case KindICMP:
 		return checksumResult(fold(sum(0, b)) == 0xffff)
@@ -117,7 +118,8 @@ func sum(acc uint64, b []byte) uint64 {
 // toSumOrder converts a number from network byte order to the order that sum uses.
 func toSumOrder(v uint16) uint64 { return uint64(bits.ReverseBytes16(v)) }
 
-// fold returns the sixteen-bit sum in network order.
+// fold returns the sixteen-bit sum in network order. The result is 0xffff if the summed bytes include a correct
+// checksum.
 func fold(acc uint64) uint16 {
 	acc = acc>>32 + acc&0xffffffff
 	acc = acc>>32 + acc&0xffffffff

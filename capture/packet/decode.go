@@ -6,9 +6,11 @@ import (
 	"time"
 )
 
-// Decode overwrites p with the contents of one frame. p refers to data, without copying it, until the next Decode. It
-// returns EventNone if all supported layers were decoded, and otherwise the event that stopped decoding. In that case
-// Kind shows how far it got, and no fields of the layers inside the malformed one are set.
+// Decode overwrites p with the contents of one frame. p refers to data, without copying it, until the next Decode.
+//
+// An Event is a malformation or anomaly that decoding finds. Decode returns EventNone if all supported layers were
+// decoded, and otherwise the event that stopped it. In that case p.Kind shows how far it got, and the fields of the
+// layers inside the malformed one are not set.
 func (p *Packet) Decode(at time.Time, data []byte, origLen int, link LinkType) Event {
 	*p = Packet{} // clear in place; a composite literal with values would be built in a temporary and copied
 	p.Time = at
@@ -88,8 +90,8 @@ func (p *Packet) decodeIPv4(b []byte) Event {
 		totalLen = len(b)
 	}
 	if totalLen < headerLen {
-		// Segmentation offload can leave the length at zero. Remember where the header is, so that the packet can be
-		// decoded again with useFrameLen set.
+		// Otherwise a zero length is an error. For TCP it may still be due to offload, so remember where the header is.
+		// The packet can then be decoded again with useFrameLen set.
 		if totalLen == 0 && Proto(b[9]) == ProtoTCP {
 			p.recordZeroLength(b)
 		}
@@ -122,6 +124,7 @@ func (p *Packet) decodeIPv4(b []byte) Event {
 			return p.Invalid
 		}
 	}
+	// The transport layer of a fragment is decoded only after reassembly.
 	if p.Fragment {
 		return EventNone
 	}
@@ -148,7 +151,7 @@ func (p *Packet) decodeTransport() Event {
 		}
 		return p.decodeICMPv6(b)
 	}
-	switch p.Proto { // these protocols have no decoded application layer
+	switch p.Proto { // for these protocols, only the ports, if any, and the payload are located
 	case ProtoSCTP:
 		if len(b) < sctpHeaderBytes {
 			return p.fail(EventSCTPTooSmall)

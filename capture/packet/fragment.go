@@ -11,7 +11,7 @@ type DefragLimits struct {
 	TrackersMax  int           // packets in reassembly at once, 4096; the oldest is evicted
 	BytesMax     int           // total bytes buffered, 32 MiB; the oldest packet is evicted
 	FragmentsMax int           // fragments per packet, 8192 (65 535 bytes in units of 8); later ones are ignored
-	Timeout      time.Duration // packet time to wait for the next fragment, 60 s
+	Timeout      time.Duration // wait for the next fragment, by packet timestamps, 60 s
 }
 
 func (l *DefragLimits) setDefaults() {
@@ -38,7 +38,7 @@ type DefragStats struct {
 type Defragmenter struct {
 	limits         DefragLimits
 	trackers       map[fragKey]*fragTracker
-	oldest, newest *fragTracker // least and most recently used
+	oldest, newest *fragTracker // the least and the most recently used tracker
 	spare          *fragTracker // one spare, so that steady traffic does not allocate trackers
 	clock          Clock
 	age            time.Duration // monotonic packet time, as last read from clock
@@ -55,8 +55,11 @@ type fragKey struct {
 }
 
 // fragTracker holds the fragments of one packet. A fragment is deliverable if it will reach the host: its header is
-// acceptable and its TTL is not too low (see ExpiresInTransit). A packet that is complete only with undeliverable
-// fragments is dubious.
+// acceptable and its TTL is not too low. ExpiresInTransit(ttl, usual) decides the latter, by comparing the fragment's
+// TTL with one that is usual for the sender.
+//
+// A packet that is complete only with undeliverable fragments is dubious. It is returned once, and its tracker is kept.
+// The packet is returned again if deliverable fragments later cover all of it.
 type fragTracker struct {
 	key                   fragKey
 	next, prev            *fragTracker
@@ -73,7 +76,7 @@ type fragTracker struct {
 	proto                 Proto
 	haveFirst             bool
 	maxTTL                uint8 // highest TTL among the fragments
-	lastFragmentTTL       uint8 // TTL of the fragment that set total
+	lastFragmentTTL       uint8 // TTL of the fragment that set totalLength
 	extHeaders            uint16
 	events                EventSet
 }
@@ -181,6 +184,7 @@ func (d *Defragmenter) trackerFor(p *Packet) *fragTracker {
 		if t == nil {
 			t = &fragTracker{}
 		}
+		// Reuse the buffers of the spare tracker.
 		*t = fragTracker{key: k, totalLength: -1, data: t.data[:0], parts: t.parts[:0], header: t.header[:0]}
 		d.bytes += cap(t.data)
 		d.trackers[k] = t
@@ -201,12 +205,13 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bufferedBytes *in
 	if p.DroppedByHosts() {
 		ttl = 0
 	}
+	// The highest TTL serves as the usual one, so a higher TTL can make earlier fragments undeliverable.
 	if ttl > t.maxTTL {
 		t.maxTTL = ttl
 		t.recomputeDeliverable()
 	}
-	// The fragment without the more-fragments flag gives the total length. If a second such fragment arrives, it
-	// replaces the total only if the first one will not reach the host.
+	// The fragment without the more-fragments flag gives the total length. A second such fragment replaces that length
+	// only if, compared with its own TTL, the TTL of the first is too low to reach the host.
 	if !p.MoreFrags {
 		switch {
 		case t.totalLength < 0 || ExpiresInTransit(t.lastFragmentTTL, ttl):
@@ -243,6 +248,7 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bufferedBytes *in
 }
 
 // isComplete reports whether every byte has arrived. Hosts do not accept a packet that has fragments beyond its end.
+// The bytes must therefore be contiguous up to the end of every deliverable fragment, even beyond the total length.
 func (t *fragTracker) isComplete() bool {
 	return t.totalLength >= 0 && t.haveFirst && t.contiguous >= max(t.totalLength, t.deliverableEnd)
 }
@@ -264,6 +270,7 @@ func (d *Defragmenter) rebuild(t *fragTracker, p *Packet) {
 		h = h[:ipLengthMax]
 		d.out = h
 	}
+	// Bytes 2 and 3 are the total length.
 	binary.BigEndian.PutUint16(h[2:], uint16(len(h)))
 	// Clear the more-fragments flag and the fragment offset (bytes 6 and 7), then recompute the header checksum (bytes
 	// 10 and 11).
@@ -271,6 +278,7 @@ func (d *Defragmenter) rebuild(t *fragTracker, p *Packet) {
 	h[7] = 0
 	h[10] = 0
 	h[11] = 0
+	// sum adds the header's 16-bit words, starting from 0, and fold adds the carries back in (RFC 1071).
 	binary.BigEndian.PutUint16(h[10:], ^fold(sum(0, h[:len(t.header)])))
 }
 

@@ -49,11 +49,12 @@ func (p *Packet) decodeIPv6(b []byte) Event {
 		return p.fail(EventIPv6Truncated)
 	}
 	if payloadLen == 0 && (len(b) > ipLengthMax+ipv6HeaderBytes || p.useFrameLen) {
-		// This is an offloaded segment whose length is not in the header.
+		// The length is zero because of segmentation offload, so take it from the frame. Either the frame is too large
+		// for the length field, or the caller has set useFrameLen to ask for that.
 		payloadLen = len(b) - ipv6HeaderBytes
 	} else if payloadLen == 0 && Proto(b[6]) == ProtoTCP {
-		// Segmentation offload can leave the length at zero. Remember where the header is, so that the packet can be
-		// decoded again with useFrameLen set.
+		// Segmentation offload may have left the length at zero in this smaller frame too. Remember where the header
+		// is, so that UseFrameLength can decode the packet again with the frame's length.
 		p.recordZeroLength(b)
 	}
 	firstWord := binary.BigEndian.Uint32(b)
@@ -155,7 +156,7 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 	return p.fail(EventIPv6ExtTooMany)
 }
 
-// markExtension sets bit in p.ExtHdrs, and records the event duplicate if it was already set.
+// markExtension sets bit in p.ExtHdrs, and records duplicateEvent if the bit was already set.
 func (p *Packet) markExtension(bit uint16, duplicateEvent Event) {
 	if p.ExtHdrs&bit != 0 {
 		p.Events.Add(duplicateEvent)
@@ -163,8 +164,8 @@ func (p *Packet) markExtension(bit uint16, duplicateEvent Event) {
 	p.ExtHdrs |= bit
 }
 
-// checkExtension validates the extension header h, whose type is next. It sets p.Dubious if hosts would drop the
-// packet.
+// checkExtension validates the extension header h, which has the type headerType. It sets p.Dubious if hosts would drop
+// the packet. Ordinary hosts are assumed to drop mobility, HIP and Shim6 headers.
 func (p *Packet) checkExtension(headerType byte, h []byte) {
 	switch headerType {
 	case nextHopByHop:
@@ -183,7 +184,8 @@ func (p *Packet) checkExtension(headerType byte, h []byte) {
 		const segmentRouting = 4
 		routingType := h[2]
 		segmentsLeft := h[3]
-		// Hosts drop the packet if segments are left, or if it uses segment routing, in which they take no part.
+		// An end host drops the packet if segments are left, because it does not forward. It also drops a segment
+		// routing header, because ordinary hosts do not enable segment routing.
 		p.Dubious = p.Dubious || segmentsLeft != 0 || routingType == segmentRouting
 		if routingType == 0 {
 			p.Events.Add(EventIPv6RHType0)
@@ -197,9 +199,9 @@ func (p *Packet) checkExtension(headerType byte, h []byte) {
 	}
 }
 
-// checkOptions validates the options of a hop-by-hop or destination header. It records unknown for an unknown option,
-// and onlyPadding if the header holds nothing but padding. The top two bits of an option's type specify what a host
-// does if it does not know the option: it drops the packet unless both are zero.
+// checkOptions validates the options of a hop-by-hop or destination header. It records unknownEvent for an unknown
+// option, and onlyPaddingEvent if the header holds nothing but padding. The top two bits of an option's type specify
+// what a host does if it does not know the option: it drops the packet unless both are zero.
 func (p *Packet) checkOptions(b []byte, unknownEvent, onlyPaddingEvent Event) {
 	const (
 		optionPad1   = 0

@@ -28,6 +28,7 @@ const (
 )
 
 const (
+	// mplsLabelsMax limits the labels in an MPLS stack. The other constants are PPP protocol numbers.
 	mplsLabelsMax = 16
 	pppIPv4       = 0x0021
 	pppIPv6       = 0x0057
@@ -80,6 +81,7 @@ func (l LinkType) Supported() bool {
 	return false
 }
 
+// decodeLink decodes a frame according to its link type.
 func (p *Packet) decodeLink(b []byte) Event {
 	switch p.Link {
 	case LinkEthernet:
@@ -104,6 +106,9 @@ func (p *Packet) decodeLink(b []byte) Event {
 	return p.fail(EventLinkUnsupported)
 }
 
+// decodeEthernet decodes an Ethernet frame. Like the other decode methods, it returns the Event (a decoding anomaly)
+// that made the rest of the packet unreadable, or EventNone. p.fail records and returns such an event. An anomaly that
+// leaves the packet valid is only added to p.Events.
 func (p *Packet) decodeEthernet(b []byte) Event {
 	if len(b) < ethernetHeaderBytes {
 		return p.fail(EventEthernetTooSmall)
@@ -127,6 +132,7 @@ func (p *Packet) decodeEtherType(t uint16, b []byte) Event {
 			if len(b) < 4 {
 				return p.fail(EventVLANTooSmall)
 			}
+			// p.VLAN is a fixed array of VLAN IDs, and p.VLANs counts those in use.
 			if p.VLANs == len(p.VLAN) {
 				return p.fail(EventVLANTooManyLayers)
 			}
@@ -140,7 +146,8 @@ func (p *Packet) decodeEtherType(t uint16, b []byte) Event {
 	}
 }
 
-// decodeOther decodes the less common headers that can occur between Ethernet and IP.
+// decodeOther decodes the less common headers that can occur between Ethernet and IP. An E-Tag or MACsec header that is
+// too short, and a MACsec payload that is unreadable, are treated like an unknown EtherType.
 func (p *Packet) decodeOther(t uint16, b []byte) Event {
 	switch t {
 	case EtherTypePPPoES:
@@ -194,7 +201,7 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 		return p.followEtherType(b, 6, EventEthernetUnknownType)
 	}
 	// Frames with an 802.3 length field (LLC), LLDP and the like carry no IP, but are not malformed. After a VLAN tag,
-	// however, the rule language treats an unknown type as an error.
+	// however, an unknown type is an error, because detection rules expect that event.
 	p.Events.Add(EventEthernetUnknownType)
 	if p.VLANs > 0 {
 		return p.fail(EventVLANUnknownType)
@@ -206,9 +213,10 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 // link-layer header or EtherType. Packet.shims counts them.
 const shimsMax = 4
 
-// followEtherType continues decoding with the EtherType at offset off, unless shimsMax is exceeded. If that EtherType
-// is not recognized, decoding fails with the event unknown. The exception is EventEthernetUnknownType, which is
-// recorded without being a failure.
+// followEtherType continues decoding after a shim, with the EtherType at offset off. It fails if shimsMax is exceeded.
+//
+// unknownTypeEvent is the event with which decoding fails if that EtherType is not recognized. If it is
+// EventEthernetUnknownType, the event is only recorded, as for a frame without a shim.
 func (p *Packet) followEtherType(b []byte, off int, unknownTypeEvent Event) Event {
 	p.shims++
 	if p.shims > shimsMax {
@@ -265,6 +273,8 @@ func (p *Packet) decodeRaw(b []byte) Event {
 	return p.fail(EventRawInvalidVersion)
 }
 
+// decodeSLL decodes a Linux cooked header of 16 bytes. It has the length of the link-layer address at offset 4, the
+// address at 6, and the EtherType at 14.
 func (p *Packet) decodeSLL(b []byte) Event {
 	if len(b) < 16 {
 		return p.fail(EventSLLTooSmall)
@@ -361,7 +371,7 @@ func (p *Packet) decodePPPProto(b []byte, inPPPoE bool) Event {
 		return EventNone
 	}
 	if proto >= 0x4000 && proto&1 == 1 { // RFC 1661 2: control protocols such as LCP
-		if !inPPPoE { // every PPPoE session begins with them
+		if !inPPPoE { // not an anomaly in PPPoE, where every session begins with control protocols
 			p.Events.Add(EventPPPUnsupported)
 		}
 		return EventNone
@@ -396,7 +406,7 @@ func (p *Packet) decodePPPoEDiscovery(b []byte) Event {
 		return p.fail(EventPPPoETooSmall)
 	}
 	switch b[1] {
-	case 0x07, 0x09, 0x19, 0x65, 0xa7: // PADO, PADI, PADR, PADS, PADT
+	case 0x07, 0x09, 0x19, 0x65, 0xa7: // valid codes: PADO, PADI, PADR, PADS, PADT
 	default:
 		return p.fail(EventPPPoEWrongCode)
 	}
@@ -420,6 +430,7 @@ func (p *Packet) decodePPPoEDiscovery(b []byte) Event {
 	return EventNone
 }
 
+// decodeCHDLC decodes a Cisco HDLC header: an address byte, a control byte and an EtherType.
 func (p *Packet) decodeCHDLC(b []byte) Event {
 	if len(b) < 4 {
 		return p.fail(EventCHDLCTooSmall)
@@ -439,7 +450,8 @@ func (p *Packet) decodeNSH(b []byte) Event {
 		return EventNone
 	}
 	headerLen := int(head&0x3f) * 4
-	// Metadata type 1 has a fixed length and type 2 a variable one.
+	// The first 8 bytes are followed by metadata. With metadata type 1, the header has 24 bytes in all. With type 2,
+	// its length is variable.
 	metadataType := b[2] & 0x0f
 	nextProto := b[3]
 	switch {

@@ -108,8 +108,8 @@ func (p *Packet) decodeIPv4Options() {
 	}
 }
 
-// isMalformedIPOpt reports whether an option violates RFC 791. Routes need complete slots, and routes and timestamps
-// need a pointer (the third byte) that is within the option or just past its end.
+// isMalformedIPOpt reports whether an option violates RFC 791. A route option must consist of whole address slots.
+// Route and timestamp options have a pointer, their third byte, which must point into the option or just past its end.
 func isMalformedIPOpt(optType byte, option []byte) bool {
 	switch optType {
 	case 7, 131, 137: // record route, and loose and strict source route

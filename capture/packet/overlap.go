@@ -2,15 +2,21 @@ package packet
 
 import "sort"
 
-// fragPart is the byte range that one fragment contributed to a packet.
+// fragPart is the byte range that one IP fragment contributed to a reassembled packet.
+//
+// An attacker may send fragments that the sensor sees but the host does not, by giving them a low TTL.
+// ExpiresInTransit(ttl, usual) reports whether a fragment with the first TTL will expire before the host, given that
+// the second TTL is usual for its sender. In this file, the usual TTL is either that of a competing fragment or
+// t.maxTTL, the highest TTL among the packet's fragments.
 type fragPart struct {
 	start, end int
-	ttl        uint8 // 0 if hosts drop the fragment
+	ttl        uint8 // the fragment's TTL, or 0 if hosts drop the fragment because of its header
 }
 
-// mergeFragment copies a fragment's bytes wherever no stored fragment takes precedence. A fragment whose TTL is too low
-// to reach the host (see ExpiresInTransit) always loses. Otherwise the fragment that starts first wins, as on BSD. IPv4
-// follows Windows instead, where a stored fragment that starts later can win too; see the package comment.
+// mergeFragment copies the payload of fragment p to t.data[start:end], except where a stored part wins against it.
+//
+// A fragment that will expire in transit always loses. Otherwise, for IPv6, the fragment that starts first wins, as on
+// BSD. IPv4 follows Windows, where a stored part that starts later can win too.
 func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	// Find the first part that starts after the fragment's start, and then step back over the earlier parts that may be
 	// long enough to reach it.
@@ -18,7 +24,7 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	for first > 0 && t.parts[first-1].start+t.longestPart > start {
 		first--
 	}
-	// Find t.parts[first:last], the parts that may overlap the fragment. overlapEnd is the highest end of those that
+	// Find t.parts[first:limit], the parts that may overlap the fragment. overlapEnd is the highest end of those that
 	// do. coveredEnd is how far they cover the fragment without a gap, not counting parts that lose to it because of
 	// their TTL.
 	limit := first
@@ -36,7 +42,7 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 		t.events.Add(eventForIPVersion(p, EventIPv4FragOverlap, EventIPv6FragOverlap))
 	}
 	if end <= t.contiguous && end <= coveredEnd {
-		return // all of its bytes have already arrived in order
+		return // All of its bytes have already arrived. t.contiguous is the number of bytes received without a gap from the start of the packet.
 	}
 	// Copy the fragment's bytes into the gaps between the stored parts that win against it. copyFrom is the first
 	// offset that has been neither copied nor skipped. newPartStart is the start that will be recorded for the
@@ -58,8 +64,9 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 			keepOld = false
 		case p.IPVersion == 6:
 			keepOld = oldStartsFirst
-		// For IPv4, the first overlapping part also wins if it starts later but does not end before the new fragment
-		// does. If it starts no later than the fragment, the fragment is recorded as starting where that part ends.
+		// For IPv4, the first overlapping part wins if it starts no later than the fragment. The fragment is then
+		// recorded as starting where that part ends. The part also wins if it starts later but reaches at least to the
+		// fragment's end.
 		case !pastFirstOverlap:
 			pastFirstOverlap = true
 			keepOld = oldStartsFirst || end <= old.end
@@ -93,7 +100,7 @@ func (t *fragTracker) insertPart(part fragPart) {
 	copy(t.parts[at+1:], t.parts[at:])
 	t.parts[at] = part
 	if part.start <= t.contiguous && part.end > t.contiguous {
-		// With a usual TTL of 0, no part is skipped.
+		// Passing 0 as the usual TTL makes every part count, whatever its TTL.
 		t.contiguous = t.contiguousEnd(at, t.contiguous, 0)
 	}
 	if part.start <= t.deliverableContiguous && part.end > t.deliverableContiguous {
@@ -127,7 +134,7 @@ func (t *fragTracker) contiguousEnd(at, pos int, usualTTL uint8) int {
 }
 
 // isDubious reports whether some of the packet's bytes, or its length, came only from fragments that will not reach the
-// host.
+// host. t.total is the packet's payload length, and t.lastFragmentTTL is the TTL of the fragment that gave that length.
 func (t *fragTracker) isDubious() bool {
 	return t.deliverableContiguous < t.totalLength || ExpiresInTransit(t.lastFragmentTTL, t.maxTTL)
 }

@@ -28,7 +28,8 @@ const (
 )
 
 // DecodeInner decodes the packet that p carries in a tunnel into inner, and reports whether p is a supported tunnel.
-// inner refers to the same bytes as p. For a malformed inner packet it still returns true, with inner.Invalid set.
+// inner refers to the same bytes as p. For a malformed inner packet it still returns true, with inner.Invalid set. A
+// malformed tunnel header may be recorded in p.Events, the packet's decoding anomalies.
 func (p *Packet) DecodeInner(inner *Packet) bool {
 	switch {
 	case p.Fragment || p.Invalid != EventNone:
@@ -66,6 +67,8 @@ func (p *Packet) enterTunnel(inner *Packet, etherType uint16, b []byte) bool {
 	}
 	inner.inherit(p, b)
 	inner.Depth = p.Depth + 1
+	// inherit has reset inner and copied the link layer and the tunnel fields from p. The outer VLAN tags do not apply
+	// to the inner packet.
 	inner.VLAN = [3]uint16{}
 	inner.VLANs = 0
 	inner.Proto = 0
@@ -314,9 +317,9 @@ func (p *Packet) decodeAH(inner *Packet) bool {
 	return p.decodeIPsecPayload(inner, Proto(b[0]), b[n:])
 }
 
-// decodeClearESP decodes ESP with null encryption (RFC 2410). No field indicates null encryption, so it tries the usual
-// lengths of the integrity check value. The trailer must fit, and the payload must be of the protocol that the trailer
-// names.
+// decodeClearESP decodes ESP with null encryption (RFC 2410). No header field indicates null encryption, or gives the
+// length of the integrity check value (ICV) at the end of the packet. decodeClearESP therefore tries the usual ICV
+// lengths. It accepts the first one that yields a plausible trailer and a valid inner IP packet.
 func (p *Packet) decodeClearESP(inner *Packet) bool {
 	b := p.IPPayload
 	for _, icvLen := range [...]int{12, 16, 0, 32} {

@@ -15,7 +15,11 @@ const (
 )
 
 // decodeOverUDP decodes UDP tunnels into inner, and reports whether p is one. It recognizes them by the destination
-// port, and Teredo by either port. Here EtherTypeTEB stands for a whole Ethernet frame.
+// port, and Teredo by either port.
+//
+// The decoders in this file pass the tunnel's payload to one of three methods. enterTunnel decodes it into inner.
+// enterVNI does the same for a tunnel with a virtual network identifier (VNI). tryEnterTunnel succeeds only if the
+// payload holds a valid IP packet. The type EtherTypeTEB stands for a whole Ethernet frame.
 func (p *Packet) decodeOverUDP(inner *Packet) bool {
 	b := p.Payload
 	switch p.DstPort {
@@ -204,7 +208,8 @@ func (p *Packet) decodeTeredo(inner *Packet) bool {
 		authFixedBytes = 13 // the indicator, two lengths, the nonce and the confirmation
 		originBytes    = 8
 	)
-	// Skip the authentication header. Bytes 2 and 3 are the lengths of its client identifier and its value.
+	// Skip the authentication header, which begins with the bytes 0, 1. Bytes 2 and 3 are the lengths of its client
+	// identifier and its value.
 	if len(b) > authFixedBytes && b[0] == 0 && b[1] == 1 {
 		n := authFixedBytes + int(b[2]) + int(b[3])
 		if n > len(b) {
@@ -212,7 +217,7 @@ func (p *Packet) decodeTeredo(inner *Packet) bool {
 		}
 		b = b[n:]
 	}
-	// Skip the origin indication.
+	// Skip the origin indication, which begins with the bytes 0, 0.
 	if len(b) > originBytes && b[0] == 0 && b[1] == 0 {
 		b = b[originBytes:]
 	}
