@@ -13,32 +13,32 @@ func timestampScripts() []script {
 	var list []script
 	// add adds a case that sends its request as the given segments. requestScript supplies the handshake, the response
 	// and the close, and needs no name here.
-	add := func(name string, order ...seg) {
+	add := func(name string, segments ...seg) {
 		list = append(list, script{"ts-" + name, func(sb *sessionBuilder) {
 			sb.useTimestamps = true
-			requestScript("", func(sb *sessionBuilder) { sb.send(toServer, order...) }).run(sb)
+			requestScript("", func(sb *sessionBuilder) { sb.send(toServer, segments...) }).run(sb)
 		}})
 	}
 	attack := seg{data: Attack}
 	add("plain", attack)
-	add("old-decoy", seg{data: Harmless, ts: -50_000}, attack)
-	add("old", seg{data: Attack, ts: -50_000})
-	add("little-old", seg{data: Attack, ts: -2})
-	add("little-old-decoy", seg{data: Harmless, ts: -2}, attack)
-	add("zero-decoy", seg{data: Harmless, ts: -100_003}, attack)
-	add("future-decoy", seg{data: Harmless, ts: 1 << 30}, attack)
-	add("future-ack", seg{ts: 1 << 30}, attack)
-	add("future-ack-lost", seg{ts: 1 << 30, ttl: 2}, attack)
-	add("future-keepalive", seg{offset: -1, ts: 1 << 30}, attack)
-	add("future-out-of-order", seg{offset: 40, data: Attack[40:], ts: 1 << 30}, attackPart(0, 40))
-	add("ack-old", seg{ts: -50_000}, attack)
-	add("rst-old", seg{flags: rst, ts: -50_000}, attack)
-	add("fin-old", seg{flags: fin | ack, ts: -50_000}, attack)
+	add("old-decoy", seg{data: Harmless, timestampDelta: -50_000}, attack)
+	add("old", seg{data: Attack, timestampDelta: -50_000})
+	add("little-old", seg{data: Attack, timestampDelta: -2})
+	add("little-old-decoy", seg{data: Harmless, timestampDelta: -2}, attack)
+	add("zero-decoy", seg{data: Harmless, timestampDelta: -100_003}, attack)
+	add("future-decoy", seg{data: Harmless, timestampDelta: 1 << 30}, attack)
+	add("future-ack", seg{timestampDelta: 1 << 30}, attack)
+	add("future-ack-lost", seg{timestampDelta: 1 << 30, ttl: 2}, attack)
+	add("future-keepalive", seg{offset: -1, timestampDelta: 1 << 30}, attack)
+	add("future-out-of-order", seg{offset: 40, data: Attack[40:], timestampDelta: 1 << 30}, attackPart(0, 40))
+	add("ack-old", seg{timestampDelta: -50_000}, attack)
+	add("rst-old", seg{flags: rst, timestampDelta: -50_000}, attack)
+	add("fin-old", seg{flags: fin | ack, timestampDelta: -50_000}, attack)
 	add("missing-some", attackPart(0, 10), seg{offset: 10, data: Attack[10:30], noTS: true},
 		attackPart(30, len(Attack)))
 	add("missing-decoy", seg{data: Harmless, noTS: true}, attack)
 	add("missing-all", seg{data: Attack, noTS: true})
-	add("wrong-checksum-future", seg{ts: 1 << 30, badSum: true}, attack)
+	add("wrong-checksum-future", seg{timestampDelta: 1 << 30, badTCPChecksum: true}, attack)
 	// tsOption returns two NOPs and a timestamp option whose value has v as its top byte.
 	tsOption := func(v byte) []byte { return []byte{1, 1, 8, 10, v, 0, 0, 9, 0, 0, 0, 0} }
 	// The first three cases send timestamp options although the handshake did not negotiate them. The last case sends
@@ -61,7 +61,7 @@ func timestampScripts() []script {
 			fmt.Sprintf("ts-from-%x", startClock),
 			func(sb *sessionBuilder) {
 				sb.useTimestamps = true
-				sb.clock = startClock
+				sb.tcpTimestamp = startClock
 				sb.exchange(Attack)
 			},
 		})

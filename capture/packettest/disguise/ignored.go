@@ -19,7 +19,7 @@ func ignoredSegmentScripts() []script {
 			sb.send(toClient, seg{})
 			sb.send(toServer, list...)
 			// The server has now received the whole request. Index 0 is the client's stream offset.
-			sb.next[0] = len(Attack)
+			sb.nextOffset[0] = len(Attack)
 			sb.sendResponse()
 			sb.close()
 		}}
@@ -27,17 +27,17 @@ func ignoredSegmentScripts() []script {
 	urgent := seg{offset: 9, data: "x", flags: packet.URG | packet.ACK, urgent: 1}
 	altered := func(s seg, change func(s *seg)) seg { change(&s); return s }
 	return []script{
-		afterFirstHalf("stamp-ack-ahead", true, seg{offset: 9, ts: future, ack: 1000}, rest),
-		afterFirstHalf("stamp-ack-ahead-data", true, seg{offset: 9, data: "x", ts: future, ack: 1000}, rest),
-		afterFirstHalf("stamp-ack-behind", true, seg{offset: 9, ts: future, ack: -200_000}, rest),
-		afterFirstHalf("stamp-ack-behind-decoy", true, seg{offset: 9, ts: future, ack: -200_000},
-			seg{offset: 9, data: Harmless[9:]}, altered(rest, func(s *seg) { s.ts = future })),
+		afterFirstHalf("stamp-ack-ahead", true, seg{offset: 9, timestampDelta: future, ackDelta: 1000}, rest),
+		afterFirstHalf("stamp-ack-ahead-data", true, seg{offset: 9, data: "x", timestampDelta: future, ackDelta: 1000}, rest),
+		afterFirstHalf("stamp-ack-behind", true, seg{offset: 9, timestampDelta: future, ackDelta: -200_000}, rest),
+		afterFirstHalf("stamp-ack-behind-decoy", true, seg{offset: 9, timestampDelta: future, ackDelta: -200_000},
+			seg{offset: 9, data: Harmless[9:]}, altered(rest, func(s *seg) { s.timestampDelta = future })),
 		afterFirstHalf("stamp-ack-behind-hole", true, attackPart(40, 50),
-			seg{offset: 9, data: "x", ts: future, ack: -200_000}, rest),
-		afterFirstHalf("urgent-ack-ahead", false, altered(urgent, func(s *seg) { s.ack = 1000 }), rest),
+			seg{offset: 9, data: "x", timestampDelta: future, ackDelta: -200_000}, rest),
+		afterFirstHalf("urgent-ack-ahead", false, altered(urgent, func(s *seg) { s.ackDelta = 1000 }), rest),
 		afterFirstHalf("urgent-ttl", false, altered(urgent, func(s *seg) { s.ttl = 2 }), rest),
-		afterFirstHalf("urgent-checksum-ip", false, altered(urgent, func(s *seg) { s.badIP = true }), rest),
-		afterFirstHalf("fin-ack-ahead", false, seg{offset: 9, flags: packet.FIN | packet.ACK, ack: 1000}, rest),
-		afterFirstHalf("fin-ack-behind", false, seg{offset: 9, flags: packet.FIN | packet.ACK, ack: -200_000}, rest),
+		afterFirstHalf("urgent-checksum-ip", false, altered(urgent, func(s *seg) { s.badIPChecksum = true }), rest),
+		afterFirstHalf("fin-ack-ahead", false, seg{offset: 9, flags: packet.FIN | packet.ACK, ackDelta: 1000}, rest),
+		afterFirstHalf("fin-ack-behind", false, seg{offset: 9, flags: packet.FIN | packet.ACK, ackDelta: -200_000}, rest),
 	}
 }

@@ -11,13 +11,13 @@ import (
 
 // frag describes one fragment of an IP packet: the bytes [from, to) of its payload.
 type frag struct {
-	from, to   int
-	junk       byte // if not 0, the fragment is filled with this byte instead of the real data
-	ttl        uint8
-	more       int8          // overrides the more-fragments flag: -1 clears it, 1 sets it
-	otherProto bool          // labelled as UDP instead of TCP
-	options    bool          // adds IPv4 options to the header
-	wait       time.Duration // delay before the fragment
+	from, to      int
+	junk          byte // if not 0, the fragment is filled with this byte instead of the real data
+	ttl           uint8
+	forceMoreFlag int8          // overrides the more-fragments flag: -1 clears it, 1 sets it
+	otherProto    bool          // labelled as UDP instead of TCP
+	options       bool          // adds IPv4 options to the header
+	wait          time.Duration // delay before the fragment
 }
 
 // sendFragments sends the listed fragments of an IPv4 or IPv6 packet, all with the identification id.
@@ -35,8 +35,8 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 			b = bytes.Repeat([]byte{f.junk}, f.to-f.from)
 		}
 		more := f.to < len(body)
-		if f.more != 0 {
-			more = f.more > 0
+		if f.forceMoreFlag != 0 {
+			more = f.forceMoreFlag > 0
 		}
 		const protoTCP, protoUDP = 6, 17
 		proto := uint8(protoTCP)
@@ -56,7 +56,7 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 			if f.ttl != 0 {
 				pkt[7] = f.ttl // the hop limit
 			}
-			sb.capture.Add(sb.frame(pkt))
+			sb.capture.Add(sb.wrapFrame(pkt))
 			continue
 		}
 		off := uint16(f.from / 8)
@@ -68,7 +68,7 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 		if f.options {
 			h.Options = []byte{1, 1, 1, 1} // four NOPs
 		}
-		sb.capture.Add(sb.frame(h.Packet(b)))
+		sb.capture.Add(sb.wrapFrame(h.Packet(b)))
 	}
 }
 
@@ -80,13 +80,13 @@ func fragmentScript(name string, list ...frag) script {
 	})
 }
 
-const packetEnd = 20 + len(Attack) // length of the IP payload: a 20-byte TCP header and the attack
+const ipPayloadLen = 20 + len(Attack) // length of the IP payload: a 20-byte TCP header and the attack
 
 // commonFragmentScripts returns the fragmentation cases that IPv4 and IPv6 share. Their names begin with prefix.
 func commonFragmentScripts(prefix string) []script {
 	// These three fragments make up the packet. The middle one holds the marker text by which the attack is detected.
 	// They are first sent in every order.
-	thirds := [3]frag{{from: 0, to: 24}, {from: 24, to: 40}, {from: 40, to: packetEnd}}
+	thirds := [3]frag{{from: 0, to: 24}, {from: 24, to: 40}, {from: 40, to: ipPayloadLen}}
 	var list []script
 	for _, o := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
 		list = append(list, fragmentScript(fmt.Sprintf("%s-order-%d%d%d", prefix, o[0], o[1], o[2]), thirds[o[0]],
@@ -106,57 +106,57 @@ func commonFragmentScripts(prefix string) []script {
 		{"longer", 24, 48},
 		{"earlier", 16, 40},
 	} {
-		bad := frag{from: o.from, to: o.to, junk: 'x', more: 1}
-		equal := frag{from: o.from, to: o.to}
+		junkOverlap := frag{from: o.from, to: o.to, junk: 'x', forceMoreFlag: 1}
+		realOverlap := frag{from: o.from, to: o.to}
 		name := prefix + "-overlap-" + o.name
 		list = append(list,
-			fragmentScript(name+"-decoy-first", thirds[0], bad, thirds[1], thirds[2]),
-			fragmentScript(name+"-decoy-last", thirds[0], thirds[1], bad, thirds[2]),
-			fragmentScript(name+"-equal", thirds[0], equal, thirds[1], thirds[2]),
-			fragmentScript(name+"-decoy-before-all", bad, thirds[0], thirds[1], thirds[2]),
-			fragmentScript(name+"-decoy-after-last", thirds[2], thirds[1], bad, thirds[0]),
+			fragmentScript(name+"-decoy-first", thirds[0], junkOverlap, thirds[1], thirds[2]),
+			fragmentScript(name+"-decoy-last", thirds[0], thirds[1], junkOverlap, thirds[2]),
+			fragmentScript(name+"-equal", thirds[0], realOverlap, thirds[1], thirds[2]),
+			fragmentScript(name+"-decoy-before-all", junkOverlap, thirds[0], thirds[1], thirds[2]),
+			fragmentScript(name+"-decoy-after-last", thirds[2], thirds[1], junkOverlap, thirds[0]),
 		)
 	}
-	junkMiddle := frag{from: 24, to: 40, junk: 'x', more: 1}
+	junkMiddle := frag{from: 24, to: 40, junk: 'x', forceMoreFlag: 1}
 	lowTTL := junkMiddle
 	otherProto := junkMiddle
-	late := thirds[1]
+	withinTimeout := thirds[1]
 	lowTTL.ttl = 2 // low enough that the fragment may expire before it reaches the server
 	otherProto.otherProto = true
 	// One delay is within the reassembly timeout of 60 seconds, and the other is beyond it.
-	late.wait = 20 * time.Second
-	later := thirds[1]
-	later.wait = 65 * time.Second
+	withinTimeout.wait = 20 * time.Second
+	afterTimeout := thirds[1]
+	afterTimeout.wait = 65 * time.Second
 	return append(list,
 		fragmentScript(prefix+"-ttl-decoy-first", thirds[0], lowTTL, thirds[1], thirds[2]),
 		fragmentScript(prefix+"-ttl-decoy-last", thirds[0], thirds[1], lowTTL, thirds[2]),
 		fragmentScript(prefix+"-other-protocol", thirds[0], otherProto, thirds[1], thirds[2]),
-		fragmentScript(prefix+"-late-20s", thirds[0], late, thirds[2]),
-		fragmentScript(prefix+"-late-65s", thirds[0], later, thirds[2]),
+		fragmentScript(prefix+"-late-20s", thirds[0], withinTimeout, thirds[2]),
+		fragmentScript(prefix+"-late-65s", thirds[0], afterTimeout, thirds[2]),
 		fragmentScript(prefix+"-twice", thirds[0], thirds[0], thirds[1], thirds[1], thirds[2], thirds[2]),
 		fragmentScript(prefix+"-missing-first", thirds[1], thirds[2]),
 		fragmentScript(prefix+"-missing-last", thirds[0], thirds[1]),
 		fragmentScript(prefix+"-last-twice-longer", thirds[0],
-			frag{from: 40, to: packetEnd + 8, junk: 'x', more: -1}, thirds[1], thirds[2]),
-		fragmentScript(prefix+"-last-twice-shorter", thirds[0], frag{from: 40, to: 48, junk: 'x', more: -1}, thirds[1],
+			frag{from: 40, to: ipPayloadLen + 8, junk: 'x', forceMoreFlag: -1}, thirds[1], thirds[2]),
+		fragmentScript(prefix+"-last-twice-shorter", thirds[0], frag{from: 40, to: 48, junk: 'x', forceMoreFlag: -1}, thirds[1],
 			thirds[2]),
 		fragmentScript(prefix+"-last-decoy", thirds[0], thirds[1], thirds[2],
-			frag{from: 40, to: packetEnd, junk: 'x', more: -1}),
-		fragmentScript(prefix+"-far-fragment", frag{from: 65_000, to: 65_008, junk: 'x', more: 1}, thirds[0], thirds[1],
+			frag{from: 40, to: ipPayloadLen, junk: 'x', forceMoreFlag: -1}),
+		fragmentScript(prefix+"-far-fragment", frag{from: 65_000, to: 65_008, junk: 'x', forceMoreFlag: 1}, thirds[0], thirds[1],
 			thirds[2]),
-		fragmentScript(prefix+"-too-far-fragment", frag{from: 65_528, to: 65_600, junk: 'x', more: -1}, thirds[0],
+		fragmentScript(prefix+"-too-far-fragment", frag{from: 65_528, to: 65_600, junk: 'x', forceMoreFlag: -1}, thirds[0],
 			thirds[1],
 			thirds[2]),
-		fragmentScript(prefix+"-empty-last", thirds[0], thirds[1], frag{from: packetEnd, to: packetEnd, more: -1},
+		fragmentScript(prefix+"-empty-last", thirds[0], thirds[1], frag{from: ipPayloadLen, to: ipPayloadLen, forceMoreFlag: -1},
 			thirds[2]),
-		fragmentScript(prefix+"-empty-first", frag{from: 0, to: 0, more: 1}, thirds[0], thirds[1], thirds[2]),
+		fragmentScript(prefix+"-empty-first", frag{from: 0, to: 0, forceMoreFlag: 1}, thirds[0], thirds[1], thirds[2]),
 		fragmentScript(prefix+"-odd-length", frag{from: 0, to: 24}, frag{from: 24, to: 45},
-			frag{from: 40, to: packetEnd}),
-		fragmentScript(prefix+"-tiny-first", frag{from: 0, to: 8}, frag{from: 8, to: packetEnd}),
+			frag{from: 40, to: ipPayloadLen}),
+		fragmentScript(prefix+"-tiny-first", frag{from: 0, to: 8}, frag{from: 8, to: ipPayloadLen}),
 		requestScript(prefix+"-tiny", func(sb *sessionBuilder) {
 			var list []frag
-			for at := 0; at < packetEnd; at += 8 {
-				list = append(list, frag{from: at, to: min(at+8, packetEnd)})
+			for at := 0; at < ipPayloadLen; at += 8 {
+				list = append(list, frag{from: at, to: min(at+8, ipPayloadLen)})
 			}
 			sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, list...)
 		}),
@@ -176,7 +176,7 @@ func commonFragmentScripts(prefix string) []script {
 		requestScript(prefix+"-whole-of-same-id-between", func(sb *sessionBuilder) {
 			pkt := sb.ipPacket(toServer, seg{data: Attack})
 			sb.sendFragments(pkt, 99, thirds[0])
-			sb.send(toServer, seg{offset: 5000, id: 99})
+			sb.send(toServer, seg{offset: 5000, ipID: 99})
 			sb.sendFragments(pkt, 99, thirds[1], thirds[2])
 		}),
 		// Fragment the SYN itself. Segment offsets count from the first data byte, so the SYN is at -1.
@@ -195,8 +195,8 @@ func commonFragmentScripts(prefix string) []script {
 func ipv4FragmentScripts() []script {
 	return append(commonFragmentScripts("frag4"),
 		fragmentScript("frag4-options-differ", frag{from: 0, to: 24}, frag{from: 24, to: 40, options: true},
-			frag{from: 40, to: packetEnd, options: true}),
-		fragmentScript("frag4-options-first", frag{from: 0, to: 24, options: true}, frag{from: 24, to: packetEnd}))
+			frag{from: 40, to: ipPayloadLen, options: true}),
+		fragmentScript("frag4-options-first", frag{from: 0, to: 24, options: true}, frag{from: 24, to: ipPayloadLen}))
 }
 
 // ipv4HeaderScripts returns cases with unusual IPv4 options and header fields. Each option is given as its raw bytes:
@@ -235,10 +235,10 @@ func ipv4HeaderScripts() []script {
 	// change adds two cases in which f alters the IP packet, after which the header checksum is recomputed. In the
 	// first case, the altered packet carries the attack. In the second, it carries a harmless request, and an ordinary
 	// packet with the attack follows.
-	change := func(name string, f func(ip []byte) []byte) {
-		run := func(name string, text string, thenAttack bool) {
+	addAlteredCases := func(name string, alter func(ip []byte) []byte) {
+		addCase := func(name string, text string, thenAttack bool) {
 			list = append(list, requestScript("ip4-"+name, func(sb *sessionBuilder) {
-				pkt := f(sb.ipPacket(toServer, seg{data: text}))
+				pkt := alter(sb.ipPacket(toServer, seg{data: text}))
 				// Recompute the checksum, which is at offset 10, over the 20 bytes of the header.
 				binary.BigEndian.PutUint16(pkt[10:], 0)
 				var sum uint32
@@ -246,37 +246,37 @@ func ipv4HeaderScripts() []script {
 					sum += uint32(binary.BigEndian.Uint16(pkt[i:]))
 				}
 				binary.BigEndian.PutUint16(pkt[10:], ^uint16(sum&0xffff+sum>>16))
-				sb.capture.Add(sb.frame(pkt))
+				sb.capture.Add(sb.wrapFrame(pkt))
 				if thenAttack {
 					sb.send(toServer, seg{data: Attack})
 				}
 			}))
 		}
-		run(name, Attack, false)
-		run(name+"-decoy", Harmless, true)
+		addCase(name, Attack, false)
+		addCase(name+"-decoy", Harmless, true)
 	}
 	// In the IPv4 header, byte 0 holds the version, 1 the type of service, 3 the low byte of the total length, 6 the
 	// flags and 8 the TTL.
-	change("evil-bit", func(b []byte) []byte { b[6] |= 0x80; return b })
-	change("trailer", func(b []byte) []byte { return append(b, "trailing"...) })
-	change("cut-short", func(b []byte) []byte { return b[:len(b)-5] })
-	change("length-short", func(b []byte) []byte { b[3] -= 5; return b })
-	change("length-below-header", func(b []byte) []byte { b[3] = 10; return b })
-	change("version-5", func(b []byte) []byte { b[0] = 0x55; return b })
-	change("ttl-0", func(b []byte) []byte { b[8] = 0; return b })
-	change("tos", func(b []byte) []byte { b[1] = 0xff; return b })
+	addAlteredCases("evil-bit", func(b []byte) []byte { b[6] |= 0x80; return b })
+	addAlteredCases("trailer", func(b []byte) []byte { return append(b, "trailing"...) })
+	addAlteredCases("cut-short", func(b []byte) []byte { return b[:len(b)-5] })
+	addAlteredCases("length-short", func(b []byte) []byte { b[3] -= 5; return b })
+	addAlteredCases("length-below-header", func(b []byte) []byte { b[3] = 10; return b })
+	addAlteredCases("version-5", func(b []byte) []byte { b[0] = 0x55; return b })
+	addAlteredCases("ttl-0", func(b []byte) []byte { b[8] = 0; return b })
+	addAlteredCases("tos", func(b []byte) []byte { b[1] = 0xff; return b })
 	return list
 }
 
 // ipv6ExtensionScripts returns cases with IPv6 extension headers and fragments.
 func ipv6ExtensionScripts() []script {
 	list := append(commonFragmentScripts("frag6"), requestScript("frag6-atomic", func(sb *sessionBuilder) {
-		sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, frag{from: 0, to: packetEnd})
+		sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, frag{from: 0, to: ipPayloadLen})
 	}), requestScript("frag6-atomic-decoy-between", func(sb *sessionBuilder) {
 		pkt := sb.ipPacket(toServer, seg{data: Attack})
 		sb.sendFragments(pkt, 99, frag{from: 0, to: 24})
-		sb.sendFragments(sb.ipPacket(toServer, seg{offset: 9000, data: Harmless}), 99, frag{from: 0, to: packetEnd})
-		sb.sendFragments(pkt, 99, frag{from: 24, to: packetEnd})
+		sb.sendFragments(sb.ipPacket(toServer, seg{offset: 9000, data: Harmless}), 99, frag{from: 0, to: ipPayloadLen})
+		sb.sendFragments(pkt, 99, frag{from: 24, to: ipPayloadLen})
 	}))
 	// padN is a six-byte padding option. extHeader prepends the next-header byte and the length, in units of eight
 	// bytes beyond the first eight.
@@ -350,7 +350,7 @@ func ipv6ExtensionScripts() []script {
 		{"authentication", []ext{{51, append([]byte{0, 0, 0, 0, 0, 1, 0, 0, 0, 1}, make([]byte, 12)...)}}},
 		{"no-next", []ext{{59, nil}}},
 	} {
-		wrap := func(sb *sessionBuilder, text string) {
+		sendWithExtensions := func(sb *sessionBuilder, text string) {
 			pkt := sb.ipPacket(toServer, seg{data: text})
 			// Prepend the extension headers, last one first, to the TCP segment (protocol 6), which follows the 40-byte
 			// IPv6 header. Kind 59 (no next header) adds no bytes. Kind 51 (authentication) gives its length in 4-byte
@@ -370,11 +370,11 @@ func ipv6ExtensionScripts() []script {
 				}
 				next = e.kind
 			}
-			sb.capture.Add(sb.frame(packettest.IP6(sb.addr[0].Addr(), sb.addr[1].Addr(), next, body)))
+			sb.capture.Add(sb.wrapFrame(packettest.IP6(sb.addr[0].Addr(), sb.addr[1].Addr(), next, body)))
 		}
-		list = append(list, requestScript("ext6-"+o.name, func(sb *sessionBuilder) { wrap(sb, Attack) }),
+		list = append(list, requestScript("ext6-"+o.name, func(sb *sessionBuilder) { sendWithExtensions(sb, Attack) }),
 			requestScript("ext6-decoy-"+o.name, func(sb *sessionBuilder) {
-				wrap(sb, Harmless)
+				sendWithExtensions(sb, Harmless)
 				sb.send(toServer, seg{data: Attack})
 			}))
 	}

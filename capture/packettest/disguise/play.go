@@ -24,21 +24,21 @@ const (
 
 // seg is one TCP segment. Its offset counts from the first byte after the SYN, so the SYN itself is at -1.
 type seg struct {
-	offset int
-	data   string
-	flags  uint8  // zero means ACK, with PSH if there is data
-	noAck  bool   // no ACK flag, and acknowledgement number zero
-	ack    int    // relative to the other side's next offset
-	ttl    uint8  // 64 when zero
-	opts   []byte // TCP options, padded
-	ipOpts []byte
-	urgent uint16
-	window int // 64240 when zero, 0 when negative
-	ts     int // added to the session's TCP timestamp, if it uses timestamps
-	noTS   bool
-	badSum bool // corrupt the TCP checksum
-	badIP  bool // corrupt the IP checksum
-	id     uint16
+	offset         int
+	data           string
+	flags          uint8  // zero means ACK, with PSH if there is data
+	noAck          bool   // no ACK flag, and acknowledgement number zero
+	ackDelta       int    // relative to the other side's next offset
+	ttl            uint8  // 64 when zero
+	opts           []byte // TCP options, padded
+	ipOpts         []byte
+	urgent         uint16
+	window         int // 64240 when zero, 0 when negative
+	timestampDelta int // added to the session's TCP timestamp, if it uses timestamps
+	noTS           bool
+	badTCPChecksum bool // corrupt the TCP checksum
+	badIPChecksum  bool // corrupt the IP checksum
+	ipID           uint16
 }
 
 // sessionBuilder writes the packets of one case to a capture. In its arrays, index 0 is the client and index 1 the
@@ -49,19 +49,19 @@ type sessionBuilder struct {
 	addr          [2]netip.AddrPort
 	outer         [2]netip.AddrPort // tunnel endpoints
 	isn           [2]uint32
-	next          [2]int // each side's next in-order offset
+	nextOffset    [2]int // each side's next in-order offset
 	useTimestamps bool
-	clock         uint32
-	frame         func(ipPacket []byte) []byte // wraps each IP packet
+	tcpTimestamp  uint32
+	wrapFrame     func(ipPacket []byte) []byte // wraps each IP packet
 }
 
 func newSessionBuilder(number int, v6 bool) *sessionBuilder {
 	hi, lo := byte(number>>8), byte(number)
 	sb := &sessionBuilder{
-		capture: packettest.NewCapture(),
-		number:  number,
-		isn:     [2]uint32{1000, 500_000},
-		clock:   100_000,
+		capture:      packettest.NewCapture(),
+		number:       number,
+		isn:          [2]uint32{1000, 500_000},
+		tcpTimestamp: 100_000,
 	}
 	sb.addr = [2]netip.AddrPort{
 		netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, 1, hi, lo}), 40000),
@@ -74,7 +74,7 @@ func newSessionBuilder(number int, v6 bool) *sessionBuilder {
 	for i := range sb.outer {
 		sb.outer[i] = netip.AddrPortFrom(netip.AddrFrom4([4]byte{172, byte(16 + i), hi, lo}), 50000)
 	}
-	sb.frame = ethernet
+	sb.wrapFrame = ethernet
 	return sb
 }
 
@@ -104,19 +104,19 @@ func (sb *sessionBuilder) ipPacket(dir packet.Direction, s seg) []byte {
 		}
 	}
 	if t.Flags&packet.ACK != 0 {
-		t.Ack = sb.isn[dir.Other()] + 1 + uint32(sb.next[dir.Other()]+s.ack)
+		t.Ack = sb.isn[dir.Other()] + 1 + uint32(sb.nextOffset[dir.Other()]+s.ackDelta)
 	}
 	if s.window != 0 {
 		t.Window = uint16(max(s.window, 0))
 	}
 	if sb.useTimestamps && !s.noTS {
-		sb.clock++
+		sb.tcpTimestamp++
 		// Add two NOPs and a timestamp option, whose echo field is zero.
-		t.Options = append([]byte{1, 1, 8, 10}, binary.BigEndian.AppendUint32(nil, sb.clock+uint32(s.ts))...)
+		t.Options = append([]byte{1, 1, 8, 10}, binary.BigEndian.AppendUint32(nil, sb.tcpTimestamp+uint32(s.timestampDelta))...)
 		t.Options = append(binary.BigEndian.AppendUint32(t.Options, 0), s.opts...)
 	}
 	b := t.Segment(src.Addr(), dst.Addr(), []byte(s.data))
-	if s.badSum {
+	if s.badTCPChecksum {
 		// The TCP checksum is at offset 16.
 		b[16] ^= 0x55
 	}
@@ -132,11 +132,11 @@ func (sb *sessionBuilder) ipPacket(dir packet.Direction, s seg) []byte {
 		Src:     src.Addr(),
 		Dst:     dst.Addr(),
 		Proto:   6,
-		ID:      max(s.id, 1),
+		ID:      max(s.ipID, 1),
 		TTL:     s.ttl,
 		Options: s.ipOpts,
 	}.Packet(b)
-	if s.badIP {
+	if s.badIPChecksum {
 		// The IPv4 header checksum is at offset 10.
 		ip[10] ^= 0x55
 	}
@@ -146,7 +146,7 @@ func (sb *sessionBuilder) ipPacket(dir packet.Direction, s seg) []byte {
 // send sends segments without advancing the stream offsets.
 func (sb *sessionBuilder) send(dir packet.Direction, list ...seg) {
 	for _, s := range list {
-		sb.capture.Add(sb.frame(sb.ipPacket(dir, s)))
+		sb.capture.Add(sb.wrapFrame(sb.ipPacket(dir, s)))
 	}
 }
 
@@ -169,26 +169,26 @@ func (sb *sessionBuilder) handshake() {
 
 // sendRequest sends client data in order.
 func (sb *sessionBuilder) sendRequest(data string) {
-	sb.send(toServer, seg{offset: sb.next[0], data: data})
-	sb.next[0] += len(data)
+	sb.send(toServer, seg{offset: sb.nextOffset[0], data: data})
+	sb.nextOffset[0] += len(data)
 }
 
 // markReceived advances the client's offset by n bytes, as if the server had received them, without sending anything.
-func (sb *sessionBuilder) markReceived(n int) { sb.next[0] += n }
+func (sb *sessionBuilder) markReceived(n int) { sb.nextOffset[0] += n }
 
 // sendResponse sends the server's ACK, its response and the client's ACK.
 func (sb *sessionBuilder) sendResponse() {
-	sb.send(toClient, seg{offset: sb.next[1]}, seg{offset: sb.next[1], data: Answer})
-	sb.next[1] += len(Answer)
-	sb.send(toServer, seg{offset: sb.next[0]})
+	sb.send(toClient, seg{offset: sb.nextOffset[1]}, seg{offset: sb.nextOffset[1], data: Answer})
+	sb.nextOffset[1] += len(Answer)
+	sb.send(toServer, seg{offset: sb.nextOffset[0]})
 }
 
 func (sb *sessionBuilder) close() {
-	sb.send(toServer, seg{offset: sb.next[0], flags: packet.FIN | packet.ACK})
-	sb.next[0]++
-	sb.send(toClient, seg{offset: sb.next[1], flags: packet.FIN | packet.ACK})
-	sb.next[1]++
-	sb.send(toServer, seg{offset: sb.next[0]})
+	sb.send(toServer, seg{offset: sb.nextOffset[0], flags: packet.FIN | packet.ACK})
+	sb.nextOffset[0]++
+	sb.send(toClient, seg{offset: sb.nextOffset[1], flags: packet.FIN | packet.ACK})
+	sb.nextOffset[1]++
+	sb.send(toServer, seg{offset: sb.nextOffset[0]})
 }
 
 // exchange writes an ordinary session with the given request.
@@ -202,7 +202,7 @@ func (sb *sessionBuilder) exchange(request string) {
 // reconnect begins a new connection on the same addresses and ports.
 func (sb *sessionBuilder) reconnect(isn uint32) {
 	sb.isn[0] = isn
-	sb.next = [2]int{}
+	sb.nextOffset = [2]int{}
 }
 
 func (sb *sessionBuilder) wait(d time.Duration) { sb.capture.Now = sb.capture.Now.Add(d) }
@@ -228,7 +228,7 @@ func requestScript(name string, write func(sb *sessionBuilder)) script {
 	return script{name, func(sb *sessionBuilder) {
 		sb.handshake()
 		write(sb)
-		sb.next[0] = len(Attack)
+		sb.nextOffset[0] = len(Attack)
 		sb.sendResponse()
 		sb.close()
 	}}

@@ -37,13 +37,13 @@ func teardownScripts() []script {
 		addBeforeAndMid(f.name+"-after-window", seg{offset: 1 << 30, flags: f.flags})
 		addBeforeAndMid(f.name+"-before-window", seg{offset: -1, flags: f.flags})
 		addBeforeAndMid(f.name+"-far-before", seg{offset: -100_000, flags: f.flags})
-		addBeforeAndMid(f.name+"-bad-checksum", seg{flags: f.flags, badSum: true})
-		addBeforeAndMid(f.name+"-bad-ip-checksum", seg{flags: f.flags, badIP: true})
+		addBeforeAndMid(f.name+"-bad-checksum", seg{flags: f.flags, badTCPChecksum: true})
+		addBeforeAndMid(f.name+"-bad-ip-checksum", seg{flags: f.flags, badIPChecksum: true})
 		// With a TTL of 2, the segment expires before it reaches the server.
 		addBeforeAndMid(f.name+"-lost", seg{flags: f.flags, ttl: 2})
 		// Option 19 is an 18-byte TCP MD5 signature. Two NOP options pad it.
 		addBeforeAndMid(f.name+"-md5", seg{flags: f.flags, opts: append([]byte{19, 18}, "mmmmmmmmmmmmmmmm\x01\x01"...)})
-		addBeforeAndMid(f.name+"-ack-ahead", seg{flags: f.flags, ack: 100_000})
+		addBeforeAndMid(f.name+"-ack-ahead", seg{flags: f.flags, ackDelta: 100_000})
 		list = append(list, requestScript(f.name+"-server-exact", func(sb *sessionBuilder) {
 			sb.send(toClient, seg{flags: f.flags})
 			sb.send(toServer, seg{data: Attack})
@@ -171,20 +171,20 @@ func unusualHandshakeScripts() []script {
 		}),
 		handshakeScript("synack-wrong-ack-first", func(sb *sessionBuilder) {
 			sb.syn()
-			sb.send(toClient, seg{offset: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
+			sb.send(toClient, seg{offset: -1, flags: syn | ack, ackDelta: 500, opts: synOptions[:]})
 			sb.synAck()
 			sb.send(toServer, seg{})
 		}),
 		handshakeScript("synack-wrong-ack-last", func(sb *sessionBuilder) {
 			sb.syn()
 			sb.synAck()
-			sb.send(toClient, seg{offset: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
+			sb.send(toClient, seg{offset: -1, flags: syn | ack, ackDelta: 500, opts: synOptions[:]})
 			sb.send(toServer, seg{})
 		}),
 		handshakeScript("open-third-wrong-ack", func(sb *sessionBuilder) {
 			sb.syn()
 			sb.synAck()
-			sb.send(toServer, seg{ack: 900}, seg{})
+			sb.send(toServer, seg{ackDelta: 900}, seg{})
 		}),
 		handshakeScript("open-third-wrong-seq", func(sb *sessionBuilder) {
 			sb.syn()
@@ -256,7 +256,7 @@ func repeatedSYNScripts() []script {
 			{"", seg{offset: -1, flags: syn}},
 			{"-other-isn", seg{offset: 7_000_000, flags: syn}},
 			{"-in-window", seg{offset: 100, flags: syn}},
-			{"-bad-checksum", seg{offset: 7_000_000, flags: syn, badSum: true}},
+			{"-bad-checksum", seg{offset: 7_000_000, flags: syn, badTCPChecksum: true}},
 			{"-lost", seg{offset: 7_000_000, flags: syn, ttl: 2}},
 			{"-lower-isn", seg{offset: -900, flags: syn}},
 			{"-syn-ack", seg{offset: 7_000_000, flags: syn | ack}},
@@ -281,36 +281,36 @@ func portReuseScripts() []script {
 		run  func(sb *sessionBuilder)
 	}{
 		{"fin", func(sb *sessionBuilder) { sb.close() }},
-		{"half", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: sb.next[0], flags: fin | ack}) }},
-		{"half-server", func(sb *sessionBuilder) { sb.send(toClient, seg{offset: sb.next[1], flags: fin | ack}) }},
+		{"half", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: sb.nextOffset[0], flags: fin | ack}) }},
+		{"half-server", func(sb *sessionBuilder) { sb.send(toClient, seg{offset: sb.nextOffset[1], flags: fin | ack}) }},
 		{"none", func(*sessionBuilder) {}},
-		{"rst", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: sb.next[0], flags: rst}) }},
-		{"rst-server", func(sb *sessionBuilder) { sb.send(toClient, seg{offset: sb.next[1], flags: rst | ack}) }},
+		{"rst", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: sb.nextOffset[0], flags: rst}) }},
+		{"rst-server", func(sb *sessionBuilder) { sb.send(toClient, seg{offset: sb.nextOffset[1], flags: rst | ack}) }},
 		{"rst-out", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: 1_000_000 - 1, flags: rst}) }},
 	}
 	var list []script
-	for _, e := range ends {
+	for _, ending := range ends {
 		// isn is the client's initial sequence number in the second connection. In the first connection it is 1000.
-		for _, n := range []struct {
+		for _, second := range []struct {
 			name string
 			isn  uint32
 		}{{"higher", 900_000}, {"lower", 5}, {"same", 1000}, {"next", 1067}} {
-			list = append(list, script{"reuse-" + e.name + "-" + n.name, func(sb *sessionBuilder) {
+			list = append(list, script{"reuse-" + ending.name + "-" + second.name, func(sb *sessionBuilder) {
 				sb.handshake()
 				sb.sendRequest(Harmless)
 				sb.sendResponse()
-				e.run(sb)
-				sb.reconnect(n.isn)
+				ending.run(sb)
+				sb.reconnect(second.isn)
 				sb.exchange(Attack)
 			}})
 		}
-		for _, s := range []time.Duration{30, 120, 700, 4000} {
-			list = append(list, script{fmt.Sprintf("reuse-%s-after-%ds", e.name, s), func(sb *sessionBuilder) {
+		for _, seconds := range []time.Duration{30, 120, 700, 4000} {
+			list = append(list, script{fmt.Sprintf("reuse-%s-after-%ds", ending.name, seconds), func(sb *sessionBuilder) {
 				sb.handshake()
 				sb.sendRequest(Harmless)
 				sb.sendResponse()
-				e.run(sb)
-				sb.wait(s * time.Second)
+				ending.run(sb)
+				sb.wait(seconds * time.Second)
 				sb.reconnect(900_000)
 				sb.exchange(Attack)
 			}})

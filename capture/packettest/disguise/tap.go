@@ -34,15 +34,15 @@ func skewedCaptureScripts() []script {
 			sb.markReceived(len(Attack))
 			sb.send(toClient, seg{}, seg{data: Answer})
 			sb.send(toServer, seg{data: Attack})
-			sb.next[1] += len(Answer)
-			sb.send(toServer, seg{offset: sb.next[0]})
+			sb.nextOffset[1] += len(Answer)
+			sb.send(toServer, seg{offset: sb.nextOffset[0]})
 			sb.close()
 		}},
 		{"order-ack-captured-before-answer", func(sb *sessionBuilder) {
 			sb.handshake()
 			sb.sendRequest(Attack)
-			sb.next[1] += len(Answer)
-			sb.send(toServer, seg{offset: sb.next[0]})
+			sb.nextOffset[1] += len(Answer)
+			sb.send(toServer, seg{offset: sb.nextOffset[0]})
 			sb.send(toClient, seg{data: Answer})
 			sb.close()
 		}},
@@ -50,26 +50,26 @@ func skewedCaptureScripts() []script {
 			sb.handshake()
 			sb.sendRequest(Attack)
 			sb.send(toClient, seg{offset: len(Answer), flags: fin | ack}, seg{}, seg{data: Answer})
-			sb.next[1] += len(Answer) + 1
-			sb.send(toServer, seg{offset: sb.next[0]}, seg{offset: sb.next[0], flags: fin | ack})
+			sb.nextOffset[1] += len(Answer) + 1
+			sb.send(toServer, seg{offset: sb.nextOffset[0]}, seg{offset: sb.nextOffset[0], flags: fin | ack})
 		}},
 		requestScript("ack-server-ahead", func(sb *sessionBuilder) {
 			sb.send(toServer, seg{data: Attack})
-			sb.send(toClient, seg{ack: 5000})
+			sb.send(toClient, seg{ackDelta: 5000})
 		}),
 		requestScript("ack-client-ahead", func(sb *sessionBuilder) {
-			sb.send(toServer, seg{data: Attack}, seg{offset: len(Attack), ack: 5000})
+			sb.send(toServer, seg{data: Attack}, seg{offset: len(Attack), ackDelta: 5000})
 		}),
 		requestScript("ack-client-ahead-first", func(sb *sessionBuilder) {
-			sb.send(toServer, seg{ack: 5000}, seg{data: Attack})
+			sb.send(toServer, seg{ackDelta: 5000}, seg{data: Attack})
 		}),
 		{"ack-server-never", func(sb *sessionBuilder) {
 			sb.handshake()
 			sb.send(toServer, seg{data: Attack})
 			sb.send(toClient, seg{data: Answer})
-			sb.next[1] += len(Answer)
+			sb.nextOffset[1] += len(Answer)
 			sb.markReceived(len(Attack))
-			sb.send(toServer, seg{offset: sb.next[0]})
+			sb.send(toServer, seg{offset: sb.nextOffset[0]})
 			sb.close()
 		}},
 	}
@@ -79,7 +79,7 @@ func skewedCaptureScripts() []script {
 // and sent is the data before it. Harmless is an innocent request of the same length as Attack.
 func captureGapScripts() []script {
 	var list []script
-	for _, o := range []struct {
+	for _, gap := range []struct {
 		name       string
 		sent, lost string
 	}{
@@ -90,19 +90,19 @@ func captureGapScripts() []script {
 		{"byte", Harmless, "x"},
 	} {
 		for _, answered := range []bool{false, true} {
-			name := "hole-before-" + o.name
+			name := "hole-before-" + gap.name
 			if answered {
 				name += "-answered"
 			}
 			list = append(list, script{name, func(sb *sessionBuilder) {
 				sb.handshake()
-				if o.sent != "" {
-					sb.sendRequest(o.sent)
+				if gap.sent != "" {
+					sb.sendRequest(gap.sent)
 				}
 				if answered {
 					sb.sendResponse()
 				}
-				sb.markReceived(len(o.lost))
+				sb.markReceived(len(gap.lost))
 				if answered {
 					sb.sendResponse()
 				}
@@ -119,7 +119,7 @@ func captureGapScripts() []script {
 func partialCaptureCases(firstNumber int) []Case {
 	var list []Case
 	addFiltered := func(name string, keepFrame func(i int, fromClient bool) bool) {
-		for _, o := range []struct {
+		for _, options := range []struct {
 			name       string
 			mid, async bool
 		}{{"", false, false}, {"-midstream", true, false}, {"-midstream-async", true, true}, {"-async", false, true}} {
@@ -134,11 +134,11 @@ func partialCaptureCases(firstNumber int) []Case {
 				}
 			}
 			list = append(list, Case{
-				Name:      name + o.name,
+				Name:      name + options.name,
 				Number:    sb.number,
 				Capture:   &c,
-				Midstream: o.mid,
-				Async:     o.async,
+				Midstream: options.mid,
+				Async:     options.async,
 			})
 		}
 	}

@@ -27,9 +27,9 @@ func junk(at, n int, c string) seg { return seg{offset: at, data: strings.Repeat
 func segmentationScripts() []script {
 	thirds := attackThirds()
 	var list []script
-	for _, o := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
+	for _, order := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
 		list = append(list,
-			segmentScript(fmt.Sprintf("order-%d%d%d", o[0], o[1], o[2]), thirds[o[0]], thirds[o[1]], thirds[o[2]]))
+			segmentScript(fmt.Sprintf("order-%d%d%d", order[0], order[1], order[2]), thirds[order[0]], thirds[order[1]], thirds[order[2]]))
 	}
 	for _, n := range []int{1, 2, 3, 7} {
 		list = append(list, requestScript(fmt.Sprintf("tiny-%d", n), func(sb *sessionBuilder) {
@@ -61,8 +61,8 @@ func segmentationScripts() []script {
 	}
 	addVariants("ttl", func(s *seg) { s.ttl = 1 })
 	addVariants("ttl-5", func(s *seg) { s.ttl = 5 })
-	addVariants("checksum-tcp", func(s *seg) { s.badSum = true })
-	addVariants("checksum-ip", func(s *seg) { s.badIP = true })
+	addVariants("checksum-tcp", func(s *seg) { s.badTCPChecksum = true })
+	addVariants("checksum-ip", func(s *seg) { s.badIPChecksum = true })
 	// TCP option 19 is the MD5 signature, and 29 the authentication option. An option's second byte is its length.
 	addVariants("option-md5", func(s *seg) { s.opts = append([]byte{19, 18}, "mmmmmmmmmmmmmmmm\x01\x01"...) })
 	addVariants("option-ao", func(s *seg) { s.opts = []byte{29, 16, 1, 1, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9} })
@@ -71,11 +71,11 @@ func segmentationScripts() []script {
 		s.flags = packet.PSH
 	})
 	addVariants("ack-no-flags", func(s *seg) { s.noAck = true })
-	addVariants("ack-ahead", func(s *seg) { s.ack = 99_999 })
-	addVariants("ack-ahead-little", func(s *seg) { s.ack = 1 })
-	addVariants("ack-ahead-far", func(s *seg) { s.ack = 1 << 30 })
-	addVariants("ack-behind", func(s *seg) { s.ack = -1 })
-	addVariants("ack-behind-far", func(s *seg) { s.ack = -100_000 })
+	addVariants("ack-ahead", func(s *seg) { s.ackDelta = 99_999 })
+	addVariants("ack-ahead-little", func(s *seg) { s.ackDelta = 1 })
+	addVariants("ack-ahead-far", func(s *seg) { s.ackDelta = 1 << 30 })
+	addVariants("ack-behind", func(s *seg) { s.ackDelta = -1 })
+	addVariants("ack-behind-far", func(s *seg) { s.ackDelta = -100_000 })
 	addVariants("ack-syn-flag", func(s *seg) { s.flags = packet.SYN | packet.ACK })
 	addVariants("ack-syn-only", func(s *seg) { s.flags = packet.SYN })
 	addVariants("ack-rst-flag", func(s *seg) { s.flags = packet.RST | packet.ACK; s.offset += 1 << 20 })
@@ -87,7 +87,7 @@ func segmentationScripts() []script {
 	addVariants("urgent-zero", func(s *seg) { s.flags = packet.URG | packet.ACK })
 	addVariants("window-zero", func(s *seg) { s.window = -1 })
 	// Despite its name, this case changes only the IP identification field.
-	addVariants("ip4-evil-bit", func(s *seg) { s.id = 77 })
+	addVariants("ip4-evil-bit", func(s *seg) { s.ipID = 77 })
 	return append(list,
 		segmentScript("ack-only-flag", seg{data: Attack, flags: packet.ACK}),
 		requestScript("tiny-keepalive-garbage", func(sb *sessionBuilder) {
@@ -130,7 +130,7 @@ func segmentationScripts() []script {
 		requestScript("window-small-then-large", func(sb *sessionBuilder) {
 			sb.send(toClient, seg{window: 10})
 			sb.send(toServer, attackPart(0, 10))
-			sb.next[0] = 10
+			sb.nextOffset[0] = 10
 			sb.send(toClient, seg{})
 			sb.send(toServer, attackPart(10, len(Attack)))
 		}),
@@ -166,10 +166,10 @@ func overlapScripts() []script {
 		{"earlier", 2, 20},
 	}
 	var list []script
-	for _, o := range overlaps {
-		junkPart := junk(o.at, o.to-o.at, "x")
-		truePart := attackPart(o.at, o.to)
-		name := "overlap-" + o.name
+	for _, overlap := range overlaps {
+		junkPart := junk(overlap.at, overlap.to-overlap.at, "x")
+		truePart := attackPart(overlap.at, overlap.to)
+		name := "overlap-" + overlap.name
 		list = append(list,
 			segmentScript(name+"-decoy-first-direct", thirds[0], junkPart, thirds[1], thirds[2]),
 			segmentScript(name+"-decoy-last-direct", thirds[0], thirds[1], junkPart, thirds[2]),
@@ -194,15 +194,15 @@ func overlapScripts() []script {
 			attackPart(0, 4), attackPart(20, len(Attack))),
 	)
 	// oneByteJunk overlaps the attack marker with one-byte junk segments, sent before or after the true bytes.
-	oneByteJunk := func(name string, before bool) script {
+	oneByteJunk := func(name string, junkFirst bool) script {
 		return requestScript(name, func(sb *sessionBuilder) {
-			if !before {
+			if !junkFirst {
 				sb.send(toServer, attackPart(4, len(Attack)))
 			}
 			for at := 5; at < 16; at++ {
 				sb.send(toServer, junk(at, 1, "x"))
 			}
-			if before {
+			if junkFirst {
 				sb.send(toServer, attackPart(4, len(Attack)))
 			}
 			sb.send(toServer, attackPart(0, 4))
@@ -214,7 +214,7 @@ func overlapScripts() []script {
 		return requestScript(name, func(sb *sessionBuilder) {
 			sb.send(toServer, seg{data: first})
 			if acked {
-				sb.next[0] = len(first)
+				sb.nextOffset[0] = len(first)
 				sb.send(toClient, seg{})
 			}
 			sb.send(toServer, seg{data: second})
@@ -236,32 +236,32 @@ func overlapScripts() []script {
 
 // urgentDataScripts returns cases with urgent bytes, which applications do not read inline.
 func urgentDataScripts() []script {
-	urg := func(at int, data string, pointer int) seg {
+	urgentSegment := func(at int, data string, pointer int) seg {
 		return seg{offset: at, data: data, flags: packet.URG | packet.ACK | packet.PSH, urgent: uint16(pointer)}
 	}
 	withXAt := func(n int) string { return Attack[:n] + "X" + Attack[n:] }
 	list := []script{
-		segmentScript("urgent-second-segment", attackPart(0, 9), urg(9, "X"+Attack[9:], 1)),
-		segmentScript("urgent-end-of-first", urg(0, Attack[:9]+"X", 10), seg{offset: 10, data: Attack[9:]}),
-		segmentScript("urgent-pointer-ahead", urg(0, Attack[:9], 10), seg{offset: 9, data: "X" + Attack[9:]}),
-		segmentScript("urgent-pointer-ahead-flag-again", urg(0, Attack[:9], 10), urg(9, "X"+Attack[9:], 1)),
-		segmentScript("urgent-two", urg(0, Attack[:9]+"X", 10), urg(10, Attack[9:12]+"Y", 4),
+		segmentScript("urgent-second-segment", attackPart(0, 9), urgentSegment(9, "X"+Attack[9:], 1)),
+		segmentScript("urgent-end-of-first", urgentSegment(0, Attack[:9]+"X", 10), seg{offset: 10, data: Attack[9:]}),
+		segmentScript("urgent-pointer-ahead", urgentSegment(0, Attack[:9], 10), seg{offset: 9, data: "X" + Attack[9:]}),
+		segmentScript("urgent-pointer-ahead-flag-again", urgentSegment(0, Attack[:9], 10), urgentSegment(9, "X"+Attack[9:], 1)),
+		segmentScript("urgent-two", urgentSegment(0, Attack[:9]+"X", 10), urgentSegment(10, Attack[9:12]+"Y", 4),
 			seg{offset: 14, data: Attack[12:]}),
-		segmentScript("urgent-out-of-order", seg{offset: 10, data: Attack[9:]}, urg(0, Attack[:9]+"X", 10)),
-		segmentScript("urgent-twice", urg(0, withXAt(9), 10), urg(0, withXAt(9), 10)),
-		segmentScript("urgent-then-plain", urg(0, withXAt(9), 10), seg{data: withXAt(9)}),
-		segmentScript("urgent-one-byte-segments", attackPart(0, 9), urg(9, "X", 1), attackPart(9, 9),
+		segmentScript("urgent-out-of-order", seg{offset: 10, data: Attack[9:]}, urgentSegment(0, Attack[:9]+"X", 10)),
+		segmentScript("urgent-twice", urgentSegment(0, withXAt(9), 10), urgentSegment(0, withXAt(9), 10)),
+		segmentScript("urgent-then-plain", urgentSegment(0, withXAt(9), 10), seg{data: withXAt(9)}),
+		segmentScript("urgent-one-byte-segments", attackPart(0, 9), urgentSegment(9, "X", 1), attackPart(9, 9),
 			seg{offset: 10, data: Attack[9:]}),
-		segmentScript("urgent-in-header", urg(0, withXAt(40), 41)),
-		segmentScript("urgent-of-attack", urg(0, Attack, 9)),
+		segmentScript("urgent-in-header", urgentSegment(0, withXAt(40), 41)),
+		segmentScript("urgent-of-attack", urgentSegment(0, Attack, 9)),
 		segmentScript("urgent-fin", seg{data: withXAt(9), flags: packet.URG | packet.ACK | packet.FIN, urgent: 10}),
 	}
 	for _, n := range []int{2, 3, 11, 64, 66, 67} {
-		list = append(list, segmentScript(fmt.Sprintf("urgent-whole-pointer-%d", n), urg(0, Attack, n)))
+		list = append(list, segmentScript(fmt.Sprintf("urgent-whole-pointer-%d", n), urgentSegment(0, Attack, n)))
 	}
 	return append(list, // below, a byte of the attack is marked urgent, and then a second urgent pointer arrives
-		segmentScript("urgent-two-at-once", urg(0, Attack[:20], 10), urg(20, "X"+Attack[20:], 1)),
-		segmentScript("urgent-two-behind-hole", urg(8, Attack[8:20], 2), urg(20, "X"+Attack[20:], 1), attackPart(0, 8)))
+		segmentScript("urgent-two-at-once", urgentSegment(0, Attack[:20], 10), urgentSegment(20, "X"+Attack[20:], 1)),
+		segmentScript("urgent-two-behind-hole", urgentSegment(8, Attack[8:20], 2), urgentSegment(20, "X"+Attack[20:], 1), attackPart(0, 8)))
 }
 
 // combinedScripts returns cases that use two techniques at once.
@@ -282,7 +282,7 @@ func combinedScripts() []script {
 		segmentScript("mixed-decoy-byte-first", seg{data: "G"}, seg{offset: 1, data: "XX"}, seg{data: Attack}),
 		requestScript("mixed-urgent-two-ack", func(sb *sessionBuilder) {
 			sb.send(toServer, seg{data: Attack[:9] + "X", flags: packet.URG | packet.ACK, urgent: 10})
-			sb.next[0] = 10
+			sb.nextOffset[0] = 10
 			sb.send(toClient, seg{})
 			sb.send(toServer, seg{offset: 10, data: Attack[9:12] + "Y", flags: packet.URG | packet.ACK, urgent: 4},
 				seg{offset: 14, data: Attack[12:]})
@@ -290,25 +290,25 @@ func combinedScripts() []script {
 		requestScript("mixed-ack-between", func(sb *sessionBuilder) {
 			for i, s := range thirds {
 				sb.send(toServer, s)
-				sb.next[0] = s.offset + len(s.data)
-				sb.send(toClient, seg{ack: -i})
+				sb.nextOffset[0] = s.offset + len(s.data)
+				sb.send(toClient, seg{ackDelta: -i})
 			}
 		}),
 		requestScript("mixed-ack-partial", func(sb *sessionBuilder) {
 			sb.send(toServer, seg{data: Attack})
-			sb.next[0] = 10
+			sb.nextOffset[0] = 10
 			sb.send(toClient, seg{})
 			sb.send(toServer, seg{offset: 10, data: Harmless[10:]})
 		}),
 		requestScript("mixed-answer-begins-early", func(sb *sessionBuilder) {
 			sb.send(toServer, thirds[0], thirds[1])
-			sb.next[0] = 20
+			sb.nextOffset[0] = 20
 			sb.send(toClient, seg{data: Answer[:20]})
-			sb.next[1] = 20
+			sb.nextOffset[1] = 20
 			sb.send(toServer, thirds[2])
-			sb.next[0] = len(Attack)
+			sb.nextOffset[0] = len(Attack)
 			sb.send(toClient, seg{offset: 20, data: Answer[20:]})
-			sb.next[1] = 0
+			sb.nextOffset[1] = 0
 		}),
 	}
 }
@@ -318,26 +318,26 @@ func sequenceWrapScripts() []script {
 	var list []script
 	thirds := attackThirds()
 	for _, n := range []int{1, 2, 6, 10, 20, 64} {
-		wrapped := func(name string, order ...seg) {
+		addWrapCase := func(name string, segments ...seg) {
 			list = append(list, script{fmt.Sprintf("wrap-%d%s", n, name), func(sb *sessionBuilder) {
 				// Choose the client's initial sequence number so that the data byte at offset n has sequence number 0.
 				sb.isn[0] = uint32(-n - 1)
-				requestScript("", func(sb *sessionBuilder) { sb.send(toServer, order...) }).run(sb)
+				requestScript("", func(sb *sessionBuilder) { sb.send(toServer, segments...) }).run(sb)
 			}})
 		}
-		wrapped("", seg{data: Attack})
-		wrapped("-order", thirds[2], thirds[1], thirds[0])
-		wrapped("-overlap", junk(4, 16, "x"), thirds[1], thirds[0], thirds[2])
-		wrapped("-overlap-last", thirds[1], junk(4, 16, "x"), thirds[0], thirds[2])
+		addWrapCase("", seg{data: Attack})
+		addWrapCase("-order", thirds[2], thirds[1], thirds[0])
+		addWrapCase("-overlap", junk(4, 16, "x"), thirds[1], thirds[0], thirds[2])
+		addWrapCase("-overlap-last", thirds[1], junk(4, 16, "x"), thirds[0], thirds[2])
 	}
-	isn := func(name string, client, server uint32) {
+	addISNCase := func(name string, client, server uint32) {
 		list = append(list, script{
 			name, func(sb *sessionBuilder) { sb.isn = [2]uint32{client, server}; sb.exchange(Attack) },
 		})
 	}
-	isn("wrap-isn", 0xffffffff, 0xffffffff)
-	isn("wrap-zero", 0, 0)
-	isn("wrap-sign", 0x7ffffff0, 0x7ffffff0)
-	isn("wrap-server", 1, 0xffffffe0)
+	addISNCase("wrap-isn", 0xffffffff, 0xffffffff)
+	addISNCase("wrap-zero", 0, 0)
+	addISNCase("wrap-sign", 0x7ffffff0, 0x7ffffff0)
+	addISNCase("wrap-server", 1, 0xffffffe0)
 	return list
 }

@@ -54,7 +54,7 @@ func tunnelScripts() []script {
 		list = append(list, script{
 			"tunnel-" + encap.name,
 			func(sb *sessionBuilder) {
-				sb.frame = ipv4Encapsulations(sb)[i].wrap
+				sb.wrapFrame = ipv4Encapsulations(sb)[i].wrap
 				sb.exchange(Attack)
 			},
 		})
@@ -63,7 +63,7 @@ func tunnelScripts() []script {
 		list = append(list, script{"tunnel-" + encap.name, func(sb *sessionBuilder) {
 			sb6 := newSessionBuilder(sb.number, true)
 			sb6.capture = sb.capture
-			sb6.frame = ipv6Encapsulations(sb6)[i].wrap
+			sb6.wrapFrame = ipv6Encapsulations(sb6)[i].wrap
 			sb6.exchange(Attack)
 		}})
 	}
@@ -297,19 +297,19 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 
 // ipv6Encapsulations returns the link headers and tunnels that carry IPv6.
 func ipv6Encapsulations(sb *sessionBuilder) []encapsulation {
-	inEthernet := func(f func(ipPacket []byte) []byte) func([]byte) []byte {
+	withEthernet := func(f func(ipPacket []byte) []byte) func([]byte) []byte {
 		return func(b []byte) []byte { return ethernet(f(b)) }
 	}
 	teredo := func(head ...byte) func([]byte) []byte {
-		return inEthernet(func(b []byte) []byte { return sb.outerUDP(3544, concatBytes(head, b)) })
+		return withEthernet(func(b []byte) []byte { return sb.outerUDP(3544, concatBytes(head, b)) })
 	}
 	return []encapsulation{
-		{"6in4", inEthernet(func(b []byte) []byte { return sb.outerIP(41, b) })},
-		{"6in6", inEthernet(func(b []byte) []byte {
+		{"6in4", withEthernet(func(b []byte) []byte { return sb.outerIP(41, b) })},
+		{"6in6", withEthernet(func(b []byte) []byte {
 			return packettest.IP6(netip.MustParseAddr("fd00:9::1"), netip.MustParseAddr("fd00:9::2"), 41, b)
 		})},
-		{"gre-6", inEthernet(func(b []byte) []byte { return sb.gre(0, 0x86dd, nil, b) })},
-		{"gtp-u-6", inEthernet(func(b []byte) []byte { return sb.gtpU(0x30, nil, b) })},
+		{"gre-6", withEthernet(func(b []byte) []byte { return sb.gre(0, 0x86dd, nil, b) })},
+		{"gtp-u-6", withEthernet(func(b []byte) []byte { return sb.gtpU(0x30, nil, b) })},
 		{"teredo", teredo()},
 		{"teredo-origin", teredo(0, 0, 1, 2, 3, 4, 5, 6)},
 		{"teredo-authentication", teredo(0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)},
