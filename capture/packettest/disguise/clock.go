@@ -6,9 +6,9 @@ import (
 )
 
 // timestampScripts returns evasion cases with TCP timestamps. Each seg is one TCP segment, whose ts is an offset from
-// the session's timestamp clock. That clock starts at 100,000. Attack is the request that must be detected, and
-// Harmless is an innocent request of the same length. In the cases whose names end in "-decoy", Harmless is sent first,
-// for the same sequence numbers as Attack.
+// the session's timestamp clock. That clock starts at 100,000, and advances by one with each segment. Attack is the
+// request that must be detected, and Harmless is an innocent request of the same length. In the cases whose names end
+// in "-decoy", Harmless is sent first, for the same sequence numbers as Attack.
 func timestampScripts() []script {
 	var list []script
 	// add adds a case that sends its request as the given segments. requestScript supplies the handshake, the response
@@ -25,9 +25,11 @@ func timestampScripts() []script {
 	add("old", seg{data: Attack, timestampDelta: -50_000})
 	add("little-old", seg{data: Attack, timestampDelta: -2})
 	add("little-old-decoy", seg{data: Harmless, timestampDelta: -2}, attack)
+	// This offset cancels the clock's value after the handshake, to bring the timestamp down to zero.
 	add("zero-decoy", seg{data: Harmless, timestampDelta: -100_003}, attack)
 	add("future-decoy", seg{data: Harmless, timestampDelta: 1 << 30}, attack)
 	add("future-ack", seg{timestampDelta: 1 << 30}, attack)
+	// The low TTL stands for a segment that is captured but never reaches the server.
 	add("future-ack-lost", seg{timestampDelta: 1 << 30, ttl: 2}, attack)
 	add("future-keepalive", seg{offset: -1, timestampDelta: 1 << 30}, attack)
 	add("future-out-of-order", seg{offset: 40, data: Attack[40:], timestampDelta: 1 << 30}, attackPart(0, 40))

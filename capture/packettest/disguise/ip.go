@@ -14,13 +14,14 @@ type frag struct {
 	from, to      int
 	junk          byte // if not 0, the fragment is filled with this byte instead of the real data
 	ttl           uint8
-	forceMoreFlag int8          // overrides the more-fragments flag: -1 clears it, 1 sets it
+	forceMoreFlag int8          // overrides the more-fragments flag: -1 clears it, 1 sets it, 0 leaves it
 	otherProto    bool          // labelled as UDP instead of TCP
 	options       bool          // adds IPv4 options to the header
 	wait          time.Duration // delay before the fragment
 }
 
-// sendFragments sends the listed fragments of an IPv4 or IPv6 packet, all with the identification id.
+// sendFragments sends the listed fragments of an IPv4 or IPv6 packet, all with the identification id. They go from the
+// client, sb.addr[0], to the server, sb.addr[1].
 func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 	v6 := ip[0]>>4 == 6
 	headerLen := 20
@@ -44,6 +45,7 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 			proto = protoUDP
 		}
 		if v6 {
+			// The field holds the offset in 8-byte units, shifted left by three bits. That equals the offset in bytes.
 			off := uint16(f.from)
 			if more {
 				// The lowest bit is the more-fragments flag.
@@ -73,7 +75,8 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 }
 
 // fragmentScript returns a script (a named test case that writes packets) which sends the request Attack in the given
-// fragments. The IP identification 99 is arbitrary.
+// fragments. The IP identifications in this file, 99 and 98, are arbitrary. Packets that use the same one compete in
+// reassembly.
 func fragmentScript(name string, list ...frag) script {
 	return requestScript(name, func(sb *sessionBuilder) {
 		sb.sendFragments(sb.ipPacket(toServer, seg{data: Attack}), 99, list...)
@@ -176,6 +179,8 @@ func commonFragmentScripts(prefix string) []script {
 		requestScript(prefix+"-whole-of-same-id-between", func(sb *sessionBuilder) {
 			pkt := sb.ipPacket(toServer, seg{data: Attack})
 			sb.sendFragments(pkt, 99, thirds[0])
+			// Between the fragments, send an unfragmented packet with the same identification. Its TCP offset is far
+			// beyond the request, so that it does not overlap the attack.
 			sb.send(toServer, seg{offset: 5000, ipID: 99})
 			sb.sendFragments(pkt, 99, thirds[1], thirds[2])
 		}),
@@ -232,9 +237,9 @@ func ipv4HeaderScripts() []script {
 		list = append(list, segmentScript("ip4-option-"+o.name, seg{data: Attack, ipOpts: o.b}),
 			segmentScript("ip4-option-decoy-"+o.name, seg{data: Harmless, ipOpts: o.b}, seg{data: Attack}))
 	}
-	// change adds two cases in which f alters the IP packet, after which the header checksum is recomputed. In the
-	// first case, the altered packet carries the attack. In the second, it carries a harmless request, and an ordinary
-	// packet with the attack follows.
+	// addAlteredCases adds two cases in which alter modifies the IP packet, after which the header checksum is
+	// recomputed. In the first case, the altered packet carries the attack. In the second, it carries a harmless
+	// request, and an ordinary packet with the attack follows.
 	addAlteredCases := func(name string, alter func(ip []byte) []byte) {
 		addCase := func(name string, text string, thenAttack bool) {
 			list = append(list, requestScript("ip4-"+name, func(sb *sessionBuilder) {
@@ -275,11 +280,14 @@ func ipv6ExtensionScripts() []script {
 	}), requestScript("frag6-atomic-decoy-between", func(sb *sessionBuilder) {
 		pkt := sb.ipPacket(toServer, seg{data: Attack})
 		sb.sendFragments(pkt, 99, frag{from: 0, to: 24})
+		// An atomic fragment holds a whole packet. This one reuses the identification, and its TCP offset is far beyond
+		// the request.
 		sb.sendFragments(sb.ipPacket(toServer, seg{offset: 9000, data: Harmless}), 99, frag{from: 0, to: ipPayloadLen})
 		sb.sendFragments(pkt, 99, frag{from: 24, to: ipPayloadLen})
 	}))
-	// padN is a six-byte padding option. extHeader prepends the next-header byte and the length, in units of eight
-	// bytes beyond the first eight.
+	// padN is a six-byte padding option. extHeader builds an extension header by putting two bytes before body: the
+	// protocol number of the next header, and the header's length. The length is in units of eight bytes, and excludes
+	// the first eight.
 	padN := []byte{1, 4, 0, 0, 0, 0}
 	extHeader := func(next byte, body []byte) []byte { return append([]byte{next, byte((len(body) - 6) / 8)}, body...) }
 	// ext is an extension header. kind is its protocol number, such as 0 for hop-by-hop options, 43 for routing and 60
@@ -352,9 +360,8 @@ func ipv6ExtensionScripts() []script {
 	} {
 		sendWithExtensions := func(sb *sessionBuilder, text string) {
 			pkt := sb.ipPacket(toServer, seg{data: text})
-			// Prepend the extension headers, last one first, to the TCP segment (protocol 6), which follows the 40-byte
-			// IPv6 header. Kind 59 (no next header) adds no bytes. Kind 51 (authentication) gives its length in 4-byte
-			// words minus 2, so 4 means 24 bytes.
+			// Start with the TCP segment (protocol 6), which follows the 40-byte IPv6 header. Prepend the extension
+			// headers to it, last one first.
 			next, body := byte(6), pkt[40:]
 			for i := len(o.exts) - 1; i >= 0; i-- {
 				e := o.exts[i]

@@ -28,7 +28,7 @@ type seg struct {
 	data           string
 	flags          uint8  // zero means ACK, with PSH if there is data
 	noAck          bool   // no ACK flag, and acknowledgement number zero
-	ackDelta       int    // relative to the other side's next offset
+	ackDelta       int    // added to the normal acknowledgement number, which is that of the other side's next offset
 	ttl            uint8  // 64 when zero
 	opts           []byte // TCP options, padded
 	ipOpts         []byte
@@ -52,7 +52,7 @@ type sessionBuilder struct {
 	nextOffset    [2]int // each side's next in-order offset
 	useTimestamps bool
 	tcpTimestamp  uint32
-	wrapFrame     func(ipPacket []byte) []byte // wraps each IP packet
+	wrapFrame     func(ipPacket []byte) []byte // wraps each IP packet in a link-layer frame
 }
 
 func newSessionBuilder(number int, v6 bool) *sessionBuilder {

@@ -16,8 +16,11 @@ const (
 
 // teardownScripts returns cases with FINs and RSTs that hosts ignore, and some that they accept.
 //
-// In all scripts, Attack is the request that must be detected. A seg is one TCP segment, and the empty seg is a bare
-// ACK. Its offset counts from the first byte after the SYN, so the SYN itself is at -1.
+// In all scripts, Attack is the request that must be detected, and Harmless is a request that must raise no alert.
+//
+// A seg is one TCP segment. Its offset counts from the first byte after the SYN, so the SYN itself is at -1. Without
+// flags, it is sent with ACK, so the empty seg is a bare ACK. Its ack field is added to the correct acknowledgement
+// number.
 func teardownScripts() []script {
 	var list []script
 	// addBeforeAndMid adds two cases: one sends s before the request, and the other in the middle of it.
@@ -92,7 +95,7 @@ func teardownScripts() []script {
 			attackPart(0, 20)),
 		requestScript("fin-then-data-next", func(sb *sessionBuilder) {
 			sb.send(toServer, seg{flags: fin | ack}, seg{offset: 1, data: Attack})
-			// The FIN has used one sequence number.
+			// The FIN has used one sequence number, so advance the client's offset by one.
 			sb.markReceived(1)
 		}),
 		segmentScript("fin-early-data", attackPart(0, 10), seg{offset: 10, flags: fin | ack},
@@ -109,7 +112,7 @@ func unusualHandshakeScripts() []script {
 	return []script{
 		handshakeScript("plain", func(sb *sessionBuilder) { sb.handshake() }),
 		handshakeScript("open-ecn", func(sb *sessionBuilder) {
-			// 0x80 is the CWR flag and 0x40 is ECE.
+			// The client sets both ECN flags, CWR (0x80) and ECE (0x40). The server answers with ECE.
 			sb.send(toServer, seg{offset: -1, flags: syn | 0xc0, opts: synOptions[:]})
 			sb.send(toClient, seg{offset: -1, flags: syn | ack | 0x40, opts: synOptions[:]})
 			sb.send(toServer, seg{})
@@ -291,6 +294,7 @@ func portReuseScripts() []script {
 	var list []script
 	for _, ending := range ends {
 		// isn is the client's initial sequence number in the second connection. In the first connection it is 1000.
+		// 1067 is the number that follows the first connection's SYN, 65-byte request and FIN.
 		for _, second := range []struct {
 			name string
 			isn  uint32

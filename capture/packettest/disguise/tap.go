@@ -5,13 +5,15 @@ import (
 	"strings"
 )
 
-// skewedCaptureScripts returns captures in which the two directions are out of sync, and cases with false
+// skewedCaptureScripts returns captures in which the two directions are out of sync, and captures with false
 // acknowledgements. A script builds one TCP session, in which the client sends the HTTP request Attack and the server
 // responds with Answer.
 func skewedCaptureScripts() []script {
-	// In these scripts, seg{} is a bare ACK. A segment's ack field is relative to the correct acknowledgement number.
-	// sb.next holds the next stream offset of the client (0) and the server (1). markReceived advances the client's
-	// offset as if the server had received that many bytes, without adding a packet.
+	// In these scripts, seg describes a TCP segment, and seg{} is a bare ACK. Its offset field is the position in the
+	// sender's stream. Its ack field is added to the correct acknowledgement number.
+	//
+	// sb.next[0] is the client's next stream offset, and sb.next[1] is the server's. Advancing an offset makes the
+	// other side acknowledge those bytes, without adding a packet. markReceived does this for the client's offset.
 	return []script{
 		{"order-request-captured-before-synack", func(sb *sessionBuilder) {
 			sb.syn()
@@ -76,7 +78,8 @@ func skewedCaptureScripts() []script {
 }
 
 // captureGapScripts returns captures that miss client data before the attack. In each case, lost is the missing data
-// and sent is the data before it. Harmless is an innocent request of the same length as Attack.
+// and sent is the data before it. In the "answered" variants, the server responds both before and after the missing
+// data. Harmless is an innocent request of the same length as Attack.
 func captureGapScripts() []script {
 	var list []script
 	for _, gap := range []struct {
@@ -115,7 +118,10 @@ func captureGapScripts() []script {
 	return list
 }
 
-// partialCaptureCases returns captures with missing packets, each with and without the Midstream and Async options.
+// partialCaptureCases returns captures with missing packets. The cases are numbered from firstNumber.
+//
+// Each capture comes with all four combinations of two sensor options. Midstream follows sessions whose handshake was
+// not seen. Async follows sessions of which only one direction is seen.
 func partialCaptureCases(firstNumber int) []Case {
 	var list []Case
 	addFiltered := func(name string, keepFrame func(i int, fromClient bool) bool) {
@@ -128,7 +134,7 @@ func partialCaptureCases(firstNumber int) []Case {
 			c := *sb.capture
 			c.Frames = nil
 			for i, f := range sb.capture.Frames {
-				// byte 26 begins the source address, and only the client is in 10.0.0.0/8
+				// Byte 26 is the first byte of the source address, and only the client is in 10.0.0.0/8.
 				if keepFrame(i, f.Data[26] == 10) {
 					c.Frames = append(c.Frames, f)
 				}
@@ -142,7 +148,8 @@ func partialCaptureCases(firstNumber int) []Case {
 			})
 		}
 	}
-	// The frames of an exchange are: 0 SYN, 1 SYN/ACK, 2 ACK, 3 request, 4 the server's ACK, 5 response.
+	// The frames of an exchange are: 0 SYN, 1 SYN/ACK, 2 ACK, 3 request, 4 the server's ACK, 5 response. The "middle"
+	// cases start at frame n, the "side" cases have one direction, and the "hole" cases lack one frame.
 	for n := 1; n <= 6; n++ {
 		addFiltered(fmt.Sprintf("middle-%d", n), func(i int, _ bool) bool { return i >= n })
 	}

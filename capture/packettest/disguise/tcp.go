@@ -7,8 +7,8 @@ import (
 	"fengsui/capture/packet"
 )
 
-// attackPart returns the segment that carries Attack[from:to]. Attack is an HTTP request whose path, /evil-marker, is
-// the marker that must be detected. Harmless is a request of the same length without the marker.
+// attackPart returns the TCP segment (seg) that carries Attack[from:to]. Attack is an HTTP request whose path,
+// /evil-marker, is the marker that must be detected. Harmless is a request of the same length without the marker.
 func attackPart(from, to int) seg { return seg{offset: from, data: Attack[from:to]} }
 
 // attackThirds splits the attack into three segments. The middle one holds the attack marker.
@@ -20,6 +20,10 @@ func attackThirds() [3]seg {
 func junk(at, n int, c string) seg { return seg{offset: at, data: strings.Repeat(c, n)} }
 
 // segmentationScripts returns cases that vary the order, size and flags of segments.
+//
+// A case is one attempt to hide the attack from detection, and a script writes the packets of one case. segmentScript
+// sends the given segments as the request, between an ordinary handshake and an ordinary response. requestScript does
+// the same, but calls a function to send the request.
 //
 // Throughout this file, sb.next[0] and sb.next[1] are the next in-order offsets of the client and the server. Setting
 // sb.next[0] and then sending an empty segment to the client makes the server acknowledge up to that offset. A
@@ -193,7 +197,9 @@ func overlapScripts() []script {
 			attackPart(4, 20),
 			attackPart(0, 4), attackPart(20, len(Attack))),
 	)
-	// oneByteJunk overlaps the attack marker with one-byte junk segments, sent before or after the true bytes.
+	// oneByteJunk overlaps the attack marker with one-byte junk segments. They are sent before the true bytes if
+	// junkFirst is set, and otherwise after them. The start of the request comes last, so all those segments are
+	// queued.
 	oneByteJunk := func(name string, junkFirst bool) script {
 		return requestScript(name, func(sb *sessionBuilder) {
 			if !junkFirst {
@@ -234,7 +240,9 @@ func overlapScripts() []script {
 	)
 }
 
-// urgentDataScripts returns cases with urgent bytes, which applications do not read inline.
+// urgentDataScripts returns cases with urgent bytes. The receiver removes such a byte from the stream, so an inserted
+// "X" or "Y" breaks up the marker on the wire but not for the application. The urgent pointer counts from 1 within its
+// segment: a pointer of 10 marks the byte at index 9.
 func urgentDataScripts() []script {
 	urgentSegment := func(at int, data string, pointer int) seg {
 		return seg{offset: at, data: data, flags: packet.URG | packet.ACK | packet.PSH, urgent: uint16(pointer)}
@@ -291,6 +299,7 @@ func combinedScripts() []script {
 			for i, s := range thirds {
 				sb.send(toServer, s)
 				sb.nextOffset[0] = s.offset + len(s.data)
+				// The acknowledgement falls i bytes short of the data received.
 				sb.send(toClient, seg{ackDelta: -i})
 			}
 		}),
@@ -308,6 +317,7 @@ func combinedScripts() []script {
 			sb.send(toServer, thirds[2])
 			sb.nextOffset[0] = len(Attack)
 			sb.send(toClient, seg{offset: 20, data: Answer[20:]})
+			// requestScript sends the whole response afterwards, so reset the server's offset for it.
 			sb.nextOffset[1] = 0
 		}),
 	}
@@ -320,8 +330,10 @@ func sequenceWrapScripts() []script {
 	for _, n := range []int{1, 2, 6, 10, 20, 64} {
 		addWrapCase := func(name string, segments ...seg) {
 			list = append(list, script{fmt.Sprintf("wrap-%d%s", n, name), func(sb *sessionBuilder) {
-				// Choose the client's initial sequence number so that the data byte at offset n has sequence number 0.
+				// Choose the client's initial sequence number (ISN) so that the data byte at offset n has sequence
+				// number 0.
 				sb.isn[0] = uint32(-n - 1)
+				// Write the rest of the session as usual. The inner script needs no name.
 				requestScript("", func(sb *sessionBuilder) { sb.send(toServer, segments...) }).run(sb)
 			}})
 		}

@@ -8,7 +8,8 @@ import (
 	"fengsui/capture/packettest"
 )
 
-// outerIP wraps b in an IPv4 packet between the tunnel's endpoints, with the given IP protocol number.
+// outerIP wraps b in an IPv4 packet with the given IP protocol number. sb.outer holds the tunnel's two endpoints. The
+// packet's IP ID is arbitrary.
 func (sb *sessionBuilder) outerIP(proto uint8, b []byte) []byte {
 	return packettest.IP4{Src: sb.outer[0].Addr(), Dst: sb.outer[1].Addr(), Proto: proto, ID: 5}.Packet(b)
 }
@@ -61,6 +62,7 @@ func tunnelScripts() []script {
 	}
 	for i, encap := range ipv6Encapsulations(newSessionBuilder(0, true)) {
 		list = append(list, script{"tunnel-" + encap.name, func(sb *sessionBuilder) {
+			// A script is given an IPv4 builder. Use an IPv6 builder instead, which writes to the same capture.
 			sb6 := newSessionBuilder(sb.number, true)
 			sb6.capture = sb.capture
 			sb6.wrapFrame = ipv6Encapsulations(sb6)[i].wrap
@@ -142,14 +144,17 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 			return ethernet(sb.outerUDP(port, concatBytes(head, ethernet(ipPacket))))
 		}
 	}
+	// withEthernet extends f, which builds the outer IP packet, so that the packet is also put into an Ethernet frame.
 	withEthernet := func(f func(ipPacket []byte) []byte) func([]byte) []byte {
 		return func(b []byte) []byte { return ethernet(f(b)) }
 	}
+	// overIPv6 wraps a payload in an outer IPv6 packet with the given next-header number.
 	overIPv6 := func(next uint8) func([]byte) []byte {
 		return withEthernet(func(b []byte) []byte {
 			return packettest.IP6(netip.MustParseAddr("fd00:9::1"), netip.MustParseAddr("fd00:9::2"), next, b)
 		})
 	}
+	// nested wraps a packet in n layers of IP-in-IP (protocol 4).
 	nested := func(n int) func([]byte) []byte {
 		return withEthernet(func(b []byte) []byte {
 			for range n {
