@@ -112,7 +112,8 @@ func (g *generator) hello(kind byte, suites []byte, extensions ...[]byte) []byte
 	sessionID := append([]byte{32}, g.randomBytes(32)...)
 	body := lengthPrefixed(version, random, sessionID, suites, lengthPrefixed(extensions...))
 	handshakeRecordHeader := []byte{22, 3, 3}
-	// A handshake message has a three-byte length, whose top byte is the zero after kind.
+	// A handshake message has a three-byte length. The zero after kind is its top byte, and body begins with the other
+	// two.
 	return append(handshakeRecordHeader, lengthPrefixed([]byte{kind, 0}, body)...)
 }
 
@@ -182,7 +183,7 @@ func (g *generator) httpSession(conn *packettest.Conversation, host, target, age
 	conn.Close()
 }
 
-// attack is a request from outside to the office's web server.
+// attack writes a malicious request from outside to the office's web server. It uses the three kinds of attack in turn.
 func (g *generator) attack(c *packettest.Capture) {
 	attacks := []struct{ target, agent string }{
 		{"/item.php?id=1%20UNION%20SELECT%20name,password%20FROM%20users", "sqlmap/1.8"},
