@@ -24,7 +24,7 @@ func (pi *Pipeline) recordDetectionAnomalies(
 		f.AppEvents |= flow.AppEventWrongDirection
 	}
 	// BothSides means that the protocol can be recognised from the first bytes of either direction.
-	fs.checkSecond = len(pi.inspectors) > 0 && protocol.BothSides
+	fs.mustCheckSecondDir = len(pi.inspectors) > 0 && protocol.BothSides
 	fs.secondDir = dir.Other()
 }
 
@@ -33,7 +33,7 @@ const secondDirectionBytesMin = 16
 
 // checkSecondDirection tries to recognise the first bytes of the direction that did not decide the flow's protocol.
 func (pi *Pipeline) checkSecondDirection(f *flow.Flow, fs *flowState, b []byte) {
-	fs.checkSecond = false
+	fs.mustCheckSecondDir = false
 	pi.probe = proto.Probe{
 		Dir:        fs.secondDir,
 		Data:       b[:min(len(b), proto.DetectBytesMax)],

@@ -53,11 +53,11 @@ func (pi *Pipeline) releaseFlowState(fs *flowState) {
 // feedParser passes the newly available bytes of one direction to the parser. The loop terminates because each
 // iteration consumes bytes or skips a gap, and a window has a finite number of both.
 func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
-	s := f.TCP
+	session := f.TCP
 	for !fs.parsingStopped {
 		// Ready returns the bytes that the parser may see and has not consumed. Hole, below, is the size of the gap
 		// after them.
-		b := s.Ready(dir)
+		b := session.Ready(dir)
 		if len(b) > fs.examinedBytes[dir] {
 			if fs.parser == nil {
 				swapped := pi.detect(p, f, fs, dir, b)
@@ -68,7 +68,7 @@ func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, di
 			if fs.parser != nil {
 				// The protocol was detected from one direction. Check the first bytes of the other direction
 				// (secondDir) once.
-				if fs.checkSecond && fs.secondDir == dir {
+				if fs.mustCheckSecondDir && fs.secondDir == dir {
 					pi.checkSecondDirection(f, fs, b)
 				}
 				inheritProtocol(f, dir)
@@ -76,25 +76,25 @@ func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, di
 				continue
 			}
 		}
-		hole := s.Hole(dir)
-		if hole == 0 || fs.parsingStopped {
+		gapSize := session.Hole(dir)
+		if gapSize == 0 || fs.parsingStopped {
 			break
 		}
-		pi.handleGap(p, f, fs, dir, hole)
+		pi.handleGap(p, f, fs, dir, gapSize)
 	}
 	if fs.parsingStopped {
 		pi.skipGaps(p, f, fs, dir)
 		return
 	}
 	// The direction has finished, and all its bytes have been examined.
-	if s.Finished(dir) && !fs.ended[dir] && len(s.Ready(dir)) <= fs.examinedBytes[dir] {
+	if session.Finished(dir) && !fs.ended[dir] && len(session.Ready(dir)) <= fs.examinedBytes[dir] {
 		fs.ended[dir] = true
 		if fs.parser != nil {
-			fs.parser.End(&pi.ctx, dir, s.Ready(dir))
+			fs.parser.End(&pi.ctx, dir, session.Ready(dir))
 			pi.afterParserCall(fs)
 		} else {
 			f.AppDone[dir] = true
-			pi.concludeDetection(f, fs)
+			pi.giveUpIfUndetected(f, fs)
 		}
 	}
 }
@@ -114,34 +114,34 @@ func (pi *Pipeline) parse(f *flow.Flow, fs *flowState, dir flow.Direction, b []b
 		pi.restartDetection(f, fs)
 	case verdict == proto.Fail || fs.examinedBytes[dir] > unconsumedMax:
 		pi.stats.ParserFailed++
-		pi.stopApp(f, fs)
+		pi.stopParsing(f, fs)
 	case verdict == proto.Stop:
-		pi.stopApp(f, fs)
+		pi.stopParsing(f, fs)
 	case verdict == proto.Sealed:
 		// Rules can inspect frames (protocol units, such as TLS records) even if they are encrypted. Keep parsing if
 		// any rule does.
 		if fs.frames == nil {
-			pi.stopApp(f, fs)
+			pi.stopParsing(f, fs)
 		}
 		if !f.NoPayload {
 			// Stop inspecting the payload, but flush the buffered bytes so that they are still inspected once.
 			f.NoPayload = true
 			f.NoPayloadAt = pi.packetNumber
-			fs.flush = [2]bool{true, true}
+			fs.inspectStreamNow = [2]bool{true, true}
 		}
 	}
 }
 
 // afterParserCall collects the flush requests, expected flows and transaction changes from a parser call.
 func (pi *Pipeline) afterParserCall(fs *flowState) {
-	for d := range fs.flush {
-		fs.flush[d] = fs.flush[d] || pi.ctx.Flush[d]
+	for d := range fs.inspectStreamNow {
+		fs.inspectStreamNow[d] = fs.inspectStreamNow[d] || pi.ctx.Flush[d]
 	}
 	pi.ctx.Flush = [2]bool{}
 	if len(pi.ctx.Expected) > 0 {
 		pi.addExpectedFlows()
 	}
-	fs.dirty = fs.dirty || fs.live.Changed[0] || fs.live.Changed[1]
+	fs.txAdvanced = fs.txAdvanced || fs.live.Changed[0] || fs.live.Changed[1]
 }
 
 // restartDetection restarts protocol detection at the current position of both directions, as after STARTTLS. The
@@ -155,11 +155,11 @@ func (pi *Pipeline) restartDetection(f *flow.Flow, fs *flowState) {
 	f.AppBefore = f.App
 	fs.detectionRestarts++
 	if fs.detectionRestarts > restartsMax {
-		pi.stopApp(f, fs)
+		pi.stopParsing(f, fs)
 		return
 	}
 	fs.examinedBytes = [2]int{}
-	fs.checkSecond = false
+	fs.mustCheckSecondDir = false
 	fs.wantsTLS = pi.ctx.Next == flow.AppTLS
 	f.AppDone = [2]bool{}
 	f.AppDir = [2]flow.App{}
@@ -172,8 +172,8 @@ func (pi *Pipeline) restartDetection(f *flow.Flow, fs *flowState) {
 	}
 }
 
-// stopApp ends protocol detection and parsing for a flow.
-func (pi *Pipeline) stopApp(f *flow.Flow, fs *flowState) {
+// stopParsing ends protocol detection and parsing for a flow.
+func (pi *Pipeline) stopParsing(f *flow.Flow, fs *flowState) {
 	fs.parsingStopped = true
 	fs.endFrames()
 	if f.TCP != nil {
@@ -184,9 +184,9 @@ func (pi *Pipeline) stopApp(f *flow.Flow, fs *flowState) {
 
 // skipGaps skips the gaps of a direction that has no parser; its bytes are only matched raw.
 func (pi *Pipeline) skipGaps(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
-	for hole := f.TCP.Hole(dir); hole > 0; hole = f.TCP.Hole(dir) {
+	for gapSize := f.TCP.Hole(dir); gapSize > 0; gapSize = f.TCP.Hole(dir) {
 		pi.inspectBeforeGap(p, f, dir)
-		pi.streams.Skip(f.TCP, dir, hole)
+		pi.streams.Skip(f.TCP, dir, gapSize)
 	}
 }
 
@@ -208,26 +208,26 @@ func (pi *Pipeline) inspectBeforeGap(p *packet.Packet, f *flow.Flow, dir flow.Di
 	pi.inspectPacket(&pi.pseudo[dir], f, dir)
 	// Reset the per-packet inspection state that the pseudo packet has used.
 	pi.chunksUsed = 0
-	pi.streamInspected = [2]bool{}
+	pi.streamSeenSincePacket = [2]bool{}
 }
 
 // handleGap reports a gap to the parser and continues after it.
-func (pi *Pipeline) handleGap(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction, hole int64) {
+func (pi *Pipeline) handleGap(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction, gapSize int64) {
 	stream.Note(p, stream.EventGap)
 	pi.inspectBeforeGap(p, f, dir)
 	fs.examinedBytes[dir] = 0
 	if fs.parser == nil {
-		pi.streams.Skip(f.TCP, dir, hole)
+		pi.streams.Skip(f.TCP, dir, gapSize)
 		f.AppDone[dir] = true
-		pi.concludeDetection(f, fs)
+		pi.giveUpIfUndetected(f, fs)
 		return
 	}
-	verdict := fs.parser.Gap(&pi.ctx, dir, f.TCP.Ready(dir), hole)
+	verdict := fs.parser.Gap(&pi.ctx, dir, f.TCP.Ready(dir), gapSize)
 	pi.afterParserCall(fs)
-	pi.streams.Skip(f.TCP, dir, hole)
+	pi.streams.Skip(f.TCP, dir, gapSize)
 	if verdict != proto.Continue {
 		pi.stats.ParserFailed++
-		pi.stopApp(f, fs)
+		pi.stopParsing(f, fs)
 	}
 }
 
@@ -267,7 +267,7 @@ func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir fl
 		}
 		f.AppDone = [2]bool{true, true}
 	}
-	pi.concludeDetection(f, fs)
+	pi.giveUpIfUndetected(f, fs)
 	return false
 }
 
@@ -280,10 +280,10 @@ func (pi *Pipeline) setDetectedProtocol(
 	f.AppDir[dir] = protocol.App
 	f.AppDone[dir] = true
 	pi.recordDetectionAnomalies(f, fs, dir, protocol)
-	liftDepth(f, protocol)
+	removeDepthLimit(f, protocol)
 	pi.attachFramer(f, fs)
 	if protocol.New == nil {
-		pi.stopApp(f, fs)
+		pi.stopParsing(f, fs)
 		return
 	}
 	// The argument is true for a datagram flow.
@@ -305,16 +305,16 @@ func inheritProtocol(f *flow.Flow, dir flow.Direction) {
 	}
 }
 
-// liftDepth removes the stream depth limit for protocols that carry entire files, as Suricata does.
-func liftDepth(f *flow.Flow, protocol *proto.Protocol) {
+// removeDepthLimit removes the stream depth limit for protocols that carry entire files, as Suricata does.
+func removeDepthLimit(f *flow.Flow, protocol *proto.Protocol) {
 	// Whole marks a protocol that carries files of any size.
 	if protocol.Whole && f.TCP != nil {
 		f.TCP.LiftDepth()
 	}
 }
 
-// concludeDetection gives up detection once neither direction can identify the protocol.
-func (pi *Pipeline) concludeDetection(f *flow.Flow, fs *flowState) {
+// giveUpIfUndetected gives up detection once neither direction can identify the protocol.
+func (pi *Pipeline) giveUpIfUndetected(f *flow.Flow, fs *flowState) {
 	if f.AppDone[0] && f.AppDone[1] && fs.parser == nil && !fs.parsingStopped {
 		if fs.wantsTLS {
 			f.AppEvents |= flow.AppEventNoTLS
@@ -323,7 +323,7 @@ func (pi *Pipeline) concludeDetection(f *flow.Flow, fs *flowState) {
 			f.App = flow.AppFailed
 			f.AppDir = [2]flow.App{flow.AppFailed, flow.AppFailed}
 		}
-		pi.stopApp(f, fs)
+		pi.stopParsing(f, fs)
 	}
 }
 
@@ -347,7 +347,7 @@ func (pi *Pipeline) feedDatagram(p *packet.Packet, f *flow.Flow, fs *flowState, 
 			f.AppDir[dir] = flow.AppFailed // unless the next datagram is recognised
 			if fs.probedDatagrams[dir] >= datagramProbes {
 				f.AppDone[dir] = true
-				pi.concludeDetection(f, fs)
+				pi.giveUpIfUndetected(f, fs)
 			}
 		}
 	}
@@ -358,6 +358,6 @@ func (pi *Pipeline) feedDatagram(p *packet.Packet, f *flow.Flow, fs *flowState, 
 	_, verdict := pi.callParser(f, fs, dir, p.Payload)
 	pi.afterParserCall(fs)
 	if verdict != proto.Continue {
-		pi.stopApp(f, fs)
+		pi.stopParsing(f, fs)
 	}
 }

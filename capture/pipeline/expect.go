@@ -63,7 +63,7 @@ func (pi *Pipeline) assignProtocol(f *flow.Flow, fs *flowState, app flow.App, da
 		f.AppDir = [2]flow.App{app, app}
 		f.AppDone = [2]bool{true, true}
 		// Remove the reassembly depth limit if the protocol carries entire files.
-		liftDepth(f, protocol)
+		removeDepthLimit(f, protocol)
 		// A framer splits the stream into the protocol's raw records, if any rule inspects them.
 		pi.attachFramer(f, fs)
 		switch {
@@ -73,7 +73,7 @@ func (pi *Pipeline) assignProtocol(f *flow.Flow, fs *flowState, app flow.App, da
 			isDatagram := f.TCP == nil
 			fs.parser = protocol.New(isDatagram)
 		default:
-			pi.stopApp(f, fs)
+			pi.stopParsing(f, fs)
 		}
 		return
 	}

@@ -41,13 +41,13 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 	var outstanding [2]bool
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		hasUninspectedBytes := len(pi.inspectors) > 0 && f.TCP != nil && f.TCP.Pending(dir) > 0
-		outstanding[dir] = fs.live.Changed[dir] || fs.frames.Waiting(dir) || pi.streamInspected[dir] ||
+		outstanding[dir] = fs.live.Changed[dir] || fs.frames.Waiting(dir) || pi.streamSeenSincePacket[dir] ||
 			hasUninspectedBytes
 	}
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		if outstanding[dir] {
 			pi.makePseudo(f, dir)
-			fs.flush[dir] = true
+			fs.inspectStreamNow[dir] = true
 			pi.inspect(&pi.pseudo[dir], f, fs, dir)
 		}
 	}

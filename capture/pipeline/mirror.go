@@ -66,29 +66,29 @@ type Fault struct {
 // A fault can be handled by a repair, or by one of two other options. c.Midstream follows sessions whose handshake was
 // not seen, and c.AsyncOneside follows sessions of which only one direction is seen.
 func (c *Config) Faults(s *Stats) []Fault {
-	m, r := &s.Mirror, &c.Repairs
-	oneSided := m.OneSided
+	mirror, repairs := &s.Mirror, &c.Repairs
+	oneSided := mirror.OneSided
 	// strict mode counts a session whose VLAN tags differ by direction as two one-sided sessions
-	if r.VLAN == flow.VLANStrict {
+	if repairs.VLAN == flow.VLANStrict {
 		oneSided -= min(oneSided, 2*s.Flows.VLANMismatch)
 	}
 	allSessions := s.Flows.Created
-	if r.VLAN == flow.VLANStrict {
+	if repairs.VLAN == flow.VLANStrict {
 		// In strict mode each mismatch created a second flow for the same session.
 		allSessions -= min(allSessions, s.Flows.VLANMismatch)
 	}
-	synAckFirstHandled := r.SynAckFirst || c.Midstream || c.AsyncOneside
-	oneSidedHandled := r.OneSided || c.AsyncOneside
+	synAckFirstHandled := repairs.SynAckFirst || c.Midstream || c.AsyncOneside
+	oneSidedHandled := repairs.OneSided || c.AsyncOneside
 	// Config.Midstream alone does not follow a session that has a SYN but no SYN/ACK.
-	midstreamOptionSuffices := c.Midstream && (m.NoSynAck == 0 || oneSidedHandled)
+	midstreamOptionSuffices := c.Midstream && (mirror.NoSynAck == 0 || oneSidedHandled)
 	return []Fault{
 		{Kind: FaultBadChecksum, Count: s.BadChecksum, Of: s.TCP, Handled: false},
-		{Kind: FaultOffload, Count: m.Offloaded, Of: s.TCP, Handled: true},
-		{Kind: FaultZeroLength, Count: m.ZeroLength, Of: s.TCP + s.Invalid, Handled: r.ZeroLength},
-		{Kind: FaultVLAN, Count: s.Flows.VLANMismatch, Of: allSessions, Handled: r.VLAN != flow.VLANStrict},
-		{Kind: FaultSynAckFirst, Count: m.SynAckFirst, Of: s.Flows.TCP, Handled: synAckFirstHandled},
-		{Kind: FaultOneSided, Count: oneSided, Of: m.Sessions, Handled: oneSidedHandled},
-		{Kind: FaultMidstream, Count: m.Midstream, Of: m.Sessions, Handled: r.Midstream || midstreamOptionSuffices},
+		{Kind: FaultOffload, Count: mirror.Offloaded, Of: s.TCP, Handled: true},
+		{Kind: FaultZeroLength, Count: mirror.ZeroLength, Of: s.TCP + s.Invalid, Handled: repairs.ZeroLength},
+		{Kind: FaultVLAN, Count: s.Flows.VLANMismatch, Of: allSessions, Handled: repairs.VLAN != flow.VLANStrict},
+		{Kind: FaultSynAckFirst, Count: mirror.SynAckFirst, Of: s.Flows.TCP, Handled: synAckFirstHandled},
+		{Kind: FaultOneSided, Count: oneSided, Of: mirror.Sessions, Handled: oneSidedHandled},
+		{Kind: FaultMidstream, Count: mirror.Midstream, Of: mirror.Sessions, Handled: repairs.Midstream || midstreamOptionSuffices},
 	}
 }
 
@@ -106,14 +106,14 @@ const (
 // means corruption or an evasion attempt.
 func (pi *Pipeline) acceptChecksum(p *packet.Packet, fs *flowState) bool {
 	// The two senders are told apart by port and address, not by direction, because client and server may be swapped.
-	sender := &fs.senders[0]
+	senderState := &fs.senders[0]
 	if p.SrcPort < p.DstPort || (p.SrcPort == p.DstPort && p.Src.Less(p.Dst)) {
-		sender = &fs.senders[1]
+		senderState = &fs.senders[1]
 	}
 	if pi.cfg.IgnoreChecksums || p.TransportChecksum() != packet.ChecksumBad {
-		switch *sender {
+		switch *senderState {
 		case checksumUnknown:
-			*sender = checksumValid
+			*senderState = checksumValid
 		case checksumOffloaded:
 			// One valid checksum does not prove that the sender has stopped offloading. A host that offloads still
 			// computes the checksum of some bare ACKs itself. Also, the partial checksum that it leaves for the NIC is
@@ -121,7 +121,7 @@ func (pi *Pipeline) acceptChecksum(p *packet.Packet, fs *flowState) bool {
 			// changes the state.
 			isSYN := p.TCP.Flags&packet.SYN != 0
 			if isSYN || (len(p.Payload) > 0 && !p.Offloaded()) {
-				*sender = checksumValid
+				*senderState = checksumValid
 			}
 		}
 		// Dubious marks a packet that the receiving host may drop.
@@ -133,8 +133,8 @@ func (pi *Pipeline) acceptChecksum(p *packet.Packet, fs *flowState) bool {
 	// The checksum is invalid.
 	repairOffload := pi.cfg.Repairs.Offload
 	switch {
-	case repairOffload && *sender != checksumValid:
-		*sender = checksumOffloaded
+	case repairOffload && *senderState != checksumValid:
+		*senderState = checksumOffloaded
 	case repairOffload && len(p.Payload) > 0 && p.Offloaded():
 		// The sender has sent valid checksums before, so this is either large-segment offload or an evasion attempt.
 		// The segment's bytes are used, unless another segment later replaces them.

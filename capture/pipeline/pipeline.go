@@ -66,16 +66,16 @@ type Pipeline struct {
 
 	// pkts holds the current packet and those nested in it, by depth. Each tunnel and each reassembly of fragments adds
 	// one level.
-	pkts            [packet.TunnelDepthMax + 3]packet.Packet
-	pseudo          [2]packet.Packet // by direction: stand-in packets for inspectors, see makePseudo
-	ctx             proto.Context
-	probe           proto.Probe     // reused, so that detection does not allocate
-	chunks          []*stream.Chunk // passed to inspectors for the current packet
-	chunksUsed      int
-	streamInspected [2]bool // by direction: Inspector.Stream was called since the last Inspector.Packet
-	ev              event.Event
-	freeFlowStates  []*flowState
-	packetNumber    uint64
+	pkts                  [packet.TunnelDepthMax + 3]packet.Packet
+	pseudo                [2]packet.Packet // by direction: stand-in packets for inspectors, see makePseudo
+	ctx                   proto.Context
+	probe                 proto.Probe     // reused, so that detection does not allocate
+	chunks                []*stream.Chunk // passed to inspectors for the current packet
+	chunksUsed            int
+	streamSeenSincePacket [2]bool // by direction: Inspector.Stream was called since the last Inspector.Packet
+	ev                    event.Event
+	freeFlowStates        []*flowState
+	packetNumber          uint64
 
 	expected      []expectedFlow // flows that parsers have announced
 	lastPublished time.Time      // packet time at which stats was last copied to published

@@ -110,7 +110,7 @@ func (pi *Pipeline) shedFlow(f *flow.Flow, fs *flowState) {
 	f.LetGo = true
 	pi.stats.Shed.Flows++
 	fs.dropFrames()
-	pi.stopApp(f, fs)
+	pi.stopParsing(f, fs)
 	if f.TCP != nil {
 		pi.streams.StopRaw(f.TCP, flow.ToServer)
 		pi.streams.StopRaw(f.TCP, flow.ToClient)

@@ -18,14 +18,14 @@ type flowState struct {
 	examinedBytes     [2]int        // by direction, so that the same bytes are not examined twice
 	probedDatagrams   [2]int        // datagrams examined by protocol detection, by direction
 	ended             [2]bool       // by direction: parsing has reached its end
-	flush             [2]bool       // inspect the raw stream at the next opportunity
-	dirty             bool          // a transaction advanced since emitFinishedTxs ran
+	inspectStreamNow  [2]bool       // inspect the raw stream at the next opportunity
+	txAdvanced        bool          // a transaction advanced since emitFinishedTxs ran
 	detectionRestarts int           // how often protocol detection was restarted after a change of protocol
 
-	checkSecond bool // protocol detection must still check secondDir, the direction that did not decide the protocol
-	secondDir   flow.Direction
-	wantsTLS    bool // the protocol announced a switch to TLS
-	streamBytes int  // stream bytes charged to the memory budget
+	mustCheckSecondDir bool // protocol detection must still check secondDir, the direction that did not decide the protocol
+	secondDir          flow.Direction
+	wantsTLS           bool // the protocol announced a switch to TLS
+	streamBytes        int  // stream bytes charged to the memory budget
 	// senders records, for each endpoint, whether it sends valid checksums.
 	senders [2]checksumState
 }
@@ -52,10 +52,10 @@ func (pi *Pipeline) processPacket(p *packet.Packet, depth int) {
 		return
 	}
 	// The tunnel header is decoded first, because its errors are events of the outer packet.
-	inner := !pi.cfg.NoTunnels && depth+1 < len(pi.pkts) && p.DecodeInner(&pi.pkts[depth+1])
-	p.Carrier = inner
+	hasInner := !pi.cfg.NoTunnels && depth+1 < len(pi.pkts) && p.DecodeInner(&pi.pkts[depth+1])
+	p.Carrier = hasInner
 	pi.processFlowPacket(p)
-	if inner {
+	if hasInner {
 		pi.stats.Inner++
 		pi.processPacket(&pi.pkts[depth+1], depth+1)
 	}
@@ -138,7 +138,7 @@ func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 	}
 	pi.inspect(p, f, fs, dir)
 	fs.chargeStream()
-	if fs.dirty {
+	if fs.txAdvanced {
 		pi.emitFinishedTxs(f, fs)
 	}
 }
@@ -209,9 +209,9 @@ func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, fs *flowState, dir f
 	}
 	if f.TCP != nil && pi.isStreamChunkDue(f, fs, dir) {
 		pi.inspectStream(p, f, dir)
-		if fs.flush[dir] {
+		if fs.inspectStreamNow[dir] {
 			f.TCP.MarkMessageEnd(dir)
-			fs.flush[dir] = false
+			fs.inspectStreamNow[dir] = false
 		}
 	}
 	// NoPayload means that the payload is no longer inspected, as after encryption has begun, so stop keeping its
@@ -235,7 +235,7 @@ func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, fs *flowState, dir f
 	}
 	pi.inspectPacket(p, f, dir)
 	pi.chunksUsed = 0
-	pi.streamInspected = [2]bool{}
+	pi.streamSeenSincePacket = [2]bool{}
 	if f.TCP != nil && f.TCP.Wanted(dir) {
 		pi.streams.Trim(f.TCP, dir)
 	}
@@ -251,7 +251,7 @@ func (pi *Pipeline) clearChanges(fs *flowState, dir flow.Direction) {
 
 func (pi *Pipeline) isStreamChunkDue(f *flow.Flow, fs *flowState, dir flow.Direction) bool {
 	n := f.TCP.Pending(dir)
-	return n > 0 && (n >= pi.cfg.RawChunk || fs.flush[dir] || f.TCP.Finished(dir) || f.TCP.DepthReached(dir))
+	return n > 0 && (n >= pi.cfg.RawChunk || fs.inspectStreamNow[dir] || f.TCP.Finished(dir) || f.TCP.DepthReached(dir))
 }
 
 func (pi *Pipeline) inspectStream(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
@@ -261,7 +261,7 @@ func (pi *Pipeline) inspectStream(p *packet.Packet, f *flow.Flow, dir flow.Direc
 	c := pi.chunks[pi.chunksUsed]
 	if pi.streams.Raw(f.TCP, dir, c) {
 		pi.chunksUsed++
-		pi.streamInspected[dir] = true
+		pi.streamSeenSincePacket[dir] = true
 		for _, in := range pi.inspectors {
 			in.Stream(p, f, dir, c)
 		}
@@ -277,14 +277,14 @@ func (pi *Pipeline) emitFinishedTxs(f *flow.Flow, fs *flowState) {
 			pi.finishTx(f, tx)
 		}
 	}
-	fs.dirty = false
+	fs.txAdvanced = false
 	kept := fs.live.List[:0]
 	for _, tx := range fs.live.List {
 		if pi.isFinished(tx) {
 			pi.finishTx(f, tx)
 			continue
 		}
-		fs.dirty = fs.dirty || tx.Base().Pending()
+		fs.txAdvanced = fs.txAdvanced || tx.Base().Pending()
 		kept = append(kept, tx)
 	}
 	clear(fs.live.List[len(kept):])
