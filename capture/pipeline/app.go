@@ -29,8 +29,8 @@ func (pi *Pipeline) newFlowState(f *flow.Flow) *flowState {
 	}
 	fs.pipeline = pi
 	fs.flow = f
-	// fs.live holds the flow's open transactions. Its Account charges their memory to this worker's share of the memory
-	// budget.
+	// fs.live holds the flow's open transactions. Opening its Account charges their memory to this worker's share of
+	// the memory budget.
 	pi.budgetShare.Open(&fs.live.Account, fs)
 	return fs
 }
@@ -50,13 +50,19 @@ func (pi *Pipeline) releaseFlowState(fs *flowState) {
 	}
 }
 
-// feedParser passes the newly available bytes of one direction to the parser. The loop terminates because each
-// iteration consumes bytes or skips a gap, and a window has a finite number of both.
+// feedParser passes the newly available bytes of one direction to the flow's parser. If there is no parser yet, it
+// first tries to detect the application protocol.
+//
+// Bytes stay in the stream's buffer until the parser consumes them. fs.examinedBytes counts those buffered bytes that
+// the parser or detection has already seen, so there is work only if the buffer holds more.
+//
+// The loop terminates because each iteration examines new bytes or skips a gap, and the buffer has a finite number of
+// both.
 func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
 	session := f.TCP
 	for !fs.parsingStopped {
-		// Ready returns the bytes that the parser may see and has not consumed. Hole, below, is the size of the gap
-		// after them.
+		// Ready returns the buffered bytes up to the next gap. Hole, below, returns the size of that gap, or 0 if there
+		// is none.
 		b := session.Ready(dir)
 		if len(b) > fs.examinedBytes[dir] {
 			if fs.parser == nil {
@@ -99,8 +105,8 @@ func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, di
 	}
 }
 
-// parse gives b to the parser, consumes the bytes that it read, and acts on its verdict. Sealed means that the rest of
-// the flow is encrypted.
+// parse gives b to the parser, consumes the bytes that the parser has read, and acts on its verdict. The verdict Sealed
+// means that the rest of the flow is encrypted.
 func (pi *Pipeline) parse(f *flow.Flow, fs *flowState, dir flow.Direction, b []byte) {
 	n, verdict := pi.callParser(f, fs, dir, b)
 	n = min(max(n, 0), len(b))
@@ -118,8 +124,8 @@ func (pi *Pipeline) parse(f *flow.Flow, fs *flowState, dir flow.Direction, b []b
 	case verdict == proto.Stop:
 		pi.stopParsing(f, fs)
 	case verdict == proto.Sealed:
-		// Rules can inspect frames (protocol units, such as TLS records) even if they are encrypted. Keep parsing if
-		// any rule does.
+		// Rules can inspect frames (protocol units, such as TLS records) even if they are encrypted. fs.frames is set
+		// if any rule does, and parsing then continues.
 		if fs.frames == nil {
 			pi.stopParsing(f, fs)
 		}
@@ -132,7 +138,9 @@ func (pi *Pipeline) parse(f *flow.Flow, fs *flowState, dir flow.Direction, b []b
 	}
 }
 
-// afterParserCall collects the flush requests, expected flows and transaction changes from a parser call.
+// afterParserCall collects the side effects of a parser call from pi.ctx. These are requests to inspect the raw stream
+// now (Flush), and announcements of related flows, such as FTP data connections (Expected). It also sets fs.dirty if a
+// transaction has advanced in either direction.
 func (pi *Pipeline) afterParserCall(fs *flowState) {
 	for d := range fs.inspectStreamNow {
 		fs.inspectStreamNow[d] = fs.inspectStreamNow[d] || pi.ctx.Flush[d]
@@ -164,7 +172,7 @@ func (pi *Pipeline) restartDetection(f *flow.Flow, fs *flowState) {
 	f.AppDone = [2]bool{}
 	f.AppDir = [2]flow.App{}
 	if pi.ctx.Next != flow.AppUnknown {
-		if pi.ctx.Next != flow.AppTLS { // TLS must be confirmed by its first bytes
+		if pi.ctx.Next != flow.AppTLS { // assign the announced protocol at once, except TLS, which its first bytes must confirm
 			pi.assignProtocol(f, fs, pi.ctx.Next, pi.ctx.NextData)
 		}
 		pi.ctx.Next = flow.AppUnknown
@@ -172,7 +180,7 @@ func (pi *Pipeline) restartDetection(f *flow.Flow, fs *flowState) {
 	}
 }
 
-// stopParsing ends protocol detection and parsing for a flow.
+// stopParsing ends the detection and parsing of a flow's application protocol.
 func (pi *Pipeline) stopParsing(f *flow.Flow, fs *flowState) {
 	fs.parsingStopped = true
 	fs.endFrames()
@@ -182,7 +190,8 @@ func (pi *Pipeline) stopParsing(f *flow.Flow, fs *flowState) {
 	}
 }
 
-// skipGaps skips the gaps of a direction that has no parser; its bytes are only matched raw.
+// skipGaps skips the gaps of a direction that has no parser. The bytes of such a direction are used only for pattern
+// matching on the raw stream.
 func (pi *Pipeline) skipGaps(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
 	for gapSize := f.TCP.Hole(dir); gapSize > 0; gapSize = f.TCP.Hole(dir) {
 		pi.inspectBeforeGap(p, f, dir)
@@ -232,8 +241,9 @@ func (pi *Pipeline) handleGap(p *packet.Packet, f *flow.Flow, fs *flowState, dir
 }
 
 // detect tries to detect the protocol from one direction. It reports whether it swapped the flow's client and server.
-// The flow's App is its application protocol, AppDir the protocol seen in each direction, and AppDone marks the
-// directions in which detection has finished.
+//
+// The flow's App is its application protocol, and AppDir is the protocol seen in each direction. AppDone marks the
+// directions in which detection has finished. AppEvents holds anomalies of the detection, which rules can match.
 func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction, b []byte) bool {
 	fs.examinedBytes[dir] = len(b)
 	if !f.AppDone[dir] {
@@ -262,6 +272,7 @@ func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir fl
 	}
 	// Too much is buffered to wait any longer for the other direction, so end detection in both.
 	if len(b) > undetectedMax {
+		// Record an anomaly if this direction was not recognised and the other has sent nothing.
 		if f.AppDone[dir] && f.TCP.Size(dir.Other()) == 0 {
 			f.AppEvents |= flow.AppEventSkipped
 		}
@@ -282,6 +293,7 @@ func (pi *Pipeline) setDetectedProtocol(
 	pi.recordDetectionAnomalies(f, fs, dir, protocol)
 	removeDepthLimit(f, protocol)
 	pi.attachFramer(f, fs)
+	// Some protocols are only detected, and have no parser.
 	if protocol.New == nil {
 		pi.stopParsing(f, fs)
 		return
@@ -297,7 +309,8 @@ func (pi *Pipeline) setDetectedProtocol(
 	}
 }
 
-// inheritProtocol ends detection for the second direction at its first bytes, by giving it the protocol of the first.
+// inheritProtocol gives a direction the flow's protocol, which was detected from the other direction. That ends
+// detection in this direction too.
 func inheritProtocol(f *flow.Flow, dir flow.Direction) {
 	if !f.AppDone[dir] {
 		f.AppDir[dir] = f.App
@@ -305,7 +318,8 @@ func inheritProtocol(f *flow.Flow, dir flow.Direction) {
 	}
 }
 
-// removeDepthLimit removes the stream depth limit for protocols that carry entire files, as Suricata does.
+// removeDepthLimit removes the limit on how many bytes of a stream are reassembled. As in Suricata, that applies to
+// protocols that carry entire files.
 func removeDepthLimit(f *flow.Flow, protocol *proto.Protocol) {
 	// Whole marks a protocol that carries files of any size.
 	if protocol.Whole && f.TCP != nil {
@@ -313,7 +327,7 @@ func removeDepthLimit(f *flow.Flow, protocol *proto.Protocol) {
 	}
 }
 
-// giveUpIfUndetected gives up detection once neither direction can identify the protocol.
+// giveUpIfUndetected stops detection and parsing if detection has finished in both directions without finding a parser.
 func (pi *Pipeline) giveUpIfUndetected(f *flow.Flow, fs *flowState) {
 	if f.AppDone[0] && f.AppDone[1] && fs.parser == nil && !fs.parsingStopped {
 		if fs.wantsTLS {

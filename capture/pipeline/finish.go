@@ -15,6 +15,7 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 	pi.ctx = proto.NewContext(f, f.Last, &fs.live)
 	pi.ctx.Files = pi.cfg.Files
 	if f.TCP != nil {
+		// Feed the parser the rest of both TCP streams. Flush releases even the bytes that were never acknowledged.
 		pi.countSession(f)
 		pi.makePseudo(f, flow.ToServer)
 		pi.makePseudo(f, flow.ToClient)
@@ -35,9 +36,12 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 		}
 		pi.afterParserCall(fs)
 	}
-	// Inspect each direction that has anything outstanding: changed transactions, waiting frames, stream data that the
-	// inspectors have seen without a packet since, or bytes that they have not seen. No real packet is left, so a
-	// pseudo packet stands in.
+	// Run a last inspection of each direction that needs one. No real packet is left, so a pseudo packet stands in. A
+	// direction needs an inspection in any of these cases:
+	//
+	// A transaction has changed. A frame (a protocol record that the parser has marked) is waiting for inspection. The
+	// inspectors have received stream data, but not the packet that must follow it. There are bytes that the inspectors
+	// have not received.
 	var outstanding [2]bool
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		hasUninspectedBytes := len(pi.inspectors) > 0 && f.TCP != nil && f.TCP.Pending(dir) > 0
@@ -51,7 +55,8 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 			pi.inspect(&pi.pseudo[dir], f, fs, dir)
 		}
 	}
-	// Finish the transactions that were dropped because the flow had too many, and then the live ones.
+	// fs.live holds the flow's unfinished transactions. First finish those that it dropped because there were too many,
+	// and then those that it still holds.
 	for _, tx := range fs.live.Overflow() {
 		pi.stats.TxLost++
 		pi.finishTx(f, tx)
@@ -62,7 +67,7 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 	for _, in := range pi.inspectors {
 		in.FlowEnd(f)
 	}
-	// The mask keeps the index within the 64 counters.
+	// Count the flow under its application protocol. The mask keeps the index within the 64 counters.
 	pi.stats.FlowsByApp[f.App&63]++
 	if pi.sink != nil {
 		pi.ev.Reset(event.KindFlow, f.Last)

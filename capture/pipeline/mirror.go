@@ -63,12 +63,14 @@ type Fault struct {
 
 // Faults lists every kind of fault, including those not seen. s holds the counters of workers with this configuration.
 //
-// A fault can be handled by a repair, or by one of two other options. c.Midstream follows sessions whose handshake was
-// not seen, and c.AsyncOneside follows sessions of which only one direction is seen.
+// A fault can be handled by its repair in c.Repairs, or by one of two Suricata-style options of c itself. c.Midstream,
+// which is separate from c.Repairs.Midstream, follows sessions whose handshake was not seen. c.AsyncOneside follows
+// sessions of which only one direction is seen.
 func (c *Config) Faults(s *Stats) []Fault {
 	mirror, repairs := &s.Mirror, &c.Repairs
 	oneSided := mirror.OneSided
-	// strict mode counts a session whose VLAN tags differ by direction as two one-sided sessions
+	// Strict mode counts a session whose VLAN tags differ by direction as two one-sided sessions. Subtract those,
+	// because they are reported as FaultVLAN.
 	if repairs.VLAN == flow.VLANStrict {
 		oneSided -= min(oneSided, 2*s.Flows.VLANMismatch)
 	}
@@ -101,11 +103,12 @@ const (
 	checksumValid                   // valid in a segment that rules out offloading
 )
 
-// acceptChecksum reports whether a segment should be used, given its checksum. A host cannot open a session with bad
-// checksums, so if they are bad from the start, the capture is at fault. Once a sender has sent valid ones, a bad one
-// means corruption or an evasion attempt.
+// acceptChecksum reports whether a segment should be used, given its checksum. A host that really sent bad checksums
+// could not have opened a session. So if a sender's checksums are bad from the start, its packets were captured before
+// its NIC filled them in. Once a sender has sent valid checksums, a bad one means corruption or an evasion attempt.
 func (pi *Pipeline) acceptChecksum(p *packet.Packet, fs *flowState) bool {
-	// The two senders are told apart by port and address, not by direction, because client and server may be swapped.
+	// Pick the sender's entry by comparing ports and addresses. The direction cannot be used, because inferDirection
+	// may later swap the session's client and server.
 	senderState := &fs.senders[0]
 	if p.SrcPort < p.DstPort || (p.SrcPort == p.DstPort && p.Src.Less(p.Dst)) {
 		senderState = &fs.senders[1]
@@ -162,8 +165,8 @@ func (pi *Pipeline) handleZeroLength(p *packet.Packet) {
 // inferDirection returns the direction of a segment of a session that is not established yet. For a session picked up
 // midstream, it swaps client and server if the ports suggest that the first packet came from the server.
 func (pi *Pipeline) inferDirection(p *packet.Packet, f *flow.Flow, dir flow.Direction) flow.Direction {
-	// Count a SYN that was captured after its SYN/ACK. f.Opening is set only if the session replaced an earlier one,
-	// and such a session is not counted.
+	// Count a SYN that was captured after its SYN/ACK. A session that replaced an earlier one on the same addresses and
+	// ports is not counted. Only such a session has f.Opening set, which holds its SYN.
 	isSYN := p.TCP.Flags&(packet.SYN|packet.ACK) == packet.SYN
 	isFirstFromClient := dir == flow.ToServer && f.Count[dir].Packets == 1
 	sawSynAck := f.TCPFlags[flow.ToClient]&packet.SYN != 0

@@ -31,13 +31,14 @@ type Config struct {
 	// message that a parser has completed is inspected at once.
 	RawChunk int
 	Flow     flow.Config
-	// Stream configures TCP reassembly. New overwrites its Midstream, AsyncOneway and Repairs with the settings above,
-	// and sets its Raw if there are inspectors.
+	// Stream configures TCP reassembly. New overwrites its fields Midstream, AsyncOneway and Repairs with the settings
+	// above. New also sets Stream.Raw, which keeps stream bytes for pattern matching, if there are inspectors.
 	Stream stream.Config
 	Defrag packet.DefragLimits
 	Limits registry.Limits // of the protocol parsers
-	Files  *file.Config    // the data to keep and compute for files; nil is the default
-	// Frames returns the names of a protocol's frames that inspectors want. It is called when a flow's protocol is
+	Files  *file.Config    // what to store and which digests to compute for transferred files; nil is the default
+	// Frames returns the names of a protocol's frames that inspectors want. Such a frame is a named range of the
+	// stream, such as a message header, and not a link-layer frame. Frames is called when a flow's protocol is
 	// detected. nil means no frames.
 	Frames func(flow.App) []string
 	Load   Load // controls load shedding, see shed.go; nil disables it
@@ -65,7 +66,7 @@ type Pipeline struct {
 	published     atomic.Pointer[Stats]
 
 	// pkts holds the current packet and those nested in it, by depth. Each tunnel and each reassembly of fragments adds
-	// one level.
+	// one level. Besides the tunnels, the size allows for the outermost packet and two reassemblies.
 	pkts                  [packet.TunnelDepthMax + 3]packet.Packet
 	pseudo                [2]packet.Packet // by direction: stand-in packets for inspectors, see makePseudo
 	ctx                   proto.Context
@@ -109,6 +110,8 @@ func New(cfg Config, insp []Inspector, sink Sink) *Pipeline {
 		defrag:      packet.NewDefragmenter(cfg.Defrag),
 		protocols:   registry.Protocols(cfg.Limits),
 	}
+	// Charge the memory of IP fragments to this worker's share of the budget. defragHolder is called when fragments
+	// must be released.
 	pi.budgetShare.Open(&pi.defragAccount, defragHolder{pi})
 	pi.table = flow.NewTable(cfg.Flow, pi.endFlow)
 	pi.publish()
@@ -128,7 +131,8 @@ func (pi *Pipeline) Run(ctx context.Context, src source.Source) error {
 	return nil
 }
 
-// Frame takes one frame. A frame without data only moves the clock (live sources send them while nothing arrives).
+// Frame processes one link-layer frame. A frame without data only advances the worker's time. Live sources send such
+// frames while no packets arrive.
 func (pi *Pipeline) Frame(f *source.Frame) {
 	if len(f.Data) == 0 && f.OrigLen == 0 {
 		pi.Tick(f.Time)

@@ -8,6 +8,10 @@ import (
 )
 
 // flowState is the pipeline's state for a flow, besides its TCP session. It is stored in Flow.Layer.
+//
+// The parser turns the flow's bytes into transactions, such as a request with its response. live lists the transactions
+// that are not finished yet. Inspectors are the detectors that examine packets, transactions and the raw stream, which
+// is the reassembled TCP payload before parsing.
 type flowState struct {
 	pipeline          *Pipeline
 	flow              *flow.Flow
@@ -33,6 +37,7 @@ type flowState struct {
 // processPacket runs a decoded packet through all stages, and then any packet that it carries. depth is the packet's
 // nesting level. pi.pkts holds one packet for each level, so its length limits the nesting.
 func (pi *Pipeline) processPacket(p *packet.Packet, depth int) {
+	// A packet whose IP length field is 0 is counted, and may be repaired with the length of its frame.
 	if p.ZeroLength() {
 		pi.handleZeroLength(p)
 	}
@@ -53,6 +58,7 @@ func (pi *Pipeline) processPacket(p *packet.Packet, depth int) {
 	}
 	// The tunnel header is decoded first, because its errors are events of the outer packet.
 	hasInner := !pi.cfg.NoTunnels && depth+1 < len(pi.pkts) && p.DecodeInner(&pi.pkts[depth+1])
+	// Carrier marks a packet whose payload is another packet, which is inspected separately.
 	p.Carrier = hasInner
 	pi.processFlowPacket(p)
 	if hasInner {
@@ -94,6 +100,8 @@ func (pi *Pipeline) countPacket(p *packet.Packet) {
 	}
 }
 
+// inspectPacket passes a packet to every inspector. f is nil for a packet without a flow. Callers then pass
+// flow.ToServer as a placeholder for dir.
 func (pi *Pipeline) inspectPacket(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	for _, in := range pi.inspectors {
 		in.Packet(p, f, dir)
@@ -111,8 +119,11 @@ func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 		f.Layer = pi.newFlowState(f)
 		if f.Kind == packet.KindTCP {
 			f.TCP = pi.streams.New()
+			// If the flow replaces an earlier session, Opening holds the SYN that began the new one. Otherwise Open
+			// does nothing.
 			pi.streams.Open(f.TCP, f.Opening)
 		}
+		// A parser can announce a future flow and its protocol. pi.expected holds these announcements.
 		if len(pi.expected) > 0 {
 			pi.matchExpectedFlow(p, f, f.Layer.(*flowState))
 		}
@@ -120,6 +131,7 @@ func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 	fs := f.Layer.(*flowState)
 	pi.ctx.Reset(f, p.Time, &fs.live)
 	pi.ctx.Files = pi.cfg.Files
+	// Under overload, some flows are no longer parsed or inspected. shedLoad returns true for their packets.
 	if pi.cfg.Load != nil {
 		pi.pollLoad()
 		if pi.shedLoad(p, f, fs, dir) {
@@ -137,6 +149,7 @@ func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 		}
 	}
 	pi.inspect(p, f, fs, dir)
+	// Charge the bytes that the TCP stream now holds to the memory budget.
 	fs.chargeStream()
 	if fs.txAdvanced {
 		pi.emitFinishedTxs(f, fs)
@@ -153,6 +166,8 @@ func (pi *Pipeline) processTCP(p *packet.Packet, f *flow.Flow, fs *flowState, di
 	if !pi.trackSegment(p, f, dir) {
 		return dir
 	}
+	// Without a parser, only the raw stream is inspected. Move it past any lost bytes in the direction that this
+	// segment acknowledges.
 	if fs.parsingStopped {
 		if len(pi.inspectors) > 0 {
 			pi.skipGaps(p, f, fs, dir.Other())
@@ -214,8 +229,8 @@ func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, fs *flowState, dir f
 			fs.inspectStreamNow[dir] = false
 		}
 	}
-	// NoPayload means that the payload is no longer inspected, as after encryption has begun, so stop keeping its
-	// bytes.
+	// NoPayload means that the payload is no longer inspected, as after encryption has begun, so stop keeping the raw
+	// stream. Wanted reports whether the parser or raw inspection still needs the bytes of a direction.
 	if f.NoPayload && f.TCP != nil && f.TCP.Wanted(dir) {
 		pi.streams.StopRaw(f.TCP, dir)
 	}
@@ -225,6 +240,7 @@ func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, fs *flowState, dir f
 	if fs.live.Changed[dir] {
 		fs.live.Changed[dir] = false
 		for _, tx := range fs.live.List {
+			// TakeChange reports whether the transaction has advanced in this direction, and clears that flag.
 			if !tx.Base().TakeChange(dir) {
 				continue
 			}
@@ -234,6 +250,8 @@ func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, fs *flowState, dir f
 		}
 	}
 	pi.inspectPacket(p, f, dir)
+	// The packet is done. Reset the per-packet state that inspectStream sets, and release the stream bytes that are no
+	// longer needed.
 	pi.chunksUsed = 0
 	pi.streamSeenSincePacket = [2]bool{}
 	if f.TCP != nil && f.TCP.Wanted(dir) {
@@ -249,11 +267,15 @@ func (pi *Pipeline) clearChanges(fs *flowState, dir flow.Direction) {
 	}
 }
 
+// isStreamChunkDue reports whether the uninspected bytes of the raw stream should be inspected now. That is the case if
+// they fill a chunk, if a flush was requested, or if the direction has ended or reached its depth limit.
 func (pi *Pipeline) isStreamChunkDue(f *flow.Flow, fs *flowState, dir flow.Direction) bool {
 	n := f.TCP.Pending(dir)
 	return n > 0 && (n >= pi.cfg.RawChunk || fs.inspectStreamNow[dir] || f.TCP.Finished(dir) || f.TCP.DepthReached(dir))
 }
 
+// inspectStream passes the next chunk of the raw stream to the inspectors. pi.chunks is a list of reusable chunks, of
+// which the first pi.chunksUsed are in use for the current packet.
 func (pi *Pipeline) inspectStream(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if pi.chunksUsed == len(pi.chunks) {
 		pi.chunks = append(pi.chunks, new(stream.Chunk))
@@ -284,6 +306,8 @@ func (pi *Pipeline) emitFinishedTxs(f *flow.Flow, fs *flowState) {
 			pi.finishTx(f, tx)
 			continue
 		}
+		// Pending means that the transaction has changes that are not inspected yet. It may be finished once they are,
+		// so emitFinishedTxs must run again.
 		fs.txAdvanced = fs.txAdvanced || tx.Base().Pending()
 		kept = append(kept, tx)
 	}
