@@ -56,14 +56,14 @@ func Open(path string) (*Table, error) {
 	return t, nil
 }
 
-// span is one line of a file.
-type span struct{ first, last, place uint32 }
+// addressRange is one line of a file.
+type addressRange struct{ first, last, placeIndex uint32 }
 
 // Read reads the ranges of a file. A header line is skipped.
 func Read(r io.Reader) (*Table, error) {
 	t := &Table{places: []Place{{}}}
 	indexOf := map[Place]uint32{}
-	var spans []span
+	var ranges []addressRange
 	lines := csv.NewReader(r)
 	lines.ReuseRecord = true
 	lines.FieldsPerRecord = -1
@@ -91,21 +91,21 @@ func Read(r io.Reader) (*Table, error) {
 			}
 			return nil, fmt.Errorf("line %d: %q to %q is not an IPv4 address range", line, record[0], record[1])
 		}
-		if len(spans) == rangesMax {
+		if len(ranges) == rangesMax {
 			return nil, fmt.Errorf("more than %d ranges", rangesMax)
 		}
 		// Province, city and operator are optional.
 		texts := append(slices.Clone(record[2:]), "", "", "")
 		p := Place{Country: texts[0], Region: texts[1], City: texts[2], Operator: texts[3]}
-		n, known := indexOf[p]
+		placeIndex, known := indexOf[p]
 		if !known {
-			n = uint32(len(t.places))
-			indexOf[p] = n
+			placeIndex = uint32(len(t.places))
+			indexOf[p] = placeIndex
 			t.places = append(t.places, p)
 		}
-		spans = append(spans, span{first: ipv4ToUint32(first), last: ipv4ToUint32(last), place: n})
+		ranges = append(ranges, addressRange{first: ipv4ToUint32(first), last: ipv4ToUint32(last), placeIndex: placeIndex})
 	}
-	t.flatten(spans)
+	t.flatten(ranges)
 	return t, nil
 }
 
@@ -115,40 +115,40 @@ func ipv4ToUint32(a netip.Addr) uint32 {
 }
 
 // flatten turns ranges, which may be nested, into adjacent intervals that do not overlap.
-func (t *Table) flatten(spans []span) {
-	slices.SortStableFunc(spans, func(a, b span) int {
+func (t *Table) flatten(ranges []addressRange) {
+	slices.SortStableFunc(ranges, func(a, b addressRange) int {
 		return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(b.last, a.last))
 	})
-	beginInterval := func(at, place uint32) {
+	beginInterval := func(at, placeIndex uint32) {
 		if n := len(t.starts); n > 0 && t.starts[n-1] == at {
-			t.placeIndex[n-1] = place
+			t.placeIndex[n-1] = placeIndex
 		} else {
 			t.starts = append(t.starts, at)
-			t.placeIndex = append(t.placeIndex, place)
+			t.placeIndex = append(t.placeIndex, placeIndex)
 		}
 	}
-	var open []span // ranges that contain the current address, widest first
+	var open []addressRange // ranges that contain the current address, widest first
 	// closeBefore ends the open ranges that end before an address. After each, the enclosing range takes over, if there
 	// is one.
-	closeBefore := func(before uint64) {
-		for len(open) > 0 && uint64(open[len(open)-1].last) < before {
+	closeBefore := func(limit uint64) {
+		for len(open) > 0 && uint64(open[len(open)-1].last) < limit {
 			end := open[len(open)-1].last
 			open = open[:len(open)-1]
 			for len(open) > 0 && open[len(open)-1].last <= end {
 				open = open[:len(open)-1]
 			}
-			place := uint32(0)
+			placeIndex := uint32(0)
 			if len(open) > 0 {
-				place = open[len(open)-1].place
+				placeIndex = open[len(open)-1].placeIndex
 			}
 			if end != math.MaxUint32 {
-				beginInterval(end+1, place)
+				beginInterval(end+1, placeIndex)
 			}
 		}
 	}
-	for _, s := range spans {
+	for _, s := range ranges {
 		closeBefore(uint64(s.first))
-		beginInterval(s.first, s.place)
+		beginInterval(s.first, s.placeIndex)
 		open = append(open, s)
 	}
 	closeBefore(1 << 32)
@@ -186,9 +186,9 @@ func (t *Table) Tag(e *event.Event) {
 	})
 }
 
-func (t *Table) tag(e *event.Event, ipField event.Name, names [4]event.Name) {
+func (t *Table) tag(e *event.Event, ipField event.Name, locationFields [4]event.Name) {
 	f := e.Find(ipField)
-	if f == nil || e.Find(names[0]) != nil {
+	if f == nil || e.Find(locationFields[0]) != nil {
 		return
 	}
 	a := e.Address(f)
@@ -197,7 +197,7 @@ func (t *Table) tag(e *event.Event, ipField event.Name, names [4]event.Name) {
 	}
 	if p, ok := t.Find(a); ok {
 		for i, text := range []string{p.Country, p.Region, p.City, p.Operator} {
-			e.Str(names[i], text)
+			e.Str(locationFields[i], text)
 		}
 	}
 }
