@@ -20,7 +20,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// Place is the location and operator of a range. An empty field is unknown.
+// Place is the location and network operator of an address range. An empty field is unknown.
 type Place struct{ Country, Region, City, Operator string }
 
 // Table finds places by address.
@@ -56,10 +56,11 @@ func Open(path string) (*Table, error) {
 	return t, nil
 }
 
-// addressRange is one line of a file.
+// addressRange is one line of a file. placeIndex is an index into Table.places.
 type addressRange struct{ first, last, placeIndex uint32 }
 
-// Read reads the ranges of a file. A header line is skipped.
+// Read reads a CSV file of address ranges. Each line has the first address, the last address and the country,
+// optionally followed by province, city and operator. A header line is skipped.
 func Read(r io.Reader) (*Table, error) {
 	t := &Table{places: []Place{{}}}
 	indexOf := map[Place]uint32{}
@@ -86,7 +87,7 @@ func Read(r io.Reader) (*Table, error) {
 		first, err1 := netip.ParseAddr(record[0])
 		last, err2 := netip.ParseAddr(record[1])
 		if err := errors.Join(err1, err2); err != nil || !first.Is4() || !last.Is4() || last.Less(first) {
-			if line == 1 && !strings.ContainsAny(record[0], ".．。") { // a mistyped range is not a header line
+			if line == 1 && !strings.ContainsAny(record[0], ".．。") { // a first field with a dot is a mistyped address, not a heading
 				continue
 			}
 			return nil, fmt.Errorf("line %d: %q to %q is not an IPv4 address range", line, record[0], record[1])
@@ -114,7 +115,8 @@ func ipv4ToUint32(a netip.Addr) uint32 {
 	return binary.BigEndian.Uint32(b[:])
 }
 
-// flatten turns ranges, which may be nested, into adjacent intervals that do not overlap.
+// flatten turns ranges, which may be nested, into adjacent intervals that do not overlap. Where ranges are nested, the
+// innermost one decides the place.
 func (t *Table) flatten(ranges []addressRange) {
 	slices.SortStableFunc(ranges, func(a, b addressRange) int {
 		return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(b.last, a.last))
@@ -134,6 +136,7 @@ func (t *Table) flatten(ranges []addressRange) {
 		for len(open) > 0 && uint64(open[len(open)-1].last) < limit {
 			end := open[len(open)-1].last
 			open = open[:len(open)-1]
+			// Also drop the outer ranges that have ended by this address.
 			for len(open) > 0 && open[len(open)-1].last <= end {
 				open = open[:len(open)-1]
 			}
@@ -151,6 +154,7 @@ func (t *Table) flatten(ranges []addressRange) {
 		beginInterval(s.first, s.placeIndex)
 		open = append(open, s)
 	}
+	// Close all remaining ranges; 1<<32 is beyond the last IPv4 address.
 	closeBefore(1 << 32)
 }
 
