@@ -27,9 +27,9 @@ type Frame struct {
 	Name string
 	Data []byte // excludes bytes lost in capture
 
-	next, end int64 // stream offsets of the next byte to copy, and of the frame's end
-	open      bool  // the parser has yet to find its end
-	done      bool
+	next, end  int64 // stream offsets of the next byte to copy, and of the frame's end
+	endUnknown bool  // the parser has yet to find its end
+	complete   bool
 }
 
 // Protocol implements Transaction.
@@ -39,7 +39,7 @@ func (f *Frame) Protocol() string { return f.App.String() }
 func (f *Frame) Progress(flow.Direction) int { return 0 }
 
 // Complete implements Transaction.
-func (f *Frame) Complete(flow.Direction) bool { return f.done }
+func (f *Frame) Complete(flow.Direction) bool { return f.complete }
 
 // Event implements Transaction.
 func (f *Frame) Event(*event.Event) {}
@@ -66,7 +66,7 @@ type Framer struct {
 type wantedFrame struct {
 	name       string
 	start, end [2]int64
-	open       [2]*Frame
+	openFrame  [2]*Frame
 }
 
 // NewFramer returns a Framer that charges its memory to account.
@@ -87,8 +87,8 @@ func (fr *Framer) Stream(p Parser, c *Context, dir flow.Direction, offset uint64
 	fr.input = b
 	fr.streamOffset = int64(offset)
 	for i := range fr.wanted {
-		if f := fr.wanted[i].open[dir]; f != nil && f.next < fr.streamOffset { // its end may have been lost in a gap
-			f.done = true
+		if f := fr.wanted[i].openFrame[dir]; f != nil && f.next < fr.streamOffset { // its end may have been lost in a gap
+			f.complete = true
 		}
 	}
 	// If the whole stream is wanted, begin its frame on the first call.
@@ -113,10 +113,10 @@ func (fr *Framer) read(p Parser, c *Context) (int, Verdict) {
 	c.Frames = fr
 	n, v := p.Data(c, fr.dir, fr.input)
 	for _, f := range fr.pending[fr.dir] {
-		if f.done {
+		if f.complete {
 			continue
 		}
-		if f.open {
+		if f.endUnknown {
 			// Copy only the consumed bytes, because the others may belong to the next frame.
 			fr.fill(f, min(n, len(fr.input)))
 		} else {
@@ -141,7 +141,7 @@ func (fr *Framer) fill(f *Frame, n int) {
 		fr.account.Take(budget.Messages, int(to-from))
 		f.Touch(fr.dir)
 	}
-	f.done = f.end <= reached || len(f.Data) == frameBytesMax
+	f.complete = f.end <= reached || len(f.Data) == frameBytesMax
 }
 
 // Mark declares that a frame of size bytes begins at b[from]; it may extend beyond b. Marking the same frame again, as
@@ -154,16 +154,16 @@ func (fr *Framer) Mark(name string, b []byte, from, size int) {
 
 // Record marks three frames for a record of size bytes at the start of b: the whole record, its header of head bytes,
 // and the data after the header. The arguments whole, header and data are the names of these frames.
-func (fr *Framer) Record(whole, header, data string, b []byte, head, size int) {
+func (fr *Framer) Record(whole, header, data string, b []byte, headerSize, size int) {
 	if fr != nil {
-		fr.record(whole, header, data, b, head, size)
+		fr.record(whole, header, data, b, headerSize, size)
 	}
 }
 
-func (fr *Framer) record(whole, header, data string, b []byte, head, size int) {
+func (fr *Framer) record(whole, header, data string, b []byte, headerSize, size int) {
 	fr.mark(whole, b, 0, size)
-	fr.mark(header, b, 0, min(head, size))
-	fr.mark(data, b, head, size-head)
+	fr.mark(header, b, 0, min(headerSize, size))
+	fr.mark(data, b, headerSize, size-headerSize)
 }
 
 func (fr *Framer) mark(name string, b []byte, from, size int) {
@@ -179,19 +179,19 @@ func (fr *Framer) mark(name string, b []byte, from, size int) {
 // Open declares that a frame begins at b[from], and that its end is not known yet. It does nothing if a frame of that
 // name is already open.
 func (fr *Framer) Open(name string, b []byte, from int) {
-	if w, start := fr.locate(name, b, from); w != nil && w.open[fr.dir] == nil {
+	if w, start := fr.locate(name, b, from); w != nil && w.openFrame[fr.dir] == nil {
 		f := fr.begin(w, start, unbounded)
-		w.open[fr.dir] = f
-		f.open = true
+		w.openFrame[fr.dir] = f
+		f.endUnknown = true
 	}
 }
 
 // Close ends the open frame of that name, if there is one, just before b[to].
 func (fr *Framer) Close(name string, b []byte, to int) {
-	if w, end := fr.locate(name, b, to); w != nil && w.open[fr.dir] != nil {
-		f := w.open[fr.dir]
-		w.open[fr.dir] = nil
-		f.open = false
+	if w, end := fr.locate(name, b, to); w != nil && w.openFrame[fr.dir] != nil {
+		f := w.openFrame[fr.dir]
+		w.openFrame[fr.dir] = nil
+		f.endUnknown = false
 		f.end = end
 	}
 }
@@ -235,7 +235,7 @@ func (fr *Framer) begin(w *wantedFrame, start, end int64) *Frame {
 // End marks the frames of a direction as complete, with the data that they have so far.
 func (fr *Framer) End(dir flow.Direction) {
 	for _, f := range fr.pending[dir] {
-		f.done = true
+		f.complete = true
 	}
 }
 
@@ -246,13 +246,13 @@ func (fr *Framer) Waiting(dir flow.Direction) bool { return fr != nil && len(fr.
 // returns the number of frames dropped since the last call because there were too many.
 func (fr *Framer) Deliver(dir flow.Direction, deliver func(*Frame)) (lost uint64) {
 	fr.pending[dir] = slices.DeleteFunc(fr.pending[dir], func(f *Frame) bool {
-		if (f.TakeChange(dir) || f.done) && len(f.Data) > 0 {
+		if (f.TakeChange(dir) || f.complete) && len(f.Data) > 0 {
 			deliver(f)
 		}
-		if f.done {
+		if f.complete {
 			fr.account.Give(budget.Messages, frameCost+len(f.Data))
 		}
-		return f.done
+		return f.complete
 	})
 	lost = fr.lost
 	fr.lost = 0
