@@ -62,7 +62,9 @@ type Framer struct {
 	streamOffset int64
 }
 
-// wantedFrame is a requested frame name, with its latest frame in each direction.
+// wantedFrame is a requested frame name. For each direction, start and end are the stream offsets of the latest frame
+// of that name, and are 0 before the first. openFrame is the frame that Open has begun and Close has not yet ended, or
+// nil.
 type wantedFrame struct {
 	name       string
 	start, end [2]int64
@@ -87,7 +89,7 @@ func (fr *Framer) Stream(p Parser, c *Context, dir flow.Direction, offset uint64
 	fr.input = b
 	fr.streamOffset = int64(offset)
 	for i := range fr.wanted {
-		if f := fr.wanted[i].openFrame[dir]; f != nil && f.next < fr.streamOffset { // its end may have been lost in a gap
+		if f := fr.wanted[i].openFrame[dir]; f != nil && f.next < fr.streamOffset { // bytes of this frame were lost in a gap, and its end may have been among them, so end it here
 			f.complete = true
 		}
 	}
@@ -152,8 +154,8 @@ func (fr *Framer) Mark(name string, b []byte, from, size int) {
 	}
 }
 
-// Record marks three frames for a record of size bytes at the start of b: the whole record, its header of head bytes,
-// and the data after the header. The arguments whole, header and data are the names of these frames.
+// Record marks three frames for a record of size bytes at the start of b: the whole record, its header of headerSize
+// bytes, and the data after the header. The arguments whole, header and data are the names of these frames.
 func (fr *Framer) Record(whole, header, data string, b []byte, headerSize, size int) {
 	if fr != nil {
 		fr.record(whole, header, data, b, headerSize, size)
@@ -205,8 +207,8 @@ func (fr *Framer) find(name string) *wantedFrame {
 	return nil
 }
 
-// locate returns the wanted frame of that name and the stream offset of b[at]. Bytes that a parser has reassembled or
-// decoded have no stream offset, and so no frames.
+// locate returns the wanted frame of that name and the stream offset of b[at]. It returns nil if the frame is not
+// wanted, or if b is not part of the input. Bytes that a parser has reassembled or decoded therefore yield no frames.
 func (fr *Framer) locate(name string, b []byte, at int) (*wantedFrame, int64) {
 	if fr == nil || len(b) == 0 {
 		return nil, 0
@@ -219,7 +221,8 @@ func (fr *Framer) locate(name string, b []byte, at int) (*wantedFrame, int64) {
 	return fr.find(name), fr.streamOffset + int64(offset+at)
 }
 
-// begin starts a frame between two stream offsets. If too many frames are pending, it is only counted as lost.
+// begin starts a frame between two stream offsets. If too many frames are pending, the frame is counted as lost. It is
+// still returned, but is never filled or delivered.
 func (fr *Framer) begin(w *wantedFrame, start, end int64) *Frame {
 	w.start[fr.dir], w.end[fr.dir] = start, end
 	f := &Frame{State: State{OneSide: true, Only: fr.dir}, App: fr.app, Name: w.name, next: start, end: end}

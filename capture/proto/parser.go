@@ -16,9 +16,11 @@ type Verdict uint8
 const (
 	// Continue asks to be called again when more data arrives.
 	Continue Verdict = iota
-	// Stop ends parsing of the flow. Its protocol stays known, and its bytes are still matched raw.
+	// Stop ends parsing of the flow. Its protocol stays known, and the rules' patterns are still matched against its
+	// unparsed bytes.
 	Stop
-	// Sealed means that the rest of the flow is encrypted, so it need not be matched either.
+	// Sealed means that the rest of the flow is encrypted. Parsing ends, and patterns need not be matched against its
+	// bytes either.
 	Sealed
 	// Fail means that the bytes are invalid. Parsing ends, and the flow keeps its protocol name.
 	Fail
@@ -28,7 +30,7 @@ const (
 
 // Context is the state that a parser may use during a call.
 type Context struct {
-	Now  time.Time // of the packet
+	Now  time.Time // the timestamp of the current packet
 	Flow *flow.Flow
 	// Flush is indexed by direction. A parser sets it when a message is complete, to request that the raw stream up to
 	// this point be matched against the rules' patterns.
@@ -44,7 +46,8 @@ type Context struct {
 	// Frames receives the positions of protocol records during a call of Parser.Data. It is nil if no rule inspects
 	// them.
 	Frames *Framer
-	// Expected are the flows that parsers have announced during this call; the pipeline takes them.
+	// Expected lists the flows that the parser has announced with Expect during this call. The packet pipeline collects
+	// them after the call.
 	Expected []Expectation
 
 	live *Live
@@ -75,7 +78,8 @@ func (c *Context) Account() *budget.Account {
 	return &c.live.Account
 }
 
-// Begin starts a transaction: it gets the flow's next ID.
+// Begin starts a transaction, such as a request with its response. It gives tx the flow's next ID, charges txBaseBytes
+// to the flow's memory account, and adds tx to the flow's unfinished transactions (Live).
 func (c *Context) Begin(tx Transaction) {
 	s := tx.Base()
 	s.TxID = c.Flow.TxCount
@@ -116,7 +120,7 @@ const TransactionsMax = 512
 type Live struct {
 	List     []Transaction
 	Lost     uint64         // dropped because there were too many
-	Changed  [2]bool        // some transaction has advanced, by direction
+	Changed  [2]bool        // by direction: whether any transaction has advanced
 	Account  budget.Account // memory held by the flow
 	overflow []Transaction
 }
@@ -130,7 +134,7 @@ func (l *Live) add(tx Transaction) {
 	l.List = append(l.List, tx)
 }
 
-// Overflow returns the transactions that were pushed out and forgets them.
+// Overflow returns the transactions that were dropped from List because of TransactionsMax since the previous call.
 func (l *Live) Overflow() []Transaction {
 	o := l.overflow
 	l.overflow = nil
