@@ -144,12 +144,12 @@ func Head(b []byte) (e Element, size int, err error) {
 	if e.Header >= len(b) {
 		return Element{}, 0, ErrShort
 	}
-	first := b[e.Header]
+	firstLengthOctet := b[e.Header]
 	e.Header++
 	switch {
-	case first < 0x80:
-		return e, e.Header + int(first), nil
-	case first == 0x80:
+	case firstLengthOctet < 0x80:
+		return e, e.Header + int(firstLengthOctet), nil
+	case firstLengthOctet == 0x80:
 		if !e.Constructed() {
 			return Element{}, 0, ErrLength
 		}
@@ -157,21 +157,21 @@ func Head(b []byte) (e Element, size int, err error) {
 		return e, -1, nil
 	}
 	// In the long form, the low seven bits give the number of length octets.
-	n, lengthOctets := 0, int(first&0x7f)
+	length, lengthOctets := 0, int(firstLengthOctet&0x7f)
 	for range lengthOctets {
 		if e.Header >= len(b) {
 			return Element{}, 0, ErrShort
 		}
-		if n > lengthMax>>8 {
+		if length > lengthMax>>8 {
 			return Element{}, 0, ErrLength
 		}
-		n = n<<8 | int(b[e.Header])
+		length = length<<8 | int(b[e.Header])
 		e.Header++
 		if e.Header > 64 { // leading zeros are legal, but must be bounded
 			return Element{}, 0, ErrLength
 		}
 	}
-	return e, e.Header + n, nil
+	return e, e.Header + length, nil
 }
 
 // Size returns the size in octets of the element at the start of b, or ErrShort if more bytes are needed to determine
@@ -210,15 +210,15 @@ func readElement(b []byte, depth int) (Element, int, error) {
 // endOfContents returns the number of octets in b up to and including the two zero octets that end an indefinite
 // length.
 func endOfContents(b []byte, depth int) (int, error) {
-	open, at := 1, 0 // how many indefinite elements are open
+	openElements, at := 1, 0 // how many indefinite elements are open
 	for {
 		if len(b)-at < 2 {
 			return 0, ErrShort
 		}
 		if b[at] == 0 && b[at+1] == 0 {
 			at += 2
-			open--
-			if open == 0 {
+			openElements--
+			if openElements == 0 {
 				return at, nil
 			}
 			continue
@@ -228,8 +228,8 @@ func endOfContents(b []byte, depth int) (int, error) {
 			return 0, err
 		}
 		if e.Indefinite {
-			open++
-			if depth+open > DepthMax {
+			openElements++
+			if depth+openElements > DepthMax {
 				return 0, ErrDepth
 			}
 			at += e.Header
