@@ -122,8 +122,10 @@ func Head(b []byte) (e Element, size int, err error) {
 	}
 	e.ID = b[0]
 	e.Tag = uint32(b[0] & tagBits)
+	// e.Header counts the octets read so far, and so is also the index of the next one.
 	e.Header = 1
-	// A larger tag number follows in groups of seven bits; the top bit marks that another group follows.
+	// If all five tag bits are set, the tag number follows in at most four groups of seven bits. The top bit of an
+	// octet marks that another group follows.
 	if e.Tag == tagBits {
 		e.Tag = 0
 		for {
@@ -144,6 +146,7 @@ func Head(b []byte) (e Element, size int, err error) {
 	if e.Header >= len(b) {
 		return Element{}, 0, ErrShort
 	}
+	// The first length octet is the length itself if it is below 0x80. The value 0x80 means an indefinite length.
 	firstLengthOctet := b[e.Header]
 	e.Header++
 	switch {
@@ -197,6 +200,7 @@ func readElement(b []byte, depth int) (Element, int, error) {
 		if err != nil {
 			return Element{}, 0, err
 		}
+		// Leave out the two end-of-contents octets.
 		e.Body = b[e.Header : e.Header+n-2]
 		return e, e.Header + n, nil
 	}
