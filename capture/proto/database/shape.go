@@ -15,11 +15,11 @@ type Shape struct {
 
 // Shapes returns the shape of every statement in sql, because injected statements follow the first one.
 func Shapes(sql []byte) (list []Shape) {
-	lex := lexer{b: sql}
+	lex := lexer{text: sql}
 	var tokens []token
 	for {
 		t := lex.next()
-		endsStatement := t.kind == end || (t.kind == punctuation && t.body[0] == ';')
+		endsStatement := t.kind == endOfInput || (t.kind == punctuation && t.body[0] == ';')
 		if !endsStatement {
 			if len(tokens) < tokensMax {
 				tokens = append(tokens, t)
@@ -30,7 +30,7 @@ func Shapes(sql []byte) (list []Shape) {
 			list = append(list, shapeOf(tokens))
 			tokens = tokens[:0]
 		}
-		if t.kind == end {
+		if t.kind == endOfInput {
 			return list
 		}
 	}
@@ -42,7 +42,7 @@ func shapeOf(tokens []token) Shape {
 	r.read(&s.Operation)
 	if s.Operation == "COPY" && len(r.objects) == 0 {
 		// This is COPY (SELECT …). Read again from the second token to find the tables of the subquery.
-		r.at = 1
+		r.current = 1
 		var subqueryOperation string
 		r.read(&subqueryOperation)
 	}

@@ -50,7 +50,7 @@ var functionsWithFrom = map[string]bool{
 // reader gathers the objects (tables and views) that one statement references.
 type reader struct {
 	tokens   []token
-	at       int
+	current  int
 	objects  []string
 	cteNames map[string]bool // names of common table expressions, which are not tables
 }
@@ -58,11 +58,11 @@ type reader struct {
 // Statement returns the operation of SQL text (its first word, or the main verb after WITH) and the tables that it
 // references.
 func Statement(sql []byte) (operation string, objects []string) {
-	lex := lexer{b: sql}
+	lex := lexer{text: sql}
 	r := &reader{cteNames: map[string]bool{}}
 	for len(r.tokens) < tokensMax {
 		t := lex.next()
-		if t.kind == end {
+		if t.kind == endOfInput {
 			break
 		}
 		r.tokens = append(r.tokens, t)
@@ -73,7 +73,7 @@ func Statement(sql []byte) (operation string, objects []string) {
 
 // peek returns the token n positions from the current one, or an end token if there is none.
 func (r *reader) peek(n int) token {
-	if i := r.at + n; i >= 0 && i < len(r.tokens) {
+	if i := r.current + n; i >= 0 && i < len(r.tokens) {
 		return r.tokens[i]
 	}
 	return token{}
@@ -84,8 +84,8 @@ func (r *reader) peek(n int) token {
 func (r *reader) read(operation *string) {
 	var inFromFunction []bool // for each open parenthesis, whether it belongs to one of functionsWithFrom
 	hasWith, depth := false, 0
-	for ; r.at < len(r.tokens); r.at++ {
-		t := r.tokens[r.at]
+	for ; r.current < len(r.tokens); r.current++ {
+		t := r.tokens[r.current]
 		switch {
 		case t.kind == punctuation && t.body[0] == '(':
 			before := r.peek(-1)
@@ -146,7 +146,7 @@ func (r *reader) precedesTables(keyword, operation string) bool {
 		return operation != "SHOW"
 	case "TRUNCATE", "DESCRIBE", "DESC", "COPY", "MERGE":
 		n := r.peek(1)
-		return r.at == 0 && n.upper != "TABLE" && n.upper != "INTO"
+		return r.current == 0 && n.upper != "TABLE" && n.upper != "INTO"
 	}
 	return false
 }
@@ -155,7 +155,7 @@ func (r *reader) precedesTables(keyword, operation string) bool {
 func (r *reader) readTableList(keyword string) {
 	for range ObjectsMax {
 		for r.peek(1).kind == word && tableModifiers[r.peek(1).upper] {
-			r.at++
+			r.current++
 		}
 		allowFunction := keyword == "FROM" || keyword == "JOIN"
 		if !r.readTableName(allowFunction) {
@@ -165,14 +165,14 @@ func (r *reader) readTableList(keyword string) {
 			return
 		}
 		if r.peek(1).upper == "AS" && r.peek(2).kind != punctuation {
-			r.at += 2
-		} else if n := r.peek(1); n.kind == quoted || (n.kind == word && !nonAliasKeywords[n.upper]) {
-			r.at++ // an alias without AS
+			r.current += 2
+		} else if n := r.peek(1); n.kind == quotedIdentifier || (n.kind == word && !nonAliasKeywords[n.upper]) {
+			r.current++ // an alias without AS
 		}
 		if n := r.peek(1); n.kind != punctuation || n.body[0] != ',' {
 			return
 		}
-		r.at++
+		r.current++
 	}
 }
 
@@ -183,7 +183,7 @@ func (r *reader) readTableName(allowFunction bool) bool {
 	// A qualified name has at most five parts.
 	for range 5 {
 		t := r.peek(1)
-		if t.kind != word && t.kind != quoted {
+		if t.kind != word && t.kind != quotedIdentifier {
 			break
 		}
 		startsWithKeyword := len(qualifiedName) == 0 && t.kind == word && nonAliasKeywords[t.upper]
@@ -191,13 +191,13 @@ func (r *reader) readTableName(allowFunction bool) bool {
 			break
 		}
 		qualifiedName = append(qualifiedName, t.body...)
-		r.at++
+		r.current++
 		if dot := r.peek(1); dot.kind != punctuation || dot.body[0] != '.' {
 			break
 		}
 		for r.peek(1).kind == punctuation && r.peek(1).body[0] == '.' {
 			qualifiedName = append(qualifiedName, '.')
-			r.at++
+			r.current++
 		}
 	}
 	if len(qualifiedName) == 0 {
@@ -222,32 +222,32 @@ func Mask(sql []byte) []byte {
 		!bytes.Contains(bytes.ToUpper(sql), []byte("IDENTIFIED")) {
 		return sql
 	}
-	lex := lexer{b: sql}
+	lex := lexer{text: sql}
 	var out []byte
-	copied, secretTokensLeft := 0, 0 // while secretTokensLeft is positive, the next string is a password
+	copiedUpTo, secretTokensLeft := 0, 0 // while secretTokensLeft is positive, the next string is a password
 	for range tokensMax {
 		t := lex.next()
-		if t.kind == end {
+		if t.kind == endOfInput {
 			break
 		}
 		switch {
-		case (t.kind == stringLiteral || t.kind == quoted) && secretTokensLeft > 0:
-			out = append(append(out, sql[copied:t.at]...), "'***'"...)
-			copied = t.end
+		case (t.kind == stringLiteral || t.kind == quotedIdentifier) && secretTokensLeft > 0:
+			out = append(append(out, sql[copiedUpTo:t.start]...), "'***'"...)
+			copiedUpTo = t.end
 			secretTokensLeft = 0
 		case t.kind == word && (t.upper == "PASSWORD" || t.upper == "IDENTIFIED"):
 			secretTokensLeft = 8 // enough to reach the password in IDENTIFIED WITH plugin BY '…'
 			if t.upper == "PASSWORD" && nextIsFor(lex) {
 				secretTokensLeft = 0
 			}
-		case t.kind == punctuation && (t.body[0] == '=' || t.body[0] == '(') && isSetPassword(sql[:t.at]):
+		case t.kind == punctuation && (t.body[0] == '=' || t.body[0] == '(') && isSetPassword(sql[:t.start]):
 			// In SET PASSWORD, the password is one of the two tokens after "=" or "(".
 			secretTokensLeft = 2
 		default:
 			secretTokensLeft--
 		}
 	}
-	return append(out, sql[copied:]...)
+	return append(out, sql[copiedUpTo:]...)
 }
 
 // nextIsFor reports whether the next token is FOR. In SET PASSWORD FOR user = '…', a user name precedes the password.
@@ -256,7 +256,7 @@ func nextIsFor(l lexer) bool { return l.next().upper == "FOR" }
 // isSetPassword reports whether before starts with SET PASSWORD, so that a following "=" or "(" introduces the
 // password.
 func isSetPassword(before []byte) bool {
-	lex := lexer{b: before}
+	lex := lexer{text: before}
 	first, second := lex.next(), lex.next()
 	return first.upper == "SET" && second.upper == "PASSWORD"
 }

@@ -6,9 +6,9 @@ import "bytes"
 type kind uint8
 
 const (
-	end kind = iota
+	endOfInput kind = iota
 	word
-	quoted // a quoted identifier, in any dialect
+	quotedIdentifier // a quoted identifier, in any dialect
 	stringLiteral
 	number
 	punctuation
@@ -19,14 +19,14 @@ type token struct {
 	kind  kind
 	body  []byte
 	upper string
-	at    int // offset of its first byte, including quotes
+	start int // offset of its first byte, including quotes
 	end   int
 }
 
 // lexer splits SQL text of any dialect into tokens.
 type lexer struct {
-	b  []byte
-	at int
+	text []byte
+	pos  int
 }
 
 func isWordByte(c byte) bool {
@@ -40,34 +40,34 @@ func isIdentifierStart(c byte) bool {
 
 // skipBlank skips white space and comments.
 func (l *lexer) skipBlank() {
-	for l.at < len(l.b) {
-		rest := l.b[l.at:]
+	for l.pos < len(l.text) {
+		rest := l.text[l.pos:]
 		switch c := rest[0]; {
 		case c <= ' ':
-			l.at++
+			l.pos++
 			// "#" begins a comment only before white space. Otherwise it may begin a name, such as #temp in Transact-SQL.
 		case bytes.HasPrefix(rest, []byte("--")), c == '#' && (len(rest) == 1 || rest[1] <= ' '):
 			n := bytes.IndexByte(rest, '\n')
 			if n < 0 {
 				n = len(rest)
 			}
-			l.at += n
+			l.pos += n
 		case bytes.HasPrefix(rest, []byte("/*")):
 			if len(rest) > 2 && rest[2] == '!' { // MySQL executes the contents of /*! */
-				l.at += 3
-				for l.at < len(l.b) && l.b[l.at] >= '0' && l.b[l.at] <= '9' {
-					l.at++
+				l.pos += 3
+				for l.pos < len(l.text) && l.text[l.pos] >= '0' && l.text[l.pos] <= '9' {
+					l.pos++
 				}
 				continue
 			}
 			n := bytes.Index(rest[2:], []byte("*/"))
 			if n < 0 {
-				l.at = len(l.b)
+				l.pos = len(l.text)
 				return
 			}
-			l.at += n + 4
+			l.pos += n + 4
 		case bytes.HasPrefix(rest, []byte("*/")):
-			l.at += 2
+			l.pos += 2
 		default:
 			return
 		}
@@ -77,63 +77,63 @@ func (l *lexer) skipBlank() {
 // next returns the next token.
 func (l *lexer) next() token {
 	l.skipBlank()
-	if l.at >= len(l.b) {
-		return token{kind: end, at: len(l.b), end: len(l.b)}
+	if l.pos >= len(l.text) {
+		return token{kind: endOfInput, start: len(l.text), end: len(l.text)}
 	}
-	start := l.at
-	switch c := l.b[start]; {
+	start := l.pos
+	switch c := l.text[start]; {
 	case c == '\'':
 		return l.readQuoted(stringLiteral, '\'')
 	case c == '"':
-		return l.readQuoted(quoted, '"')
+		return l.readQuoted(quotedIdentifier, '"')
 	case c == '`':
-		return l.readQuoted(quoted, '`')
+		return l.readQuoted(quotedIdentifier, '`')
 	case c == '[' && l.atBracketedIdentifier():
-		return l.readQuoted(quoted, ']')
+		return l.readQuoted(quotedIdentifier, ']')
 	case isWordByte(c):
-		for l.at < len(l.b) && isWordByte(l.b[l.at]) {
-			l.at++
+		for l.pos < len(l.text) && isWordByte(l.text[l.pos]) {
+			l.pos++
 		}
-		body := l.b[start:l.at]
+		body := l.text[start:l.pos]
 		k := word
 		if c >= '0' && c <= '9' {
 			k = number
 		}
 		const maxKeywordBytes = 32
 		upper := string(bytes.ToUpper(body[:min(len(body), maxKeywordBytes)]))
-		return token{kind: k, body: body, upper: upper, at: start, end: l.at}
+		return token{kind: k, body: body, upper: upper, start: start, end: l.pos}
 	}
-	l.at++
-	return token{kind: punctuation, body: l.b[start:l.at], at: start, end: l.at}
+	l.pos++
+	return token{kind: punctuation, body: l.text[start:l.pos], start: start, end: l.pos}
 }
 
 // atBracketedIdentifier reports whether the current "[" begins a Transact-SQL identifier rather than an array index.
 func (l *lexer) atBracketedIdentifier() bool {
-	if l.at+1 >= len(l.b) {
+	if l.pos+1 >= len(l.text) {
 		return false
 	}
-	return isIdentifierStart(l.b[l.at+1])
+	return isIdentifierStart(l.text[l.pos+1])
 }
 
 // readQuoted reads up to the closing quote. A quote is escaped by doubling it, or in string literals also by a
 // backslash.
 func (l *lexer) readQuoted(k kind, closing byte) token {
-	start := l.at
-	l.at++
+	start := l.pos
+	l.pos++
 	var body []byte
-	for l.at < len(l.b) {
-		c := l.b[l.at]
-		l.at++
+	for l.pos < len(l.text) {
+		c := l.text[l.pos]
+		l.pos++
 		switch {
-		case c == '\\' && closing == '\'' && l.at < len(l.b):
-			c = l.b[l.at]
-			l.at++
-		case c == closing && l.at < len(l.b) && l.b[l.at] == closing:
-			l.at++
+		case c == '\\' && closing == '\'' && l.pos < len(l.text):
+			c = l.text[l.pos]
+			l.pos++
+		case c == closing && l.pos < len(l.text) && l.text[l.pos] == closing:
+			l.pos++
 		case c == closing:
-			return token{kind: k, body: body, at: start, end: l.at}
+			return token{kind: k, body: body, start: start, end: l.pos}
 		}
 		body = append(body, c)
 	}
-	return token{kind: k, body: body, at: start, end: l.at}
+	return token{kind: k, body: body, start: start, end: l.pos}
 }
