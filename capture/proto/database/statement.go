@@ -47,7 +47,8 @@ var functionsWithFrom = map[string]bool{
 	"POSITION":  true,
 }
 
-// reader gathers the objects (tables and views) that one statement references.
+// reader gathers the objects (tables and views) that one statement references. current is the index of the last token
+// consumed, so peek(1) is the next unread token.
 type reader struct {
 	tokens   []token
 	current  int
@@ -87,6 +88,7 @@ func (r *reader) read(operation *string) {
 	for ; r.current < len(r.tokens); r.current++ {
 		t := r.tokens[r.current]
 		switch {
+		// Parentheses only change the depth. The code after the switch handles words, and ignores all other tokens.
 		case t.kind == punctuation && t.body[0] == '(':
 			before := r.peek(-1)
 			inFromFunction = append(inFromFunction, before.kind == word && functionsWithFrom[before.upper])
@@ -132,26 +134,31 @@ func (r *reader) precedesTables(keyword, operation string) bool {
 	previous := r.peek(-1).upper
 	switch keyword {
 	case "FROM":
+		// SHOW … FROM may name a database, REVOKE … FROM names a user, and COPY … FROM names a file.
 		return previous != "DISTINCT" && operation != "SHOW" && operation != "REVOKE" && operation != "COPY"
 	case "INTO":
 		intoVariable := previous == "SELECT" && r.peek(1).kind == word && r.peek(1).body[0] == '@'
 		return !intoVariable
 	case "UPDATE":
 		switch previous {
+		// UPDATE is part of a clause here, as in FOR UPDATE, ON UPDATE, DO UPDATE or a trigger's BEFORE UPDATE.
 		case "FOR", "KEY", "ON", "DO", "BEFORE", "AFTER", "OR":
 			return false
 		}
+		// In GRANT UPDATE, the word names a privilege.
 		return operation != "GRANT"
 	case "JOIN", "TABLE", "VIEW", "STRAIGHT_JOIN":
 		return operation != "SHOW"
 	case "TRUNCATE", "DESCRIBE", "DESC", "COPY", "MERGE":
 		n := r.peek(1)
+		// These words precede a table only at the start of the statement. In TRUNCATE TABLE and MERGE INTO, the second
+		// word is handled instead.
 		return r.current == 0 && n.upper != "TABLE" && n.upper != "INTO"
 	}
 	return false
 }
 
-// readTableList reads the comma-separated table names after keyword, skipping their aliases.
+// readTableList reads the comma-separated table names after keyword, skipping their modifiers and aliases.
 func (r *reader) readTableList(keyword string) {
 	for range ObjectsMax {
 		for r.peek(1).kind == word && tableModifiers[r.peek(1).upper] {
@@ -161,6 +168,7 @@ func (r *reader) readTableList(keyword string) {
 		if !r.readTableName(allowFunction) {
 			return
 		}
+		// These keywords take a single table, without an alias.
 		if keyword == "INTO" || keyword == "COPY" {
 			return
 		}
@@ -195,6 +203,7 @@ func (r *reader) readTableName(allowFunction bool) bool {
 		if dot := r.peek(1); dot.kind != punctuation || dot.body[0] != '.' {
 			break
 		}
+		// Several dots may follow each other if a part is omitted, as in SQL Server's database..table.
 		for r.peek(1).kind == punctuation && r.peek(1).body[0] == '.' {
 			qualifiedName = append(qualifiedName, '.')
 			r.current++
@@ -224,7 +233,7 @@ func Mask(sql []byte) []byte {
 	}
 	lex := lexer{text: sql}
 	var out []byte
-	copiedUpTo, secretTokensLeft := 0, 0 // while secretTokensLeft is positive, the next string is a password
+	copiedUpTo, secretTokensLeft := 0, 0 // a string within the next secretTokensLeft tokens is a password
 	for range tokensMax {
 		t := lex.next()
 		if t.kind == endOfInput {
@@ -251,6 +260,7 @@ func Mask(sql []byte) []byte {
 }
 
 // nextIsFor reports whether the next token is FOR. In SET PASSWORD FOR user = '…', a user name precedes the password.
+// The lexer is passed by value, so the token is not consumed.
 func nextIsFor(l lexer) bool { return l.next().upper == "FOR" }
 
 // isSetPassword reports whether before starts with SET PASSWORD, so that a following "=" or "(" introduces the

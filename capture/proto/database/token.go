@@ -14,7 +14,8 @@ const (
 	punctuation
 )
 
-// token is a piece of a statement; body is without quotes, upper is the body of a word in upper case.
+// token is a piece of a statement. body is its text without quotes. For a word or number, upper is the start of body in
+// upper case, which is enough to compare it with keywords.
 type token struct {
 	kind  kind
 	body  []byte
@@ -53,7 +54,7 @@ func (l *lexer) skipBlank() {
 			}
 			l.pos += n
 		case bytes.HasPrefix(rest, []byte("/*")):
-			if len(rest) > 2 && rest[2] == '!' { // MySQL executes the contents of /*! */
+			if len(rest) > 2 && rest[2] == '!' { // MySQL executes /*! */, so skip only the marker and its version number
 				l.pos += 3
 				for l.pos < len(l.text) && l.text[l.pos] >= '0' && l.text[l.pos] <= '9' {
 					l.pos++
@@ -66,6 +67,7 @@ func (l *lexer) skipBlank() {
 				return
 			}
 			l.pos += n + 4
+		// This is the end of a /*! comment, whose contents were read as tokens.
 		case bytes.HasPrefix(rest, []byte("*/")):
 			l.pos += 2
 		default:
@@ -128,6 +130,7 @@ func (l *lexer) readQuoted(k kind, closing byte) token {
 		case c == '\\' && closing == '\'' && l.pos < len(l.text):
 			c = l.text[l.pos]
 			l.pos++
+		// A doubled quote stands for one quote, which is appended below.
 		case c == closing && l.pos < len(l.text) && l.text[l.pos] == closing:
 			l.pos++
 		case c == closing:
