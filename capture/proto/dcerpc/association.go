@@ -50,7 +50,7 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 			if len(buffered) == headerBytes && need == headerBytes {
 				h, ok := readHeader(buffered)
 				if !ok {
-					a.drop(dir)
+					a.dropMalformed(dir)
 					return false
 				}
 				if h.fragmentLen > headerBytes {
@@ -64,9 +64,9 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 		if len(b) == 0 {
 			return true
 		}
-		n, ok := a.next(dir, b, visit)
+		n, ok := a.parseNextPDU(dir, b, visit)
 		if !ok {
-			a.drop(dir)
+			a.dropMalformed(dir)
 			return false
 		}
 		if n == 0 {
@@ -77,7 +77,7 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 	}
 }
 
-func (a *Association) drop(dir flow.Direction) {
+func (a *Association) dropMalformed(dir flow.Direction) {
 	a.Malformed++
 	a.incompleteFragment[dir] = nil
 }
@@ -85,8 +85,8 @@ func (a *Association) drop(dir flow.Direction) {
 // Lost reports a gap in one direction, and drops its incomplete fragment.
 func (a *Association) Lost(dir flow.Direction) { a.incompleteFragment[dir] = nil }
 
-// next parses the PDU at the start of b and returns its length, or 0 if it is incomplete.
-func (a *Association) next(dir flow.Direction, b []byte, visit Visitor) (int, bool) {
+// parseNextPDU parses the PDU at the start of b and returns its length, or 0 if it is incomplete.
+func (a *Association) parseNextPDU(dir flow.Direction, b []byte, visit Visitor) (int, bool) {
 	if len(b) < headerBytes {
 		return 0, b[0] == versionMajor
 	}
@@ -130,7 +130,7 @@ func (a *Association) PDU(dir flow.Direction, b []byte, visit Visitor) {
 			call.NakReason = h.order.Uint16(b[headerBytes:])
 		}
 		a.markRejected(call)
-		a.notify(call, dir, &h, isNew, visit)
+		a.recordAndVisit(call, dir, &h, isNew, visit)
 	}
 	if !ok {
 		a.Malformed++
@@ -141,14 +141,14 @@ func (a *Association) PDU(dir flow.Direction, b []byte, visit Visitor) {
 func (a *Association) beginCall(h *header) *Call {
 	call := &Call{ID: h.callID, Version: versionMajor}
 	if len(a.calls) >= callsMax {
-		a.forget(a.calls[0])
+		a.removeCall(a.calls[0])
 	}
 	a.calls = append(a.calls, call)
 	return call
 }
 
-// find returns the newest call of that ID.
-func (a *Association) find(id uint32) *Call {
+// findCall returns the newest call of that ID.
+func (a *Association) findCall(id uint32) *Call {
 	for i := len(a.calls) - 1; i >= 0; i-- {
 		if a.calls[i].ID == id {
 			return a.calls[i]
@@ -157,7 +157,7 @@ func (a *Association) find(id uint32) *Call {
 	return nil
 }
 
-func (a *Association) forget(call *Call) {
+func (a *Association) removeCall(call *Call) {
 	for i, c := range a.calls {
 		if c == call {
 			a.stubBytes -= c.storedStubBytes()
@@ -169,9 +169,9 @@ func (a *Association) forget(call *Call) {
 
 // callForResponse returns the call that a PDU answers, or a new call if the request was not seen.
 func (a *Association) callForResponse(h *header, dir flow.Direction) (call *Call, isNew bool) {
-	call = a.find(h.callID)
+	call = a.findCall(h.callID)
 	if call != nil && call.Sides[dir].Done {
-		a.forget(call)
+		a.removeCall(call)
 		call = nil
 	}
 	if call == nil {
@@ -180,20 +180,20 @@ func (a *Association) callForResponse(h *header, dir flow.Direction) (call *Call
 	return call, false
 }
 
-// notify records a fragment's header in its side of the call, and calls the visitor.
-func (a *Association) notify(call *Call, dir flow.Direction, h *header, isNew bool, visit Visitor) {
+// recordAndVisit records a fragment's header in its side of the call, and calls the visitor.
+func (a *Association) recordAndVisit(call *Call, dir flow.Direction, h *header, isNew bool, visit Visitor) {
 	call.Sides[dir].recordHeader(h)
 	// The call is over once both sides are done, or the server's is.
 	bothDone := call.Sides[flow.ToServer].Done && call.Sides[flow.ToClient].Done
 	serverDone := dir == flow.ToClient && call.Sides[dir].Done
 	if bothDone || serverDone {
-		a.forget(call)
+		a.removeCall(call)
 	}
 	visit(call, dir, isNew)
 }
 
 func (a *Association) parseRequest(dir flow.Direction, h *header, b []byte, visit Visitor) {
-	call := a.find(h.callID)
+	call := a.findCall(h.callID)
 	isNew := false
 	// A call ID may be reused before the answer arrives; the first-fragment flag then begins another call.
 	idReused := call != nil && h.flags&flagFirst != 0 && call.Sides[dir].Seen
@@ -225,7 +225,7 @@ func (a *Association) parseRequest(dir flow.Direction, h *header, b []byte, visi
 	var body []byte
 	body, s.AuthType, s.AuthLevel = h.splitTrailer(b, bodyOffset)
 	s.appendStub(body, &a.stubBytes)
-	a.notify(call, dir, h, isNew, visit)
+	a.recordAndVisit(call, dir, h, isNew, visit)
 }
 
 func (a *Association) parseResponse(dir flow.Direction, h *header, b []byte, visit Visitor) {
@@ -240,7 +240,7 @@ func (a *Association) parseResponse(dir flow.Direction, h *header, b []byte, vis
 	var body []byte
 	body, s.AuthType, s.AuthLevel = h.splitTrailer(b, bodyOffset)
 	s.appendStub(body, &a.stubBytes)
-	a.notify(call, dir, h, isNew, visit)
+	a.recordAndVisit(call, dir, h, isNew, visit)
 }
 
 // parseBind reads the presentation contexts that a client offers (C706 12.6.4.3).
@@ -252,27 +252,27 @@ func (a *Association) parseBind(dir flow.Direction, h *header, b []byte, visit V
 	_, call.Sides[dir].AuthType, call.Sides[dir].AuthLevel = h.splitTrailer(b, headerBytes)
 	// Byte 24 holds the number of contexts, and their list begins at byte 28. Each context has four bytes with its ID
 	// and its number of transfer syntaxes, then the interface's UUID and version, and then the transfer syntaxes.
-	at, complete := 28, true
+	offset, complete := 28, true
 	for range int(b[24]) {
-		if len(b)-at < 4+syntaxBytes {
+		if len(b)-offset < 4+syntaxBytes {
 			complete = false
 			break
 		}
 		iface := Interface{
-			ID: h.order.Uint16(b[at:]), UUID: readUUID(b[at+4:], h.littleEndian),
-			Major: h.order.Uint16(b[at+20:]), Minor: h.order.Uint16(b[at+22:]), Result: Pending,
+			ID: h.order.Uint16(b[offset:]), UUID: readUUID(b[offset+4:], h.littleEndian),
+			Major: h.order.Uint16(b[offset+20:]), Minor: h.order.Uint16(b[offset+22:]), Result: Pending,
 		}
 		if !h.littleEndian { // the version is one 32-bit number, with the major version in its low half
 			iface.Major, iface.Minor = iface.Minor, iface.Major
 		}
-		transfers := int(b[at+2])
-		at += 4 + syntaxBytes + min(transfers, transfersMax)*syntaxBytes
+		transfers := int(b[offset+2])
+		offset += 4 + syntaxBytes + min(transfers, transfersMax)*syntaxBytes
 		if len(call.Interfaces) < contextsMax {
 			call.Interfaces = append(call.Interfaces, iface)
 		}
 		a.storeContext(iface)
 	}
-	a.notify(call, dir, h, true /* isNew */, visit)
+	a.recordAndVisit(call, dir, h, true /* isNew */, visit)
 	return complete
 }
 
@@ -292,36 +292,36 @@ func (a *Association) storeContext(i Interface) {
 // parseBindAck reads the server's result for each offered context (C706 12.6.4.4).
 func (a *Association) parseBindAck(dir flow.Direction, h *header, b []byte, visit Visitor) bool {
 	call, isNew := a.callForResponse(h, dir)
-	defer func() { a.notify(call, dir, h, isNew, visit) }()
+	defer func() { a.recordAndVisit(call, dir, h, isNew, visit) }()
 	if len(b) < 26 {
 		return false
 	}
 	_, call.Sides[dir].AuthType, call.Sides[dir].AuthLevel = h.splitTrailer(b, headerBytes)
 	// The secondary address has its length at byte 24. The results follow it, aligned to four bytes.
-	at := 26 + int(h.order.Uint16(b[24:]))
-	if at > len(b) {
+	offset := 26 + int(h.order.Uint16(b[24:]))
+	if offset > len(b) {
 		return false
 	}
-	call.Endpoint = append([]byte(nil), bytes.TrimRight(b[26:at], "\x00")...)
-	at = (at + 3) &^ 3
-	if len(b)-at < 4 {
+	call.Endpoint = append([]byte(nil), bytes.TrimRight(b[26:offset], "\x00")...)
+	offset = (offset + 3) &^ 3
+	if len(b)-offset < 4 {
 		return false
 	}
 	// The list begins with the number of results, padded to four bytes. Each entry holds a result, a reason and a
 	// transfer syntax.
-	n := int(b[at])
-	at += 4
+	n := int(b[offset])
+	offset += 4
 	for k := range n {
-		if len(b)-at < 4+syntaxBytes {
+		if len(b)-offset < 4+syntaxBytes {
 			return false
 		}
 		if k < len(call.Interfaces) {
 			i := &call.Interfaces[k]
-			i.Result = int(h.order.Uint16(b[at:]))
-			i.Reason = h.order.Uint16(b[at+2:])
+			i.Result = int(h.order.Uint16(b[offset:]))
+			i.Reason = h.order.Uint16(b[offset+2:])
 			a.storeContext(*i)
 		}
-		at += 4 + syntaxBytes
+		offset += 4 + syntaxBytes
 	}
 	return true
 }

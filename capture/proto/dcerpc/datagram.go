@@ -39,20 +39,20 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 		c.Malformed++
 		return
 	}
-	order, little := byteOrder(b[4])
+	order, littleEndian := byteOrder(b[4])
 	kind, flags := b[1], b[2]
 	if kind != Request && kind != Response && kind != Fault && kind != Reject {
 		return
 	}
-	activity := readUUID(b[40:], little)
+	activity := readUUID(b[40:], littleEndian)
 	sequence := order.Uint32(b[64:])
 	if p.isAnswered(activity, sequence) {
 		return // a retransmission
 	}
 	var t *Transaction
-	for _, u := range p.open {
-		if u.Call.Activity == activity && u.Call.Sequence == sequence {
-			t = u
+	for _, candidate := range p.open {
+		if candidate.Call.Activity == activity && candidate.Call.Sequence == sequence {
+			t = candidate
 		}
 	}
 	if t != nil && t.Call.Sides[dir].Done {
@@ -62,43 +62,43 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 		t = p.beginDatagramCall(c, activity, sequence)
 		call := t.Call
 		call.Opnum = order.Uint16(b[68:])
-		call.Object = readUUID(b[8:], little)
+		call.Object = readUUID(b[8:], littleEndian)
 		call.HasObject = call.Object != UUID{}
 		version := order.Uint32(b[60:])
 		call.Interfaces = []Interface{
-			{UUID: readUUID(b[24:], little), Major: uint16(version), Minor: uint16(version >> 16), Result: Accepted},
+			{UUID: readUUID(b[24:], littleEndian), Major: uint16(version), Minor: uint16(version >> 16), Result: Accepted},
 		}
 		// The call begins with a response, so its request was not captured.
 		if dir == flow.ToClient {
 			t.end(flow.ToServer)
 		}
 	}
-	s := &t.Call.Sides[dir]
-	s.Seen = true
-	s.Kind = kind
-	s.Little = little
-	s.AuthType = b[78]
+	side := &t.Call.Sides[dir]
+	side.Seen = true
+	side.Kind = kind
+	side.Little = littleEndian
+	side.AuthType = b[78]
 	fragment := order.Uint16(b[76:])
 	unfragmented := flags&flagDGFragment == 0
-	s.First = s.First || unfragmented || fragment == 0
-	s.Done = unfragmented || flags&flagDGLast != 0
-	s.Fragments++
+	side.First = side.First || unfragmented || fragment == 0
+	side.Done = unfragmented || flags&flagDGLast != 0
+	side.Fragments++
 	bodyLen := int(order.Uint16(b[74:]))
 	body := b[datagramBytes : datagramBytes+bodyLen]
 	if (kind == Fault || kind == Reject) && len(body) >= 4 {
 		t.Call.Status = order.Uint32(body)
 	}
-	s.appendStub(body, &p.association.stubBytes)
+	side.appendStub(body, &p.association.stubBytes)
 	t.Touch(dir)
 	// The response is complete. Release the call, and remember its key so that retransmissions are recognized.
-	if dir == flow.ToClient && s.Done {
+	if dir == flow.ToClient && side.Done {
 		t.end(flow.ToServer)
 		p.association.stubBytes -= t.Call.storedStubBytes()
 		p.removeOpen(t)
-		if len(p.done) >= callsMax {
-			p.done = append(p.done[:0], p.done[1:]...)
+		if len(p.answered) >= callsMax {
+			p.answered = append(p.answered[:0], p.answered[1:]...)
 		}
-		p.done = append(p.done, datagramCallKey{activity, sequence})
+		p.answered = append(p.answered, datagramCallKey{activity, sequence})
 	}
 }
 
@@ -110,7 +110,7 @@ type datagramCallKey struct {
 
 // isAnswered reports whether a recent call was answered completely.
 func (p *Parser) isAnswered(activity UUID, sequence uint32) bool {
-	for _, x := range p.done {
+	for _, x := range p.answered {
 		if x.activity == activity && x.sequence == sequence {
 			return true
 		}

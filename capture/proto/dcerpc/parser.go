@@ -10,24 +10,24 @@ var Anomalies = []string{"malformed_data"}
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	datagram    bool
-	association Association       // parses the PDUs of the connection and groups them into calls
-	open        []*Transaction    // transactions whose request or response is still incomplete
-	done        []datagramCallKey // recently answered connectionless calls
-	outOfSync   [2]bool           // by direction: a gap or a malformed PDU has hidden the start of the next PDU
+	connectionless bool
+	association    Association       // parses the PDUs of the connection and groups them into calls
+	open           []*Transaction    // transactions whose request or response is still incomplete
+	answered       []datagramCallKey // recently answered connectionless calls
+	outOfSync      [2]bool           // by direction: a gap or a malformed PDU has hidden the start of the next PDU
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
 // New makes a parser.
-func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
+func New(datagram bool) proto.Parser { return &Parser{connectionless: datagram} }
 
 // Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{"pdu", "hdr", "data"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	if p.datagram {
+	if p.connectionless {
 		p.parseDatagram(c, dir, b)
 		return len(b), proto.Continue
 	}
@@ -39,10 +39,10 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.outOfSync[dir] = false
 	}
 	visit := func(call *Call, dir flow.Direction, isNew bool) { p.handlePDU(c, call, dir, isNew) }
-	done := 0
+	consumed := 0
 	malformedBefore := p.association.Malformed
-	for len(b) > done {
-		n, ok := p.association.next(dir, b[done:], visit)
+	for len(b) > consumed {
+		n, ok := p.association.parseNextPDU(dir, b[consumed:], visit)
 		if !ok {
 			c.Malformed++
 			p.outOfSync[dir] = true // a later segment may begin with a header
@@ -57,11 +57,11 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 		// Mark three frames for rules: the whole PDU of n bytes, its header, and the data after the header.
-		c.Frames.Record("pdu", "hdr", "data", b[done:], headerBytes, n)
-		done += n
+		c.Frames.Record("pdu", "hdr", "data", b[consumed:], headerBytes, n)
+		consumed += n
 	}
 	c.Malformed += p.association.Malformed - malformedBefore
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
 // handlePDU updates the transaction of a call after one of its PDUs was parsed. isNew is true for the call's first PDU.

@@ -93,7 +93,7 @@ func ParseUUID(s string) (u UUID, ok bool) {
 	if len(s) != 36 {
 		return u, false
 	}
-	n := 0
+	digitCount := 0
 	for i := 0; i < len(s); i++ {
 		if i == 8 || i == 13 || i == 18 || i == 23 {
 			if s[i] != '-' {
@@ -112,16 +112,16 @@ func ParseUUID(s string) (u UUID, ok bool) {
 		default:
 			return u, false
 		}
-		u[n/2] = u[n/2]<<4 | d
-		n++
+		u[digitCount/2] = u[digitCount/2]<<4 | d
+		digitCount++
 	}
 	return u, true
 }
 
 // readUUID reads an identifier whose first three parts have the sender's byte order.
-func readUUID(b []byte, little bool) (u UUID) {
+func readUUID(b []byte, littleEndian bool) (u UUID) {
 	copy(u[:], b[:16])
-	if little {
+	if littleEndian {
 		u[0], u[1], u[2], u[3] = b[3], b[2], b[1], b[0]
 		u[4], u[5], u[6], u[7] = b[5], b[4], b[7], b[6]
 	}
@@ -169,11 +169,11 @@ func isValidRepresentation(formats, floatFormat byte) bool {
 
 // splitTrailer returns the body of a fragment without authentication padding and verifier, and the verifier's type and
 // level.
-func (h *header) splitTrailer(pdu []byte, bodyOffset int) (body []byte, kind, level uint8) {
+func (h *header) splitTrailer(pdu []byte, bodyOffset int) (body []byte, authType, authLevel uint8) {
 	if h.authLen == 0 || h.authLen+trailerBytes > len(pdu)-bodyOffset {
 		return pdu[bodyOffset:], 0, 0
 	}
-	at := len(pdu) - h.authLen - trailerBytes
-	pad := min(int(pdu[at+2]), at-bodyOffset)
-	return pdu[bodyOffset : at-pad], pdu[at], pdu[at+1]
+	trailerStart := len(pdu) - h.authLen - trailerBytes
+	pad := min(int(pdu[trailerStart+2]), trailerStart-bodyOffset)
+	return pdu[bodyOffset : trailerStart-pad], pdu[trailerStart], pdu[trailerStart+1]
 }
