@@ -9,8 +9,10 @@ import (
 // Visitor is called for each PDU that belongs to a call. isNew is true for the call's first PDU.
 type Visitor func(call *Call, dir flow.Direction, isNew bool)
 
-// Association reads the PDUs of one connection or one open pipe.
+// Association reads the PDUs of one connection or one open pipe. A request or response may be split into fragments,
+// each of which is one PDU. The stub data is their payload: the call's marshalled arguments or results.
 type Association struct {
+	// interfaces holds the presentation contexts, each of which binds a context ID to an RPC interface.
 	interfaces         []Interface
 	calls              []*Call // unanswered, oldest first
 	incompleteFragment [2][]byte
@@ -64,6 +66,7 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 		if len(b) == 0 {
 			return true
 		}
+		// Nothing is buffered, so parse directly from b. Buffer its end if that is an incomplete fragment.
 		n, ok := a.parseNextPDU(dir, b, visit)
 		if !ok {
 			a.dropMalformed(dir)
@@ -82,10 +85,11 @@ func (a *Association) dropMalformed(dir flow.Direction) {
 	a.incompleteFragment[dir] = nil
 }
 
-// Lost reports a gap in one direction, and drops its incomplete fragment.
+// Lost handles a gap in one direction by dropping its incomplete fragment.
 func (a *Association) Lost(dir flow.Direction) { a.incompleteFragment[dir] = nil }
 
-// parseNextPDU parses the PDU at the start of b and returns its length, or 0 if it is incomplete.
+// parseNextPDU parses the PDU at the start of b and returns its length, or 0 if it is incomplete. It returns false if b
+// does not begin with a PDU.
 func (a *Association) parseNextPDU(dir flow.Direction, b []byte, visit Visitor) (int, bool) {
 	if len(b) < headerBytes {
 		return 0, b[0] == versionMajor
@@ -114,7 +118,7 @@ func (a *Association) PDU(dir flow.Direction, b []byte, visit Visitor) {
 		if ok {
 			a.parseRequest(dir, &h, b, visit)
 		}
-	// These headers are at least as long as that of a request.
+	// These headers are at least as long as that of a request, so the same minimum applies.
 	case Response, Fault:
 		ok = len(b) >= requestBytes
 		if ok {
@@ -147,7 +151,7 @@ func (a *Association) beginCall(h *header) *Call {
 	return call
 }
 
-// findCall returns the newest call of that ID.
+// findCall returns the newest open call with the given ID, or nil.
 func (a *Association) findCall(id uint32) *Call {
 	for i := len(a.calls) - 1; i >= 0; i-- {
 		if a.calls[i].ID == id {
@@ -170,6 +174,7 @@ func (a *Association) removeCall(call *Call) {
 // callForResponse returns the call that a PDU answers, or a new call if the request was not seen.
 func (a *Association) callForResponse(h *header, dir flow.Direction) (call *Call, isNew bool) {
 	call = a.findCall(h.callID)
+	// This side has already sent the call's last fragment, so the PDU belongs to another call with the same ID.
 	if call != nil && call.Sides[dir].Done {
 		a.removeCall(call)
 		call = nil
@@ -245,6 +250,7 @@ func (a *Association) parseResponse(dir flow.Direction, h *header, b []byte, vis
 
 // parseBind reads the presentation contexts that a client offers (C706 12.6.4.3).
 func (a *Association) parseBind(dir flow.Direction, h *header, b []byte, visit Visitor) bool {
+	// The fixed part of a bind has 28 bytes.
 	if len(b) < 28 {
 		return false
 	}

@@ -68,7 +68,7 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 		call.Interfaces = []Interface{
 			{UUID: readUUID(b[24:], littleEndian), Major: uint16(version), Minor: uint16(version >> 16), Result: Accepted},
 		}
-		// The call begins with a response, so its request was not captured.
+		// The call begins with a response, so its request was not captured. Mark the request side as ended.
 		if dir == flow.ToClient {
 			t.end(flow.ToServer)
 		}
@@ -80,6 +80,7 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	side.AuthType = b[78]
 	fragment := order.Uint16(b[76:])
 	unfragmented := flags&flagDGFragment == 0
+	// First and Done record that the side's first and last fragments have been seen.
 	side.First = side.First || unfragmented || fragment == 0
 	side.Done = unfragmented || flags&flagDGLast != 0
 	side.Fragments++
@@ -88,7 +89,10 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	if (kind == Fault || kind == Reject) && len(body) >= 4 {
 		t.Call.Status = order.Uint32(body)
 	}
+	// The body is stub data, the call's marshalled arguments or results. stubBytes counts the bytes stored for all open
+	// calls, so that their total can be limited.
 	side.appendStub(body, &p.association.stubBytes)
+	// Touch marks the side as changed, so that it is inspected again.
 	t.Touch(dir)
 	// The response is complete. Release the call, and remember its key so that retransmissions are recognized.
 	if dir == flow.ToClient && side.Done {
@@ -108,7 +112,7 @@ type datagramCallKey struct {
 	sequence uint32
 }
 
-// isAnswered reports whether a recent call was answered completely.
+// isAnswered reports whether the given call is among the last callsMax calls that were answered completely.
 func (p *Parser) isAnswered(activity UUID, sequence uint32) bool {
 	for _, x := range p.answered {
 		if x.activity == activity && x.sequence == sequence {

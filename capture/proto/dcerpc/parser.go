@@ -53,6 +53,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			}
 			return len(b), proto.Continue
 		}
+		// The next PDU is incomplete, so wait for more data.
 		if n == 0 {
 			break
 		}
@@ -66,6 +67,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 // handlePDU updates the transaction of a call after one of its PDUs was parsed. isNew is true for the call's first PDU.
 // The transaction is attached to the call in call.Owner.
+//
+// A transaction has one side for each direction. Touch records that a side has changed, so that it is inspected again.
+// The method end closes a side that is still incomplete, and has no effect on a complete side.
 func (p *Parser) handlePDU(c *proto.Context, call *Call, dir flow.Direction, isNew bool) {
 	t, _ := call.Owner.(*Transaction)
 	if isNew || t == nil {
@@ -96,7 +100,8 @@ func (p *Parser) addOpen(t *Transaction) {
 	if len(p.open) >= callsMax {
 		old := p.open[0]
 		p.open = append(p.open[:0], p.open[1:]...)
-		// Release the call's stub data (its encoded arguments) from the memory count.
+		// For a connectionless call, subtract its stub data (its encoded arguments) from the association's count of
+		// buffered bytes.
 		if old.UDP {
 			p.association.stubBytes -= old.Call.storedStubBytes()
 		}

@@ -34,7 +34,7 @@ var typeNames = [...]string{
 	"BIND", "BINDACK", "BINDNAK", "ALTER_CONTEXT", "ALTER_CONTEXT_RESP", "AUTH3", "SHUTDOWN", "CO_CANCEL", "ORPHANED",
 }
 
-// TypeName returns the name of a PDU type as EVE logs write it.
+// TypeName returns the name of a PDU type as Suricata's EVE logs write it.
 func TypeName(t uint8) string {
 	if int(t) < len(typeNames) {
 		return typeNames[t]
@@ -167,8 +167,9 @@ func isValidRepresentation(formats, floatFormat byte) bool {
 	return order <= 1 && characterSet <= 1 && floatFormat <= 3
 }
 
-// splitTrailer returns the body of a fragment without authentication padding and verifier, and the verifier's type and
-// level.
+// splitTrailer returns the body of a fragment, without authentication padding and verifier. It also returns the
+// verifier's type and level, which are 0 if there is no verifier. The verifier's first three bytes are its type, its
+// level and the length of the padding before it.
 func (h *header) splitTrailer(pdu []byte, bodyOffset int) (body []byte, authType, authLevel uint8) {
 	if h.authLen == 0 || h.authLen+trailerBytes > len(pdu)-bodyOffset {
 		return pdu[bodyOffset:], 0, 0
