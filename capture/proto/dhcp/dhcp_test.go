@@ -18,7 +18,7 @@ func message(options string) []byte {
 	binary.BigEndian.PutUint32(b[4:], 0xabcd)
 	copy(b[16:], []byte{10, 0, 0, 9})
 	copy(b[28:], []byte{0, 1, 2, 3, 4, 5})
-	binary.BigEndian.PutUint32(b[236:], cookie)
+	binary.BigEndian.PutUint32(b[236:], magicCookie)
 	return slices.Concat(b, []byte(options))
 }
 
@@ -73,7 +73,7 @@ func TestOptions(t *testing.T) {
 
 func TestOverload(t *testing.T) {
 	b := message("\x34\x01\x03\xff")
-	copy(b[nameAt:], "\x0c\x01n\xff")
+	copy(b[serverNameAt:], "\x0c\x01n\xff")
 	copy(b[fileAt:], "\x0f\x01d\xff")
 	x := &Transaction{}
 	if !x.parse(b) || string(x.Option(OptHostname)) != "n" || string(x.Option(OptDomain)) != "d" {

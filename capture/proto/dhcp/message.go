@@ -10,39 +10,39 @@ import (
 
 // Options this package names (RFC 2132).
 const (
-	OptSubnetMask     = 1
-	OptRouters        = 3
-	OptDNS            = 6
-	OptHostname       = 12
-	OptDomain         = 15
-	OptRequestedIP    = 50
-	OptLeaseTime      = 51
-	OptOverload       = 52
-	OptMessageType    = 53
-	OptServerID       = 54
-	OptParams         = 55
-	OptMessage        = 56
-	OptRenewal        = 58
-	OptRebinding      = 59
-	OptVendorClass    = 60
-	OptClientID       = 61
-	OptBootFile       = 67
-	optPad            = 0
-	optEnd            = 255
-	fixedBytes        = 240 // including the magic cookie
-	cookie            = 0x63825363
-	optionsMax        = 128
-	optionBytesMax    = 4 << 10
-	hardwareMax       = 16
-	overloadFile      = 1
-	overloadName      = 2
-	nameAt, fileAt    = 44, 108
-	fileEnd           = 236
-	addressBytes      = 4
-	opRequest         = 1
-	opReply           = 2
-	cookieAt          = 236
-	hardwareAddressAt = 28
+	OptSubnetMask           = 1
+	OptRouters              = 3
+	OptDNS                  = 6
+	OptHostname             = 12
+	OptDomain               = 15
+	OptRequestedIP          = 50
+	OptLeaseTime            = 51
+	OptOverload             = 52
+	OptMessageType          = 53
+	OptServerID             = 54
+	OptParams               = 55
+	OptMessage              = 56
+	OptRenewal              = 58
+	OptRebinding            = 59
+	OptVendorClass          = 60
+	OptClientID             = 61
+	OptBootFile             = 67
+	optPad                  = 0
+	optEnd                  = 255
+	fixedBytes              = 240 // including the magic cookie
+	magicCookie             = 0x63825363
+	optionsMax              = 128
+	optionBytesMax          = 4 << 10
+	hardwareAddressBytesMax = 16
+	overloadFile            = 1
+	overloadServerName      = 2
+	serverNameAt, fileAt    = 44, 108
+	fileEnd                 = 236
+	addressBytes            = 4
+	opRequest               = 1
+	opReply                 = 2
+	cookieAt                = 236
+	hardwareAddressAt       = 28
 )
 
 // Progress of a message.
@@ -113,8 +113,8 @@ func address(b []byte) netip.Addr {
 
 // isPlausible reports whether b starts with a valid fixed part.
 func isPlausible(b []byte) bool {
-	return len(b) >= fixedBytes && (b[0] == opRequest || b[0] == opReply) && b[2] <= hardwareMax &&
-		binary.BigEndian.Uint32(b[cookieAt:]) == cookie
+	return len(b) >= fixedBytes && (b[0] == opRequest || b[0] == opReply) && b[2] <= hardwareAddressBytesMax &&
+		binary.BigEndian.Uint32(b[cookieAt:]) == magicCookie
 }
 
 // parse parses a message. It returns false if b is not DHCP.
@@ -134,8 +134,8 @@ func (t *Transaction) parse(b []byte) bool {
 		if o[0]&overloadFile != 0 {
 			t.parseOptions(b[fileAt:fileEnd])
 		}
-		if o[0]&overloadName != 0 {
-			t.parseOptions(b[nameAt:fileAt])
+		if o[0]&overloadServerName != 0 {
+			t.parseOptions(b[serverNameAt:fileAt])
 		}
 	}
 	return true
