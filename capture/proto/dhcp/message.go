@@ -8,7 +8,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Options this package names (RFC 2132).
+// Option codes (RFC 2132), followed by the layout of a message and the parser's limits. A name that ends in At is an
+// offset in the fixed part of a message, which precedes the options.
 const (
 	OptSubnetMask           = 1
 	OptRouters              = 3
@@ -45,7 +46,7 @@ const (
 	hardwareAddressAt       = 28
 )
 
-// Progress of a message.
+// Progress values of a transaction. A message is parsed at once, so it is always Done.
 const (
 	NotStarted = iota
 	Done
@@ -54,7 +55,7 @@ const (
 // Anomalies lists the app-layer events that the parser raises. It is read-only.
 var Anomalies = []string{"malformed_options", "truncated_options"}
 
-// Option is one option, its parts joined.
+// Option is one DHCP option. If the message splits it into several parts, Data is their concatenation.
 type Option struct {
 	Code uint8
 	Data []byte
@@ -104,6 +105,7 @@ func (t *Transaction) Number(code uint8) (n uint32, ok bool) {
 	return binary.BigEndian.Uint32(b), true
 }
 
+// address returns the IPv4 address at the start of b, or the zero Addr for 0.0.0.0.
 func address(b []byte) netip.Addr {
 	if binary.BigEndian.Uint32(b) == 0 {
 		return netip.Addr{}
@@ -111,7 +113,8 @@ func address(b []byte) netip.Addr {
 	return netip.AddrFrom4([4]byte(b))
 }
 
-// isPlausible reports whether b starts with a valid fixed part.
+// isPlausible reports whether b starts with a valid fixed part. b[0] is the opcode, and b[2] is the length of the
+// hardware address.
 func isPlausible(b []byte) bool {
 	return len(b) >= fixedBytes && (b[0] == opRequest || b[0] == opReply) && b[2] <= hardwareAddressBytesMax &&
 		binary.BigEndian.Uint32(b[cookieAt:]) == magicCookie
@@ -157,6 +160,7 @@ func (t *Transaction) parseOptions(b []byte) {
 		t.addOption(b[0], b[2:2+int(b[1])])
 		b = b[2+int(b[1]):]
 	}
+	// The data ended without an end option.
 	t.Anomaly("truncated_options")
 }
 
@@ -187,7 +191,7 @@ type Parser struct{}
 
 var _ proto.Parser = Parser{}
 
-// New makes a parser.
+// New returns a parser. The argument, which is set for datagram flows, is ignored.
 func New(bool) proto.Parser { return Parser{} }
 
 // Data implements proto.Parser.
