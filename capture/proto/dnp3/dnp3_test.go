@@ -21,7 +21,7 @@ const (
 
 // frame makes a link frame between master 1 and outstation 10.
 func frame(dir flow.Direction, data string) string {
-	b := []byte{start0, start1, byte(linkFixed + len(data)), 0xc4, 10, 0, 1, 0}
+	b := []byte{firstStartByte, start1, byte(linkFixed + len(data)), 0xc4, 10, 0, 1, 0}
 	if dir == s {
 		b[3], b[4], b[6] = 0x44, 1, 10
 	}

@@ -6,13 +6,13 @@ import (
 
 // Link layer (IEEE 1815 clause 9).
 const (
-	linkHead   = 10 // start, length, control, addresses, checksum
-	linkFixed  = 5  // bytes of the length field's count that are control and addresses
-	linkBlock  = 16 // bytes between checksums
-	userMax    = 250
-	start0     = 0x05
-	start1     = 0x64
-	fromMaster = 0x80 // DIR bit of the control octet
+	linkHeaderBytes = 10 // start, length, control, addresses, checksum
+	linkFixed       = 5  // bytes of the length field's count that are control and addresses
+	linkBlock       = 16 // bytes between checksums
+	userMax         = 250
+	firstStartByte  = 0x05
+	start1          = 0x64
+	fromMaster      = 0x80 // DIR bit of the control octet
 )
 
 // checksum is the CRC of the link layer: polynomial 0x3d65, reflected, inverted.
@@ -36,29 +36,29 @@ func checksum(b []byte) uint16 {
 func frameSize(b []byte) int {
 	// Check as much of the two start bytes and the length as has arrived.
 	switch {
-	case len(b) > 0 && b[0] != start0,
+	case len(b) > 0 && b[0] != firstStartByte,
 		len(b) > 1 && b[1] != start1,
 		len(b) > 2 && b[2] < linkFixed:
 		return -1
 	}
-	if len(b) < linkHead {
+	if len(b) < linkHeaderBytes {
 		return 0
 	}
 	userBytes := int(b[2]) - linkFixed
 	blocks := (userBytes + linkBlock - 1) / linkBlock // each is followed by a two-byte checksum
-	return linkHead + userBytes + 2*blocks
+	return linkHeaderBytes + userBytes + 2*blocks
 }
 
 // hasValidHeaderCRC reports whether the checksum of a frame's header is correct.
 func hasValidHeaderCRC(b []byte) bool {
-	return len(b) >= linkHead && checksum(b[:linkHead-2]) == binary.LittleEndian.Uint16(b[linkHead-2:])
+	return len(b) >= linkHeaderBytes && checksum(b[:linkHeaderBytes-2]) == binary.LittleEndian.Uint16(b[linkHeaderBytes-2:])
 }
 
 // appendUserData appends the user data of a complete frame to to, without its checksums. valid is false if any checksum
 // is wrong.
 func appendUserData(frame, to []byte) (data []byte, valid bool) {
 	valid = hasValidHeaderCRC(frame)
-	for b := frame[linkHead:]; len(b) > 2; {
+	for b := frame[linkHeaderBytes:]; len(b) > 2; {
 		n := min(linkBlock, len(b)-2)
 		valid = valid && checksum(b[:n]) == binary.LittleEndian.Uint16(b[n:])
 		to = append(to, b[:n]...)

@@ -63,35 +63,35 @@ func sizeOf(o Object) (pointSize, bool) {
 type outcome uint8
 
 const (
-	objectsRead outcome = iota
+	objectsOK outcome = iota
 	objectsUnknown
-	objectsShort
+	objectsTruncated
 )
 
 // parseObjects parses object headers (IEEE 1815 4.2.2.7). hasData means that point data follows each header.
-func parseObjects(b []byte, hasData bool) (list []Object, end outcome) {
+func parseObjects(b []byte, hasData bool) (list []Object, result outcome) {
 	r := wire.NewReader(b)
 	for r.Len() > 0 && len(list) < objectsMax {
 		o := Object{Group: r.U8(), Variation: r.U8()}
 		qualifier := r.U8()
-		n, variable, known := readRange(&r, qualifier)
+		n, variableSize, knownRangeCode := readRange(&r, qualifier)
 		if r.Short() {
-			return list, objectsShort
+			return list, objectsTruncated
 		}
 		list = append(list, o)
-		if !known {
+		if !knownRangeCode {
 			return list, objectsUnknown
 		}
-		if end := skipPoints(&r, o, qualifier, n, variable, hasData); end != objectsRead {
-			return list, end
+		if result := skipPoints(&r, o, qualifier, n, variableSize, hasData); result != objectsOK {
+			return list, result
 		}
 	}
-	return list, objectsRead
+	return list, objectsOK
 }
 
 // readRange reads a header's range field and returns the number of points. variable means that each point carries its
 // own size.
-func readRange(r *wire.Reader, qualifier uint8) (n int64, variable, known bool) {
+func readRange(r *wire.Reader, qualifier uint8) (n int64, variableSize, knownRangeCode bool) {
 	span := func(from, to uint32) int64 { return max(int64(to)-int64(from)+1, 0) }
 	// Range codes 0 to 5 give a start and a stop, 6 means all points, and the others give a count.
 	switch qualifier & 15 {
@@ -116,14 +116,14 @@ func readRange(r *wire.Reader, qualifier uint8) (n int64, variable, known bool) 
 }
 
 // skipPoints skips the n points that follow an object header.
-func skipPoints(r *wire.Reader, o Object, qualifier uint8, n int64, variable, hasData bool) outcome {
+func skipPoints(r *wire.Reader, o Object, qualifier uint8, n int64, variableSize, hasData bool) outcome {
 	// The prefix code determines whether each point is preceded by its index (1 to 3) or its size (4 to 6).
 	prefix := int(qualifier >> 4 & 7)
 	indexBytes := [8]int{1: 1, 2: 2, 3: 4}[prefix]
 	sizeBytes := [8]int{4: 1, 5: 2, 6: 4}[prefix]
-	if variable || sizeBytes > 0 {
-		if !hasData && !variable {
-			return objectsRead
+	if variableSize || sizeBytes > 0 {
+		if !hasData && !variableSize {
+			return objectsOK
 		}
 		for ; n > 0 && !r.Short(); n-- {
 			var length int
@@ -158,7 +158,7 @@ func skipPoints(r *wire.Reader, o Object, qualifier uint8, n int64, variable, ha
 
 func skip(r *wire.Reader, n int64) outcome {
 	if n > int64(r.Len()) {
-		return objectsShort
+		return objectsTruncated
 	}
 	r.Skip(int(n))
 	return outcomeOf(r)
@@ -166,7 +166,7 @@ func skip(r *wire.Reader, n int64) outcome {
 
 func outcomeOf(r *wire.Reader) outcome {
 	if r.Short() {
-		return objectsShort
+		return objectsTruncated
 	}
-	return objectsRead
+	return objectsOK
 }

@@ -9,18 +9,18 @@ import (
 )
 
 const (
-	fragmentMax = 16 << 10
-	waitingMax  = 64
+	maxFragmentBytes = 16 << 10
+	waitingMax       = 64
 
-	transportFinal = 0x80
-	transportFirst = 0x40
-	transportSeq   = 0x3f
-	appSequence    = 0x0f
+	transportFinal        = 0x80
+	transportFirst        = 0x40
+	transportSequenceMask = 0x3f
+	appSequenceMask       = 0x0f
 )
 
 // directionState is the reassembly state of one direction.
 type directionState struct {
-	lost         bool   // bytes are skipped until a frame begins
+	resyncing    bool   // bytes are skipped until a frame begins
 	inFragment   bool   // a fragment has begun
 	nextSequence uint8  // sequence number of the next segment
 	fragment     []byte // the bytes reassembled so far
@@ -30,9 +30,9 @@ type directionState struct {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	dirs    [2]directionState
-	data    []byte         // user data of the current frame, without checksums
-	waiting []*Transaction // requests without a response, oldest first
+	dirs     [2]directionState
+	userData []byte         // user data of the current frame, without checksums
+	waiting  []*Transaction // requests without a response, oldest first
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -64,16 +64,16 @@ func Recognise(p *proto.Probe) proto.Match {
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	state := &p.dirs[dir]
-	done := 0
-	for done < len(b) {
-		rest := b[done:]
-		if state.lost {
+	consumed := 0
+	for consumed < len(b) {
+		rest := b[consumed:]
+		if state.resyncing {
 			n := findFrameStart(rest)
-			done += n
+			consumed += n
 			// Wait for more data unless a whole link header was found.
-			state.lost = n == len(rest) || len(b)-done < linkHead
-			if state.lost {
-				return done, proto.Continue
+			state.resyncing = n == len(rest) || len(b)-consumed < linkHeaderBytes
+			if state.resyncing {
+				return consumed, proto.Continue
 			}
 			continue
 		}
@@ -82,29 +82,29 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		case n < 0:
 			c.Malformed++
 			p.raiseAnomaly(c, dir, "len_too_small")
-			state.lost = true
-			done++ // not a frame: skip a byte and resynchronize
+			state.resyncing = true
+			consumed++ // not a frame: skip a byte and resynchronize
 			continue
 		case n == 0 || n > len(rest):
-			return done, proto.Continue
+			return consumed, proto.Continue
 		}
 		p.parseFrame(c, dir, rest[:n])
-		done += n
+		consumed += n
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
 // findFrameStart returns the first offset at which a frame can begin, or len(b).
 func findFrameStart(b []byte) int {
 	for i := 0; i < len(b); i++ {
-		n := bytes.IndexByte(b[i:], start0)
+		n := bytes.IndexByte(b[i:], firstStartByte)
 		if n < 0 {
 			return len(b)
 		}
 		i += n
 		// Accept a header with a valid checksum, or one that is incomplete but valid so far.
 		rest := b[i:]
-		validSoFar := len(rest) < linkHead && frameSize(rest) == 0
+		validSoFar := len(rest) < linkHeaderBytes && frameSize(rest) == 0
 		if validSoFar || hasValidHeaderCRC(rest) {
 			return i
 		}
@@ -115,8 +115,8 @@ func findFrameStart(b []byte) int {
 // parseFrame parses one complete link frame.
 func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
 	state := &p.dirs[dir]
-	data, valid := appendUserData(b, p.data[:0])
-	p.data = data
+	data, valid := appendUserData(b, p.userData[:0])
+	p.userData = data
 	if !valid {
 		c.Malformed++
 		name := "bad_transport_crc"
@@ -132,13 +132,13 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
 	transportHeader := data[0]
 	if transportHeader&transportFirst != 0 {
 		*state = directionState{inFragment: true, fragment: state.fragment[:0], badCRC: !valid}
-	} else if !state.inFragment || transportHeader&transportSeq != state.nextSequence {
+	} else if !state.inFragment || transportHeader&transportSequenceMask != state.nextSequence {
 		state.inFragment = false
 		return // the start of the fragment is missing
 	}
-	state.nextSequence = (transportHeader + 1) & transportSeq
+	state.nextSequence = (transportHeader + 1) & transportSequenceMask
 	segment := data[1:]
-	free := fragmentMax - len(state.fragment)
+	free := maxFragmentBytes - len(state.fragment)
 	state.truncated = state.truncated || len(segment) > free
 	state.fragment = append(state.fragment, segment[:min(free, len(segment))]...)
 	if transportHeader&transportFinal != 0 {
@@ -163,7 +163,7 @@ func (p *Parser) raiseAnomaly(c *proto.Context, dir flow.Direction, anomaly stri
 // parseFragment parses a complete application fragment.
 func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, source, destination uint16) {
 	state := &p.dirs[dir]
-	// Cut means that the fragment exceeded fragmentMax and was truncated.
+	// Cut means that the fragment exceeded maxFragmentBytes and was truncated.
 	f := Fragment{Seen: true, Cut: state.truncated}
 	if len(state.fragment) < 2 {
 		c.Malformed++
@@ -171,7 +171,7 @@ func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, source, des
 		return
 	}
 	f.Data = append([]byte(nil), state.fragment...)
-	f.Sequence = f.Data[0] & appSequence
+	f.Sequence = f.Data[0] & appSequenceMask
 	f.Function = f.Data[1]
 	body := f.Data[2:]
 	lacksIndications := false
@@ -194,7 +194,7 @@ func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, source, des
 		t.Outstation = source
 	}
 	// Incomplete objects are no fault of the sender if this parser truncated the fragment.
-	objectsIncomplete := objectsOutcome == objectsShort && !f.Cut
+	objectsIncomplete := objectsOutcome == objectsTruncated && !f.Cut
 	switch {
 	case lacksIndications, objectsIncomplete:
 		c.Malformed++
@@ -259,7 +259,7 @@ func (p *Parser) removeWaiting(t *Transaction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
-	p.dirs[dir] = directionState{lost: true}
+	p.dirs[dir] = directionState{resyncing: true}
 	return proto.Continue
 }
 
