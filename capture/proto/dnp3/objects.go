@@ -7,7 +7,8 @@ type Object struct{ Group, Variation uint8 }
 
 const objectsMax = 256
 
-// pointSize is the size of a point in bytes, or in bits if points are packed.
+// pointSize is the size of a point, which is one value of an object type, such as one input. The size is in bytes, or
+// in bits if points are packed.
 type pointSize struct {
 	bytes int
 	bits  int
@@ -59,7 +60,8 @@ func sizeOf(o Object) (pointSize, bool) {
 	return s, ok
 }
 
-// outcome is the result of parsing a fragment's objects.
+// outcome is the result of parsing the objects of an application fragment. objectsUnknown means that an unknown
+// qualifier or object type hides where the next header begins.
 type outcome uint8
 
 const (
@@ -89,8 +91,8 @@ func parseObjects(b []byte, hasData bool) (list []Object, result outcome) {
 	return list, objectsOK
 }
 
-// readRange reads a header's range field and returns the number of points. variable means that each point carries its
-// own size.
+// readRange reads a header's range field and returns the number of points. variableSize means that each point carries
+// its own size. knownRangeCode is false if the qualifier's range code is not supported.
 func readRange(r *wire.Reader, qualifier uint8) (n int64, variableSize, knownRangeCode bool) {
 	span := func(from, to uint32) int64 { return max(int64(to)-int64(from)+1, 0) }
 	// Range codes 0 to 5 give a start and a stop, 6 means all points, and the others give a count.
@@ -119,6 +121,7 @@ func readRange(r *wire.Reader, qualifier uint8) (n int64, variableSize, knownRan
 func skipPoints(r *wire.Reader, o Object, qualifier uint8, n int64, variableSize, hasData bool) outcome {
 	// The prefix code determines whether each point is preceded by its index (1 to 3) or its size (4 to 6).
 	prefix := int(qualifier >> 4 & 7)
+	// These arrays map the prefix code to the width of the index or size field, which is 0 if there is no such field.
 	indexBytes := [8]int{1: 1, 2: 2, 3: 4}[prefix]
 	sizeBytes := [8]int{4: 1, 5: 2, 6: 4}[prefix]
 	if variableSize || sizeBytes > 0 {
@@ -151,6 +154,8 @@ func skipPoints(r *wire.Reader, o Object, qualifier uint8, n int64, variableSize
 		if s.bits > 0 && indexBytes == 0 {
 			return skip(r, (n*int64(s.bits)+7)/8)
 		}
+		// Only one of s.bytes and s.bits is set. A point with an index is not packed, and each of its bits counts as
+		// one byte.
 		bytesPerPoint += int64(max(s.bytes, s.bits))
 	}
 	return skip(r, n*bytesPerPoint)

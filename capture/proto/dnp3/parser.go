@@ -12,13 +12,17 @@ const (
 	maxFragmentBytes = 16 << 10
 	waitingMax       = 64
 
+	// These are the bits of a segment's header byte, which mark the last and the first segment of a fragment and give
+	// the segment's sequence number.
 	transportFinal        = 0x80
 	transportFirst        = 0x40
 	transportSequenceMask = 0x3f
 	appSequenceMask       = 0x0f
 )
 
-// directionState is the reassembly state of one direction.
+// directionState is the reassembly state of one direction. DNP3 has three layers. A link frame carries one transport
+// segment, and consecutive segments form an application fragment, which is a request or a response. Requests come from
+// the master, and responses from the outstation.
 type directionState struct {
 	resyncing    bool   // bytes are skipped until a frame begins
 	inFragment   bool   // a fragment has begun
@@ -37,11 +41,12 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser. It ignores its argument, which says whether the flow consists of datagrams.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Recognise is the proto.Recogniser. It accepts a link frame with a valid header checksum.
 func Recognise(p *proto.Probe) proto.Match {
+	// frameSize returns -1 if the data does not begin a frame, and 0 if more bytes are needed.
 	switch n := frameSize(p.Data); {
 	case n < 0:
 		return proto.No
@@ -85,6 +90,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			state.resyncing = true
 			consumed++ // not a frame: skip a byte and resynchronize
 			continue
+		// The frame is incomplete.
 		case n == 0 || n > len(rest):
 			return consumed, proto.Continue
 		}
@@ -145,6 +151,7 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
 		state.inFragment = false
 		// The link header has the source address at byte 6, and the destination at byte 4.
 		p.parseFragment(c, dir, binary.LittleEndian.Uint16(b[6:]), binary.LittleEndian.Uint16(b[4:]))
+		// A message is complete, so ask for pattern matching of the raw stream up to here.
 		c.Flush[dir] = true
 	}
 }
@@ -165,6 +172,7 @@ func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, source, des
 	state := &p.dirs[dir]
 	// Cut means that the fragment exceeded maxFragmentBytes and was truncated.
 	f := Fragment{Seen: true, Cut: state.truncated}
+	// A fragment begins with a control byte and a function code.
 	if len(state.fragment) < 2 {
 		c.Malformed++
 		p.raiseAnomaly(c, dir, "len_too_small")
@@ -208,7 +216,8 @@ func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, source, des
 	t.finish(dir)
 }
 
-// assignFragment stores a fragment in its transaction, which it creates if needed.
+// assignFragment stores a fragment in its transaction, and returns that transaction. A response joins the waiting
+// request with the same sequence number. Any other fragment begins a new transaction.
 func (p *Parser) assignFragment(c *proto.Context, dir flow.Direction, f *Fragment) *Transaction {
 	if dir == flow.ToClient && f.Function != funcUnsolicited {
 		for _, t := range p.waiting {
