@@ -37,7 +37,7 @@ const (
 
 	nameTextMax       = 253      // 255 bytes on the wire: RFC 1035 3.1
 	signatureBytesMax = 32 << 10 // 4096-bit RSA needs only 512
-	signerAt          = 18       // offset of the signer's name in a signature record
+	signerOffset      = 18       // offset of the signer's name in a signature record
 	iterationsMax     = 2500     // RFC 5155 10.3
 )
 
@@ -47,7 +47,7 @@ func (p *parser) checkRecord(r *Record, off int) {
 	if size == 0 { // legal in an update that deletes records
 		return
 	}
-	fits := true
+	withinRecord := true
 	switch r.Type {
 	case TypeA, TypeAAAA:
 		addressBytes := 4
@@ -58,23 +58,23 @@ func (p *parser) checkRecord(r *Record, off int) {
 			p.malformations |= malformedAddress
 		}
 	case TypeNS, TypeCNAME, TypePTR, TypeDNAME:
-		fits = p.nameFits(off, off+size)
+		withinRecord = p.nameFits(off, off+size)
 	case TypeMX:
-		fits = p.nameFits(off+2, off+size) // after the preference
+		withinRecord = p.nameFits(off+2, off+size) // after the preference
 	case TypeSRV:
-		fits = p.nameFits(off+6, off+size) // after priority, weight and port
+		withinRecord = p.nameFits(off+6, off+size) // after priority, weight and port
 	case TypeSOA:
 		// Two names are followed by five 32-bit numbers.
-		fits = p.nameFits(off, off+size) && p.nameFits(p.skipName(off), off+size-20)
+		withinRecord = p.nameFits(off, off+size) && p.nameFits(p.skipName(off), off+size-20)
 	case typeSIG, typeRRSIG, typeKEY, typeDNSKEY:
 		if size > signatureBytesMax {
 			p.malformations |= malformedSignature
 		}
 		if r.Type == typeSIG || r.Type == typeRRSIG {
-			fits = p.checkUnreadName(off+signerAt, off+size)
+			withinRecord = p.checkUndecodedName(off+signerOffset, off+size)
 		}
 	case typeNSEC:
-		fits = p.checkUnreadName(off, off+size)
+		withinRecord = p.checkUndecodedName(off, off+size)
 	case typeNSEC3:
 		if size >= 4 && binary.BigEndian.Uint16(r.Raw[2:]) > iterationsMax {
 			p.malformations |= malformedIterations
@@ -85,7 +85,7 @@ func (p *parser) checkRecord(r *Record, off int) {
 		for at < size {
 			at += 1 + int(r.Raw[at])
 		}
-		fits = at == size
+		withinRecord = at == size
 	case TypeOPT:
 		at := 0
 		// Each option has a two-byte code and a two-byte length.
@@ -96,7 +96,7 @@ func (p *parser) checkRecord(r *Record, off int) {
 			p.malformations |= malformedOption
 		}
 	}
-	if !fits {
+	if !withinRecord {
 		p.malformations |= malformedOverrun
 	}
 }
@@ -125,14 +125,14 @@ func (p *parser) nameFits(off, end int) bool {
 	return false
 }
 
-// checkUnreadName checks a name that recordText never decodes. It returns the result of nameFits, and also records a
+// checkUndecodedName checks a name that recordText never decodes. It returns the result of nameFits, and also records a
 // malformation if the name has an invalid pointer or is too long. It does not store the name, and does not affect the
 // anomalies that Parse returns.
-func (p *parser) checkUnreadName(off, end int) bool {
+func (p *parser) checkUndecodedName(off, end int) bool {
 	if !p.nameFits(off, end) {
 		return false
 	}
-	length := -1 // of the dotted text; each label adds a dot, except the first
+	textLength := -1 // of the dotted text; each label adds a dot, except the first
 	jumps := 0
 	for off+1 < len(p.msg) && p.msg[off] != 0 {
 		c := int(p.msg[off])
@@ -146,8 +146,8 @@ func (p *parser) checkUnreadName(off, end int) bool {
 			continue
 		}
 		off += 1 + c
-		length += 1 + c
-		if length > nameTextMax {
+		textLength += 1 + c
+		if textLength > nameTextMax {
 			p.malformations |= malformedName
 			break
 		}

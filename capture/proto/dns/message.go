@@ -138,9 +138,9 @@ func (p *parser) readQuestions(m *Message, n int) (int, error) {
 	return off, nil
 }
 
-func (p *parser) readRecords(to *[]Record, off, n int) (int, error) {
-	if n > 0 && *to == nil {
-		*to = make([]Record, 0, min(n, recordsMax, (len(p.msg)-off)/minRecordBytes+1))
+func (p *parser) readRecords(section *[]Record, off, n int) (int, error) {
+	if n > 0 && *section == nil {
+		*section = make([]Record, 0, min(n, recordsMax, (len(p.msg)-off)/minRecordBytes+1))
 	}
 	for range n {
 		name, next, ok := p.readName(off)
@@ -157,10 +157,10 @@ func (p *parser) readRecords(to *[]Record, off, n int) (int, error) {
 			return off, ErrShort
 		}
 		r.Raw = p.msg[next : next+size]
-		if len(*to) < recordsMax && len(p.arena) < arenaBytesMax {
+		if len(*section) < recordsMax && len(p.arena) < arenaBytesMax {
 			r.Data = p.recordText(&r, next)
 			p.checkRecord(&r, next)
-			*to = append(*to, r)
+			*section = append(*section, r)
 		}
 		off = next + size
 	}
@@ -178,9 +178,9 @@ func (p *parser) readName(off int) ([]byte, int, bool) {
 		if off >= len(p.msg) {
 			return nil, 0, false
 		}
-		c := int(p.msg[off])
+		lengthByte := int(p.msg[off])
 		switch {
-		case c == 0:
+		case lengthByte == 0:
 			if endInMessage < 0 {
 				endInMessage = off + 1
 			}
@@ -188,7 +188,7 @@ func (p *parser) readName(off int) ([]byte, int, bool) {
 				p.malformations |= malformedName
 			}
 			return p.arena[start:len(p.arena):len(p.arena)], endInMessage, true
-		case c&0xc0 == 0xc0:
+		case lengthByte&0xc0 == 0xc0:
 			if off+1 >= len(p.msg) {
 				return nil, 0, false
 			}
@@ -201,17 +201,17 @@ func (p *parser) readName(off int) ([]byte, int, bool) {
 				p.tooManyLabels = p.tooManyLabels || len(p.arena) > start
 				return p.arena[start:len(p.arena):len(p.arena)], endInMessage, true
 			}
-			off = c&0x3f<<8 | int(p.msg[off+1])
+			off = lengthByte&0x3f<<8 | int(p.msg[off+1])
 			if off < headerBytes {
 				p.malformations |= malformedPointer
 			}
-		case c&0xc0 != 0:
+		case lengthByte&0xc0 != 0:
 			return nil, 0, false
 		default:
-			if off+1+c > len(p.msg) {
+			if off+1+lengthByte > len(p.msg) {
 				return nil, 0, false
 			}
-			if len(p.arena)-start+c+1 > nameBytesMax {
+			if len(p.arena)-start+lengthByte+1 > nameBytesMax {
 				p.nameTooLong = true
 				if endInMessage < 0 {
 					endInMessage = p.skipName(off)
@@ -221,8 +221,8 @@ func (p *parser) readName(off int) ([]byte, int, bool) {
 			if len(p.arena) > start {
 				p.arena = append(p.arena, '.')
 			}
-			p.arena = append(p.arena, p.msg[off+1:off+1+c]...)
-			off += 1 + c
+			p.arena = append(p.arena, p.msg[off+1:off+1+lengthByte]...)
+			off += 1 + lengthByte
 		}
 	}
 }
@@ -230,16 +230,16 @@ func (p *parser) readName(off int) ([]byte, int, bool) {
 // skipName returns the end of the name at off without storing it, or -1 if the name does not end.
 func (p *parser) skipName(off int) int {
 	for off < len(p.msg) {
-		c := int(p.msg[off])
+		lengthByte := int(p.msg[off])
 		switch {
-		case c == 0:
+		case lengthByte == 0:
 			return off + 1
-		case c&0xc0 == 0xc0:
+		case lengthByte&0xc0 == 0xc0:
 			return off + 2
-		case c&0xc0 != 0:
+		case lengthByte&0xc0 != 0:
 			return -1
 		}
-		off += 1 + c
+		off += 1 + lengthByte
 	}
 	return -1
 }
@@ -275,7 +275,7 @@ func (p *parser) recordText(r *Record, off int) []byte {
 			return result()
 		}
 	case r.Type == TypeSOA:
-		if text, ok := p.soa(off); ok {
+		if text, ok := p.soaText(off); ok {
 			return text
 		}
 	case r.Type == TypeTXT:
@@ -290,8 +290,8 @@ func (p *parser) recordText(r *Record, off int) []byte {
 	return r.Raw
 }
 
-// soa writes "mname rname serial refresh retry expire minimum".
-func (p *parser) soa(off int) ([]byte, bool) {
+// soaText writes "mname rname serial refresh retry expire minimum".
+func (p *parser) soaText(off int) ([]byte, bool) {
 	at := len(p.arena)
 	_, next, ok := p.readName(off)
 	if !ok {
@@ -319,12 +319,12 @@ func isPlausible(b []byte, strict bool) bool {
 	answers := int(binary.BigEndian.Uint16(b[6:]))
 	authorities := int(binary.BigEndian.Uint16(b[8:]))
 	additionals := int(binary.BigEndian.Uint16(b[10:]))
-	declared := answers + authorities + additionals
+	recordCount := answers + authorities + additionals
 	// lenient servers answer a query whose single extra record is missing
-	if !strict && questions == 1 && declared == 1 {
-		declared = 0
+	if !strict && questions == 1 && recordCount == 1 {
+		recordCount = 0
 	}
-	if minQuestionBytes*questions+minRecordBytes*declared > len(b)-headerBytes {
+	if minQuestionBytes*questions+minRecordBytes*recordCount > len(b)-headerBytes {
 		return false
 	}
 	p := parser{msg: b}

@@ -86,11 +86,11 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.parseMessage(c, dir, b)
 		return len(b), proto.Continue
 	}
-	done := 0
+	consumed := 0
 	// Over TCP, each message is preceded by its length in two bytes.
-	for len(b)-done >= 2 {
-		n := int(binary.BigEndian.Uint16(b[done:]))
-		afterLength := b[done+2:]
+	for len(b)-consumed >= 2 {
+		n := int(binary.BigEndian.Uint16(b[consumed:]))
+		afterLength := b[consumed+2:]
 		isComplete := len(afterLength) >= n
 		// After a gap, discard all data until a delivery begins with a complete and plausible message.
 		if p.afterGap[dir] {
@@ -107,9 +107,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			// The message is complete, so request pattern matching of the raw stream up to here.
 			c.Flush[dir] = true
 		}
-		done += 2 + n
+		consumed += 2 + n
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
 // Carried parses a DNS message that is embedded in another protocol, and begins its transaction. It returns nil if the
