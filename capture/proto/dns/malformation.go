@@ -76,6 +76,7 @@ func (p *parser) checkRecord(r *Record, off int) {
 	case typeNSEC:
 		withinRecord = p.checkUndecodedName(off, off+size)
 	case typeNSEC3:
+		// The number of iterations follows one byte each of algorithm and flags.
 		if size >= 4 && binary.BigEndian.Uint16(r.Raw[2:]) > iterationsMax {
 			p.malformations |= malformedIterations
 		}
@@ -116,6 +117,7 @@ func (p *parser) nameFits(off, end int) bool {
 			}
 			target := (c&0x3f)<<8 | int(p.msg[off+1])
 			return target < len(p.msg)
+		// The label types with only one of the two high bits are not valid.
 		case c&0xc0 != 0:
 			return false
 		default:
@@ -125,9 +127,11 @@ func (p *parser) nameFits(off, end int) bool {
 	return false
 }
 
-// checkUndecodedName checks a name that recordText never decodes. It returns the result of nameFits, and also records a
-// malformation if the name has an invalid pointer or is too long. It does not store the name, and does not affect the
-// anomalies that Parse returns.
+// checkUndecodedName checks a name that recordText never decodes, and returns the result of nameFits. It also follows
+// the name's pointers, and records a malformation if a pointer is invalid or the name is too long.
+//
+// Decoding the name instead would set p.pointerLoop or p.nameTooLong, which would add to the anomalies that Parse
+// returns. This function changes only p.malformations.
 func (p *parser) checkUndecodedName(off, end int) bool {
 	if !p.nameFits(off, end) {
 		return false

@@ -52,14 +52,18 @@ var (
 type parser struct {
 	msg   []byte
 	arena []byte // backing storage of names and texts
-	// Anomalies found while parsing.
+	// These record the anomalies found while parsing. malformations holds those defects that are used to attack the
+	// parsers of resolvers and servers; they are stored in the Message.
 	pointerLoop, nameTooLong, tooManyLabels bool
 	malformations                           malformations
 	sectionAnomaly                          string // the anomaly of the section that could not be read
 }
 
-// Parse parses a message. Only the Raw fields of records, and Data where it is the raw bytes, alias b. anomalies are
-// app-layer-event names. An error means that the header or the questions could not be parsed.
+// Parse parses a message. The Raw field of each record aliases b, and so does Data if the record has no text form.
+// Nothing else aliases b.
+//
+// anomalies holds the names that rules match with app-layer-event. An error means that the header or the questions
+// could not be parsed.
 func (m *Message) Parse(b []byte) (anomalies []string, err error) {
 	if len(b) < headerBytes {
 		return nil, fmt.Errorf("reading header: %w: %d bytes", ErrShort, len(b))
@@ -167,9 +171,11 @@ func (p *parser) readRecords(section *[]Record, off, n int) (int, error) {
 	return off, nil
 }
 
-// readName reads the name at off, following compression pointers. It returns the name, the offset after it in the
-// message, and whether it could be read. A length byte with both high bits set begins a pointer, and one with only one
-// of them set is invalid.
+// readName reads the name at off, following compression pointers, and appends its dotted form to p.arena. It returns
+// the name, the offset after it in the message, and whether it could be read.
+//
+// A name that loops or exceeds nameBytesMax is cut short and recorded as an anomaly, but still counts as read. A length
+// byte with both high bits set begins a pointer, and one with only one of them set is invalid.
 func (p *parser) readName(off int) ([]byte, int, bool) {
 	start := len(p.arena)
 	endInMessage := -1 // set at the first pointer or at the final zero byte
@@ -184,6 +190,7 @@ func (p *parser) readName(off int) ([]byte, int, bool) {
 			if endInMessage < 0 {
 				endInMessage = off + 1
 			}
+			// nameTextMax is the limit of RFC 1035, which is lower than this parser's own.
 			if len(p.arena)-start > nameTextMax {
 				p.malformations |= malformedName
 			}
@@ -244,7 +251,8 @@ func (p *parser) skipName(off int) int {
 	return -1
 }
 
-// recordText returns the text form of the record data at off.
+// recordText returns the text form of the record data at off. It returns the raw data if the type has no text form or
+// the data is malformed.
 func (p *parser) recordText(r *Record, off int) []byte {
 	start := len(p.arena)
 	result := func() []byte { return p.arena[start:len(p.arena):len(p.arena)] }
@@ -260,10 +268,12 @@ func (p *parser) recordText(r *Record, off int) []byte {
 		if n, _, ok := p.readName(off); ok {
 			return n
 		}
+	// The text of an MX record omits the two-byte preference.
 	case r.Type == TypeMX && len(r.Raw) > 2:
 		if n, _, ok := p.readName(off + 2); ok {
 			return n
 		}
+	// The text is "priority weight port target". readName appends the target to the arena.
 	case r.Type == TypeSRV && len(r.Raw) > 6:
 		appendNumber(uint64(binary.BigEndian.Uint16(r.Raw)))
 		p.arena = append(p.arena, ' ')
@@ -290,7 +300,8 @@ func (p *parser) recordText(r *Record, off int) []byte {
 	return r.Raw
 }
 
-// soaText writes "mname rname serial refresh retry expire minimum".
+// soaText appends the text of an SOA record to the arena, and returns it: "mname rname serial refresh retry expire
+// minimum".
 func (p *parser) soaText(off int) ([]byte, bool) {
 	at := len(p.arena)
 	_, next, ok := p.readName(off)
@@ -309,7 +320,8 @@ func (p *parser) soaText(off int) ([]byte, bool) {
 	return p.arena[at:len(p.arena):len(p.arena)], true
 }
 
-// isPlausible reports whether b looks like a DNS message. strict is for traffic on ports other than the standard one.
+// isPlausible reports whether b looks like a DNS message. strict requests more checks, for traffic on ports other than
+// the standard one.
 func isPlausible(b []byte, strict bool) bool {
 	if len(b) < headerBytes {
 		return false

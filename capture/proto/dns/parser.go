@@ -23,6 +23,7 @@ func RecogniseDNS(p *proto.Probe) proto.Match {
 }
 
 func recogniseTCP(p *proto.Probe) proto.Match {
+	// Over TCP, a message is preceded by its length in two bytes.
 	if len(p.Data) < 2 {
 		if p.Port(53) {
 			return proto.Maybe
@@ -135,7 +136,8 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *T
 	for _, a := range anomalies {
 		t.Anomaly(a)
 	}
-	// Raise an anomaly for each malformation, except in multicast DNS, which harmless devices often send sloppily.
+	// Malformations are the defects that are used to attack DNS parsers, and each has one bit. Raise a further anomaly
+	// for each, except in multicast DNS, where harmless devices often send malformed messages.
 	if t.malformations != 0 && !p.mdns {
 		for i, name := range malformationNames {
 			if t.malformations&(1<<i) != 0 {
@@ -154,7 +156,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *T
 		}
 	}
 	c.Begin(t)
-	// Mark this side as advanced, so that the rules inspect it.
+	// Record that the transaction has new data in direction dir, so that the rules inspect it.
 	t.Touch(dir)
 	return t
 }
