@@ -125,11 +125,11 @@ func TestBroken(t *testing.T) {
 
 func TestWaitingIsBounded(t *testing.T) {
 	d := prototest.New(New(false))
-	for i := range waitingMax + 3 {
+	for i := range unansweredMax + 3 {
 		d.Feed(ts, []byte(msg(0x6f, 7, 0, string(rune('a'+i)), rr(getAttribute))))
 	}
-	if len(d.Parser.(*Parser).waiting) != waitingMax || len(d.Live.List[0].Base().Anomalies) != 1 {
-		t.Error(len(d.Parser.(*Parser).waiting))
+	if len(d.Parser.(*Parser).unanswered) != unansweredMax || len(d.Live.List[0].Base().Anomalies) != 1 {
+		t.Error(len(d.Parser.(*Parser).unanswered))
 	}
 }
 
@@ -196,7 +196,7 @@ func FuzzParser(f *testing.F) {
 		d := prototest.New(New(false))
 		d.Script(b)
 		d.JSON()
-		if len(d.Parser.(*Parser).waiting) > waitingMax {
+		if len(d.Parser.(*Parser).unanswered) > unansweredMax {
 			t.Fatal("not bounded")
 		}
 		var p PDU

@@ -37,13 +37,13 @@ const (
 )
 
 const (
-	headerBytes   = 24
-	dataMax       = 65511
-	cipMax        = 64 // CIP messages parsed in one PDU
-	nestingMax    = 4
-	attributesMax = 64
-	itemsMax      = 32
-	textMax       = 128
+	headerBytes    = 24
+	dataMax        = 65511
+	cipMax         = 64 // CIP messages parsed in one PDU
+	nestingMax     = 4
+	listEntriesMax = 64
+	itemsMax       = 32
+	textMax        = 128
 )
 
 // CIP is one explicit message of the Common Industrial Protocol. Answer is set for a response.
@@ -197,7 +197,7 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 		m.Answer = true
 		r.Skip(1) // reserved
 		m.Status = r.U8()
-		for range min(int(r.U8()), attributesMax) {
+		for range min(int(r.U8()), listEntriesMax) {
 			m.Extended = append(m.Extended, r.LE16())
 		}
 	} else {
@@ -215,7 +215,7 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 			// Read only the first attribute. The later ones follow values of unknown length, so they cannot be located.
 			count = min(count, 1)
 		}
-		for range min(int(count), attributesMax) {
+		for range min(int(count), listEntriesMax) {
 			if a := list.LE16(); !list.Short() {
 				m.Attributes = append(m.Attributes, uint32(a))
 			}
@@ -281,7 +281,7 @@ func (c *CIP) parsePath(b []byte) {
 			n := int(r.U8())
 			name := r.Bytes(n)
 			r.Skip(n & 1)
-			if len(c.Symbols) < attributesMax && name != nil {
+			if len(c.Symbols) < listEntriesMax && name != nil {
 				c.Symbols = append(c.Symbols, string(name[:min(n, textMax)]))
 			}
 		case segment&0xe0 == 0: // port
@@ -314,7 +314,7 @@ func (c *CIP) addLogicalSegment(kind uint8, v uint32) {
 	default:
 		return
 	}
-	if len(*list) < attributesMax {
+	if len(*list) < listEntriesMax {
 		*list = append(*list, v)
 	}
 }

@@ -18,8 +18,8 @@ const (
 )
 
 const (
-	port       = 44818
-	waitingMax = 64
+	port          = 44818
+	unansweredMax = 64
 )
 
 // Anomalies lists the app-layer events that the parser raises. It is read-only.
@@ -80,20 +80,20 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
 	var services, classes, instances, attributes, statuses []int64
 	var symbols []string
-	first := true
+	isFirstPDU := true
 	for _, p := range t.PDUs {
 		if p == nil {
 			continue
 		}
-		if first {
+		if isFirstPDU {
 			name := CommandNames[p.Command]
 			if name == "" {
 				name = strconv.Itoa(int(p.Command))
 			}
 			e.Str(event.ENIPCommand, name)
 		}
-		first = false
-		p.event(e)
+		isFirstPDU = false
+		p.addToEvent(e)
 		for i := range p.CIP {
 			m := &p.CIP[i]
 			if m.Answer {
@@ -122,7 +122,7 @@ func appendInt64s(to []int64, from []uint32) []int64 {
 	return to
 }
 
-func (p *PDU) event(e *event.Event) {
+func (p *PDU) addToEvent(e *event.Event) {
 	if p.Session != 0 {
 		e.Uint(event.ENIPSession, uint64(p.Session))
 	}
@@ -184,9 +184,9 @@ func Recognise(p *proto.Probe) proto.Match {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	datagram bool
-	frames   wire.Frames
-	waiting  []*Transaction // oldest first
+	datagram   bool
+	frames     wire.Frames
+	unanswered []*Transaction // oldest first
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -220,18 +220,18 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.parseMessage(c, dir, b)
 		return len(b), proto.Continue
 	}
-	done := 0
+	consumed := 0
 	for {
-		f, ok := p.frames.Next(dir, b[done:])
-		done += f.Taken
+		frame, ok := p.frames.Next(dir, b[consumed:])
+		consumed += frame.Taken
 		if !ok {
 			p.raiseInvalidPDU(c, dir, &PDU{})
 			return len(b), proto.Fail
 		}
-		if f.Bytes == nil {
-			return done, proto.Continue
+		if frame.Bytes == nil {
+			return consumed, proto.Continue
 		}
-		p.parseMessage(c, dir, f.Bytes)
+		p.parseMessage(c, dir, frame.Bytes)
 		c.Flush[dir] = true
 	}
 }
@@ -257,9 +257,9 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 		p.raiseInvalidPDU(c, dir, m)
 		return
 	}
-	for i, t := range p.waiting {
+	for i, t := range p.unanswered {
 		if other := t.PDUs[dir.Other()]; other != nil && other.Command == m.Command && other.Context == m.Context {
-			p.waiting = append(p.waiting[:i], p.waiting[i+1:]...)
+			p.unanswered = append(p.unanswered[:i], p.unanswered[i+1:]...)
 			t.PDUs[dir] = m
 			p.finish(t)
 			return
@@ -273,12 +273,12 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 		p.finish(t) // no response is expected
 		return
 	}
-	if len(p.waiting) >= waitingMax {
-		p.waiting[0].Anomaly("too_many_transactions")
-		p.finish(p.waiting[0])
-		p.waiting = append(p.waiting[:0], p.waiting[1:]...)
+	if len(p.unanswered) >= unansweredMax {
+		p.unanswered[0].Anomaly("too_many_transactions")
+		p.finish(p.unanswered[0])
+		p.unanswered = append(p.unanswered[:0], p.unanswered[1:]...)
 	}
-	p.waiting = append(p.waiting, t)
+	p.unanswered = append(p.unanswered, t)
 }
 
 func (p *Parser) finish(t *Transaction) {
@@ -296,9 +296,9 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 	if dir == flow.ToClient {
-		for _, t := range p.waiting {
+		for _, t := range p.unanswered {
 			p.finish(t)
 		}
-		p.waiting = nil
+		p.unanswered = nil
 	}
 }
