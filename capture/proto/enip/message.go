@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/proto/wire"
 )
 
-// Commands of the encapsulation (volume 2, table 2-3.2).
+// Commands of the EtherNet/IP encapsulation protocol (CIP Networks Library, volume 2, table 2-3.2).
 const (
 	CommandNOP               = 0x00
 	CommandListServices      = 0x04
@@ -185,7 +185,8 @@ func (p *PDU) parseIdentity(r *wire.Reader) bool {
 	return true
 }
 
-// parseCIP parses an explicit message and those wrapped in it.
+// parseCIP parses an explicit message and those wrapped in it. It returns false if a message is malformed. A message
+// beyond the limits on count or nesting is skipped, which is not an error.
 func (p *PDU) parseCIP(b []byte, depth int) bool {
 	if len(b) == 0 || len(p.CIP) >= cipMax || depth >= nestingMax {
 		return true
@@ -197,6 +198,7 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 		m.Answer = true
 		r.Skip(1) // reserved
 		m.Status = r.U8()
+		// The extended status is a count followed by that many 16-bit words.
 		for range min(int(r.U8()), listEntriesMax) {
 			m.Extended = append(m.Extended, r.LE16())
 		}
@@ -245,6 +247,7 @@ func (p *PDU) parseMultipleService(b []byte, depth int) bool {
 	if r.Short() {
 		return false
 	}
+	// Each message ends where the next begins, and the last ends with b.
 	offsets = append(offsets, len(b))
 	for i := 0; i+1 < len(offsets); i++ {
 		if offsets[i] > offsets[i+1] || offsets[i+1] > len(b) || !p.parseCIP(b[offsets[i]:offsets[i+1]], depth+1) {
@@ -280,6 +283,7 @@ func (c *CIP) parsePath(b []byte) {
 		case segment == 0x91: // symbol
 			n := int(r.U8())
 			name := r.Bytes(n)
+			// A name of odd length is followed by a pad byte.
 			r.Skip(n & 1)
 			if len(c.Symbols) < listEntriesMax && name != nil {
 				c.Symbols = append(c.Symbols, string(name[:min(n, textMax)]))
@@ -302,6 +306,8 @@ func (c *CIP) parsePath(b []byte) {
 	}
 }
 
+// addLogicalSegment records the value of a logical segment that identifies a class (kind 0), an instance (1) or an
+// attribute (4). It ignores other kinds.
 func (c *CIP) addLogicalSegment(kind uint8, v uint32) {
 	list := (*[]uint32)(nil)
 	switch kind {

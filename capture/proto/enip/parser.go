@@ -96,6 +96,8 @@ func (t *Transaction) Event(e *event.Event) {
 		p.addToEvent(e)
 		for i := range p.CIP {
 			m := &p.CIP[i]
+			// Of a CIP response, only the status is recorded. A request gives the service and the objects that it
+			// addresses.
 			if m.Answer {
 				statuses = append(statuses, int64(m.Status))
 				continue
@@ -142,6 +144,7 @@ func (p *PDU) addToEvent(e *event.Event) {
 		e.Uint(event.ENIPIdentityVendorID, uint64(d.Vendor))
 		e.Uint(event.ENIPIdentityDeviceType, uint64(d.DeviceType))
 		e.Uint(event.ENIPIdentityProductCode, uint64(d.ProductCode))
+		// The low byte is the major revision, and the high byte the minor one.
 		e.Str(event.ENIPIdentityRevision, fmt.Sprintf("%d.%d", d.Revision&0xff, d.Revision>>8))
 		e.Uint(event.ENIPIdentitySerial, uint64(d.Serial))
 		e.Uint(event.ENIPIdentityState, uint64(d.State))
@@ -186,12 +189,12 @@ func Recognise(p *proto.Probe) proto.Match {
 type Parser struct {
 	datagram   bool
 	frames     wire.Frames
-	unanswered []*Transaction // oldest first
+	unanswered []*Transaction // transactions that have a message from only one side, oldest first
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New makes a parser. Over TCP, frames cuts the stream into messages, and after a gap it resumes at a plausible header.
 func New(datagram bool) proto.Parser {
 	return &Parser{
 		datagram: datagram,
@@ -232,6 +235,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			return consumed, proto.Continue
 		}
 		p.parseMessage(c, dir, frame.Bytes)
+		// A message is complete, so ask for the raw stream up to here to be matched against the rules.
 		c.Flush[dir] = true
 	}
 }
@@ -270,7 +274,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	c.Begin(t)
 	t.Touch(dir)
 	if m.Command == CommandNOP || m.Command == CommandUnregisterSession || m.Status != 0 {
-		p.finish(t) // no response is expected
+		p.finish(t) // these commands have no response, and a message with an error status is itself a response
 		return
 	}
 	if len(p.unanswered) >= unansweredMax {
@@ -281,6 +285,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	p.unanswered = append(p.unanswered, t)
 }
 
+// finish marks both sides of t as complete. Touch records that a side has advanced, so that it is inspected again.
 func (p *Parser) finish(t *Transaction) {
 	t.finished = true
 	t.Touch(flow.ToServer)
@@ -295,6 +300,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
+	// Once the server's side has ended, no more responses can arrive.
 	if dir == flow.ToClient {
 		for _, t := range p.unanswered {
 			p.finish(t)
