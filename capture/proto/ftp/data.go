@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	listingMax = 4096
+	maxListingBytes = 4096
 	// maxBytesBeforeCommand is how many bytes of a data connection are held back until its command is known. The
 	// command may be parsed after the data has arrived, because the control connection's bytes are parsed only when
 	// they are acknowledged.
@@ -119,8 +119,8 @@ func (p *DataParser) begin(c *proto.Context) *DataTransaction {
 	return p.tx
 }
 
-// file returns the file of a direction, creating it if needed. It returns nil for a listing.
-func (p *DataParser) file(c *proto.Context, dir flow.Direction) *file.File {
+// fileFor returns the file of a direction, creating it if needed. It returns nil for a listing.
+func (p *DataParser) fileFor(c *proto.Context, dir flow.Direction) *file.File {
 	t := p.tx
 	switch t.Command {
 	case "LIST", "NLST", "MLSD":
@@ -135,23 +135,23 @@ func (p *DataParser) file(c *proto.Context, dir flow.Direction) *file.File {
 func (p *DataParser) write(c *proto.Context, dir flow.Direction, b []byte) {
 	t := p.begin(c)
 	t.Bytes += uint64(len(b))
-	if f := p.file(c, dir); f != nil {
+	if f := p.fileFor(c, dir); f != nil {
 		f.Write(b)
 	} else {
-		t.Listing = append(t.Listing, b[:min(len(b), listingMax-len(t.Listing))]...)
+		t.Listing = append(t.Listing, b[:min(len(b), maxListingBytes-len(t.Listing))]...)
 	}
 	t.touchBothSides()
 }
 
 // Gap implements proto.Parser.
-func (p *DataParser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
+func (p *DataParser) Gap(c *proto.Context, dir flow.Direction, rest []byte, lostBytes int64) proto.Verdict {
 	if len(rest) > 0 {
 		p.write(c, dir, rest)
 	}
 	t := p.begin(c)
-	t.Bytes += uint64(n)
-	if f := p.file(c, dir); f != nil {
-		f.Gap(n)
+	t.Bytes += uint64(lostBytes)
+	if f := p.fileFor(c, dir); f != nil {
+		f.Gap(lostBytes)
 	}
 	t.touchBothSides()
 	return proto.Continue

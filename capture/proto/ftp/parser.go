@@ -48,13 +48,13 @@ var Frames = []string{"command_line"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	done := 0
-	for done < len(b) {
-		l, n := p.lines[dir].Next(b[done:], lineBytesMax)
+	consumed := 0
+	for consumed < len(b) {
+		l, n := p.lines[dir].Next(b[consumed:], lineBytesMax)
 		if n == 0 {
 			break
 		}
-		done += n
+		consumed += n
 		// Skip the remainder of an overlong line, whose start was already parsed.
 		if l.Rest {
 			continue
@@ -63,10 +63,10 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			c.Frames.Mark("command_line", l.Text, 0, len(l.Text))
 			p.parseCommand(c, l)
 		} else if v := p.parseReply(c, l); v != proto.Continue {
-			return done, v
+			return consumed, v
 		}
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
 // parseCommand begins a transaction from a line of the client.
@@ -122,17 +122,17 @@ func (p *Parser) applyCommand(c *proto.Context, t *Transaction) {
 		p.user, _ = line.Clip(t.Data, userNameMax)
 	case "PORT", "EPRT":
 		t.Mode = Active
-		at, ok := parseHostPort(t.Data)
+		endpoint, ok := parseHostPort(t.Data)
 		if cmd == "EPRT" {
-			at, ok = parseExtendedAddress(t.Data, netip.Addr{})
+			endpoint, ok = parseExtendedAddress(t.Data, netip.Addr{})
 		}
 		if !ok {
 			return
 		}
-		t.Port = at.Port()
+		t.Port = endpoint.Port()
 		// An address other than the client's indicates an FTP bounce attack.
-		t.Bounce = at.Addr() != c.Flow.Client.Addr().Unmap()
-		p.expectDataFlow(c, c.Flow.Client.Addr(), at.Port(), c.Flow.Server.Addr())
+		t.Bounce = endpoint.Addr() != c.Flow.Client.Addr().Unmap()
+		p.expectDataFlow(c, c.Flow.Client.Addr(), endpoint.Port(), c.Flow.Server.Addr())
 	case "PASV", "EPSV":
 		t.Mode = Passive
 	case "RETR", "STOR", "STOU", "APPE", "LIST", "NLST", "MLSD":
@@ -152,23 +152,23 @@ func (p *Parser) applyCommand(c *proto.Context, t *Transaction) {
 // expectDataFlow registers an expected data connection between this flow's two hosts. The address in the command is not
 // trusted: behind NAT it differs from the observed one, and an FTP session must not be able to classify the connections
 // of other hosts.
-func (p *Parser) expectDataFlow(c *proto.Context, to netip.Addr, port uint16, from netip.Addr) {
+func (p *Parser) expectDataFlow(c *proto.Context, listener netip.Addr, port uint16, connector netip.Addr) {
 	p.transfer = &Transfer{}
 	c.Expect(proto.Expectation{
-		Server: netip.AddrPortFrom(to, port),
-		Client: from,
+		Server: netip.AddrPortFrom(listener, port),
+		Client: connector,
 		App:    flow.AppFTPData,
 		Data:   p.transfer,
 	})
 }
 
 // parseHostPort parses h1,h2,h3,h4,p1,p2, starting at the first digit in b.
-func parseHostPort(b []byte) (at netip.AddrPort, ok bool) {
+func parseHostPort(b []byte) (endpoint netip.AddrPort, ok bool) {
 	for len(b) > 0 && (b[0] < '0' || b[0] > '9') {
 		b = b[1:]
 	}
-	var n [6]byte
-	for i := range n {
+	var octets [6]byte
+	for i := range octets {
 		digits, v := 0, 0
 		for len(b) > 0 && b[0] >= '0' && b[0] <= '9' && digits < 3 {
 			v = v*10 + int(b[0]-'0')
@@ -176,40 +176,40 @@ func parseHostPort(b []byte) (at netip.AddrPort, ok bool) {
 			digits++
 		}
 		if digits == 0 || v > 255 {
-			return at, false
+			return endpoint, false
 		}
-		n[i] = byte(v)
-		if i < len(n)-1 {
+		octets[i] = byte(v)
+		if i < len(octets)-1 {
 			if len(b) == 0 || b[0] != ',' {
-				return at, false
+				return endpoint, false
 			}
 			b = bytes.TrimLeft(b[1:], " ")
 		}
 	}
-	return netip.AddrPortFrom(netip.AddrFrom4([4]byte(n[:4])), uint16(n[4])<<8|uint16(n[5])), true
+	return netip.AddrPortFrom(netip.AddrFrom4([4]byte(octets[:4])), uint16(octets[4])<<8|uint16(octets[5])), true
 }
 
 // parseExtendedAddress parses |protocol|address|port| (RFC 2428), with any delimiter. An empty address defaults to
 // addr.
-func parseExtendedAddress(b []byte, addr netip.Addr) (at netip.AddrPort, ok bool) {
+func parseExtendedAddress(b []byte, defaultAddr netip.Addr) (endpoint netip.AddrPort, ok bool) {
 	if len(b) < 4 {
-		return at, false
+		return endpoint, false
 	}
 	parts := bytes.Split(b[1:], b[:1])
 	if len(parts) < 3 {
-		return at, false
+		return endpoint, false
 	}
 	port, err := strconv.ParseUint(string(parts[2]), 10, 16)
 	if err != nil {
-		return at, false
+		return endpoint, false
 	}
 	if len(parts[1]) > 0 {
-		addr, err = netip.ParseAddr(string(parts[1][:min(len(parts[1]), 64)]))
+		defaultAddr, err = netip.ParseAddr(string(parts[1][:min(len(parts[1]), 64)]))
 		if err != nil {
-			return at, false
+			return endpoint, false
 		}
 	}
-	return netip.AddrPortFrom(addr.Unmap(), uint16(port)), addr.IsValid()
+	return netip.AddrPortFrom(defaultAddr.Unmap(), uint16(port)), defaultAddr.IsValid()
 }
 
 // parseReply parses a line of the server.
@@ -223,7 +223,7 @@ func (p *Parser) parseReply(c *proto.Context, l line.Line) proto.Verdict {
 		c.Begin(t)
 		p.waiting = append(p.waiting, t)
 	}
-	code, last := parseReplyCode(l.Text)
+	code, isLastLine := parseReplyCode(l.Text)
 	r := Reply{Text: l.Text}
 	if code != nil {
 		r.Code = bytes.Clone(code)
@@ -253,9 +253,9 @@ func (p *Parser) parseReply(c *proto.Context, l line.Line) proto.Verdict {
 		}
 		return proto.Continue
 	// A multi-line reply ends only at a final line with the code that began it.
-	case p.multilineCode != nil && !(last && bytes.Equal(code, p.multilineCode)):
+	case p.multilineCode != nil && !(isLastLine && bytes.Equal(code, p.multilineCode)):
 		return proto.Continue
-	case !last:
+	case !isLastLine:
 		p.multilineCode = bytes.Clone(code)
 		return proto.Continue
 	}
@@ -289,14 +289,14 @@ func (p *Parser) handleLastReplyLine(c *proto.Context, t *Transaction, code int,
 	}
 	switch {
 	case code == replyPassive && t.Mode == Passive:
-		if at, ok := parseHostPort(text[codeDigits:]); ok {
-			p.expectPassiveFlow(c, t, at.Port())
+		if endpoint, ok := parseHostPort(text[codeDigits:]); ok {
+			p.expectPassiveFlow(c, t, endpoint.Port())
 		}
 	case code == replyExtendedPassive && t.Mode == Passive:
 		if _, inner, found := bytes.Cut(text, []byte{'('}); found {
 			inner, _, _ = bytes.Cut(inner, []byte{')'})
-			if at, ok := parseExtendedAddress(inner, c.Flow.Server.Addr()); ok {
-				p.expectPassiveFlow(c, t, at.Port())
+			if endpoint, ok := parseExtendedAddress(inner, c.Flow.Server.Addr()); ok {
+				p.expectPassiveFlow(c, t, endpoint.Port())
 			}
 		}
 	}
