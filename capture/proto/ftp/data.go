@@ -100,9 +100,11 @@ func RecogniseData(*proto.Probe) proto.Match { return proto.No }
 
 // Data implements proto.Parser.
 func (p *DataParser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
+	// GoesOn reports whether b begins like an HTTP/1 request. Restart has the flow's protocol detected again.
 	if p.tx == nil && dir == flow.ToServer && !p.transfer.isUpload() && http.GoesOn(b) {
 		return 0, proto.Restart // an HTTP request that happens to use the announced port
 	}
+	// The command is not known yet. Consume nothing, so that these bytes are passed again together with the next ones.
 	if p.tx == nil && p.transfer.Command == "" && len(b) < maxBytesBeforeCommand {
 		return 0, proto.Continue
 	}
@@ -143,7 +145,7 @@ func (p *DataParser) write(c *proto.Context, dir flow.Direction, b []byte) {
 	t.touchBothSides()
 }
 
-// Gap implements proto.Parser.
+// Gap implements proto.Parser. rest holds the unconsumed bytes that precede the gap.
 func (p *DataParser) Gap(c *proto.Context, dir flow.Direction, rest []byte, lostBytes int64) proto.Verdict {
 	if len(rest) > 0 {
 		p.write(c, dir, rest)

@@ -71,7 +71,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 // parseCommand begins a transaction from a line of the client.
 func (p *Parser) parseCommand(c *proto.Context, l line.Line) {
-	b := bytes.TrimLeft(l.Text, "\xff\xf4\xf2 ") // Telnet's interrupt before ABOR (RFC 959 4.1.3)
+	b := bytes.TrimLeft(l.Text, "\xff\xf4\xf2 ") // strip the Telnet interrupt sequence that precedes ABOR (RFC 959 4.1.3)
 	if len(b) == 0 {
 		return
 	}
@@ -103,7 +103,7 @@ func (p *Parser) dropOldestWaiting() {
 	p.waiting = p.waiting[:n]
 }
 
-// commandName folds the case of a command for comparison, and limits it to 8 bytes.
+// commandName returns a command in upper case, for comparison. It returns "" if the command is longer than 8 bytes.
 func commandName(command []byte) string { return string(line.Fold(command, 8)) }
 
 // hasSecretArgument reports whether a command's argument must be masked.
@@ -149,9 +149,9 @@ func (p *Parser) applyCommand(c *proto.Context, t *Transaction) {
 	}
 }
 
-// expectDataFlow registers an expected data connection between this flow's two hosts. The address in the command is not
-// trusted: behind NAT it differs from the observed one, and an FTP session must not be able to classify the connections
-// of other hosts.
+// expectDataFlow registers an expected data connection from connector to listener, which are this flow's two hosts. The
+// address that the command or reply names is not used, for two reasons. Behind NAT it differs from the observed one.
+// Also, an FTP session must not be able to classify the connections of other hosts.
 func (p *Parser) expectDataFlow(c *proto.Context, listener netip.Addr, port uint16, connector netip.Addr) {
 	p.transfer = &Transfer{}
 	c.Expect(proto.Expectation{
@@ -189,8 +189,8 @@ func parseHostPort(b []byte) (endpoint netip.AddrPort, ok bool) {
 	return netip.AddrPortFrom(netip.AddrFrom4([4]byte(octets[:4])), uint16(octets[4])<<8|uint16(octets[5])), true
 }
 
-// parseExtendedAddress parses |protocol|address|port| (RFC 2428), with any delimiter. An empty address defaults to
-// addr.
+// parseExtendedAddress parses |protocol|address|port| (RFC 2428), with any delimiter. If the address is empty,
+// defaultAddr is used.
 func parseExtendedAddress(b []byte, defaultAddr netip.Addr) (endpoint netip.AddrPort, ok bool) {
 	if len(b) < 4 {
 		return endpoint, false
@@ -323,6 +323,7 @@ func (p *Parser) expectPassiveFlow(c *proto.Context, t *Transaction, port uint16
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
+	// The start of the next line is missing, so skip to the next line ending.
 	p.lines[dir].Lose()
 	if dir == flow.ToClient { // replies can no longer be matched to commands, so reset
 		for _, t := range p.waiting {

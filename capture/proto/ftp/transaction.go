@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Progress of either side.
+// These are the stages of progress of either side of a transaction, the client's or the server's.
 const (
 	NotStarted = iota
 	Commanded  // the command was read
@@ -61,7 +61,7 @@ type Transaction struct {
 	ReplyTruncated bool
 	User           []byte // the argument of the latest USER command
 	Mode           Mode
-	Port           uint16 // the data port that PORT, EPRT or the answer to PASV, EPSV names
+	Port           uint16 // the data port named by PORT or EPRT, or by the reply to PASV or EPSV
 	Bounce         bool   // PORT or EPRT names an address that is not the client's
 
 	progress   [2]int
@@ -79,7 +79,7 @@ func (t *Transaction) Progress(dir flow.Direction) int { return t.progress[dir] 
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(dir flow.Direction) bool { return t.progress[dir] == Done }
 
-// finish completes both sides.
+// finish completes both sides. Touch marks a side as changed, so that it is inspected again.
 func (t *Transaction) finish() {
 	t.progress = [2]int{Done, Done}
 	t.Touch(flow.ToServer)
@@ -97,7 +97,7 @@ func (t *Transaction) Event(e *event.Event) {
 		if hasSecretArgument(t.Command) {
 			e.Str(event.FTPCommandData, masked)
 			if commandName(t.Command) == "PASS" && len(t.Replies) > 0 {
-				// Tag the event if the password is weak.
+				// Tag the event if the password is weak. This is done only once the server has replied.
 				password.Mark(e, t.User, t.Data)
 			}
 		} else {
@@ -128,6 +128,7 @@ func (t *Transaction) Event(e *event.Event) {
 		e.Bool(event.FTPBounce, true)
 	}
 	e.Bytes(event.UserName, t.User)
+	// The first digit of the last reply code gives the command's outcome. The greeting has no outcome.
 	if n := len(codes); n > 0 && t.Command != nil {
 		switch codes[n-1][0] {
 		case '2', '3':
