@@ -17,13 +17,13 @@ type body struct {
 	dir         flow.Direction
 	stored      *Body
 	shared      *workerState
-	c           *proto.Context // context of the current call
+	parserCtx   *proto.Context // context of the current call
 	decoders    [codingsMax]*coding.Decoder
 	numDecoders int
 	sinks       [codingsMax]coding.Sink // where the output of each decoder goes
 	file        *file.File              // set if the whole body is extracted as a file
 	form        *form                   // parser of a multipart request body, which extracts the uploaded files; may be nil
-	lost        bool                    // the body is encoded and has a gap, so the rest of it is discarded
+	undecodable bool                    // the body is encoded and has a gap, so the rest of it is discarded
 
 	account        *budget.Account
 	accountedBytes int // decoder memory currently charged to account
@@ -39,10 +39,10 @@ type workerState struct {
 func (bo *body) start(t *Transaction, dir flow.Direction, shared *workerState) {
 	m := t.Side(dir)
 	*bo = body{tx: t, dir: dir, stored: &m.Body, shared: shared}
-	rest := m.Get("content-encoding")
-	for len(rest) > 0 {
+	remainingCodings := m.Get("content-encoding")
+	for len(remainingCodings) > 0 {
 		var word []byte
-		word, rest, _ = bytes.Cut(rest, []byte{','})
+		word, remainingCodings, _ = bytes.Cut(remainingCodings, []byte{','})
 		kind, known := coding.Parse(word)
 		if !known {
 			t.Anomaly("abnormal_ce_header")
@@ -71,9 +71,9 @@ func (bo *body) start(t *Transaction, dir flow.Direction, shared *workerState) {
 // write consumes body bytes whose transfer coding has been removed.
 func (bo *body) write(c *proto.Context, b []byte) {
 	bo.stored.Wire += uint64(len(b))
-	bo.c = c
+	bo.parserCtx = c
 	switch {
-	case bo.lost: // an encoded body cannot be decoded after a gap
+	case bo.undecodable: // an encoded body cannot be decoded after a gap
 	case bo.numDecoders == 0:
 		bo.writeDecoded(b)
 	default:
@@ -93,7 +93,7 @@ func (bo *body) updateAccount() {
 	for i := range bo.numDecoders {
 		n += bo.decoders[i].Held()
 	}
-	bo.account = bo.c.Account()
+	bo.account = bo.parserCtx.Account()
 	bo.account.Take(budget.Decoders, n-bo.accountedBytes)
 	bo.accountedBytes = n
 }
@@ -137,7 +137,7 @@ func (bo *body) writeDecoded(b []byte) {
 		bo.form.write(b)
 	}
 	if bo.file == nil && bo.form == nil && bo.tx.carriesFile(bo.dir) {
-		bo.file = bo.tx.openFile(bo.c, bo.dir)
+		bo.file = bo.tx.openFile(bo.parserCtx, bo.dir)
 	}
 	if bo.file != nil {
 		bo.file.Write(b)
@@ -166,7 +166,7 @@ func (bo *body) gap(n int64) {
 	}
 	if bo.numDecoders > 0 {
 		bo.release()
-		bo.lost = true
+		bo.undecodable = true
 	}
 }
 
@@ -175,7 +175,7 @@ func (bo *body) finish(c *proto.Context, complete bool) {
 	if bo.stored == nil || bo.stored.Done {
 		return
 	}
-	bo.c = c
+	bo.parserCtx = c
 	bo.stored.Done = true
 	for i := bo.numDecoders - 1; i >= 0; i-- {
 		bo.handleOutcome(bo.decoders[i].Close(bo.sinks[i]))

@@ -33,7 +33,7 @@ func (p *Parser) chunkSize(c *proto.Context, dir flow.Direction, b []byte) (int,
 		side.tx.Anomaly("invalid_" + sideName(dir) + "_chunk_len")
 		// Either the header or the chunks are wrong. Like other readers, treat the rest as a body that ends with the
 		// connection.
-		side.stage = atClose
+		side.stage = inBodyUntilClose
 		return 0, proto.Continue
 	}
 	line := b[blank : blank+lineEnd]

@@ -50,14 +50,14 @@ func (t *Transaction) addFile(dir flow.Direction, f *file.File) {
 func (t *Transaction) bodyName(dir flow.Direction) []byte {
 	if dir == flow.ToClient {
 		if name := DispositionName(t.Response.Get("content-disposition")); len(name) > 0 {
-			return t.checkName(name)
+			return t.flagLongName(name)
 		}
 	}
 	path, _, _ := bytes.Cut(t.Request.URI, []byte{'?'})
-	return t.checkName(path)
+	return t.flagLongName(path)
 }
 
-func (t *Transaction) checkName(name []byte) []byte {
+func (t *Transaction) flagLongName(name []byte) []byte {
 	if len(name) > file.NameBytesMax {
 		t.Anomaly("file_name_too_long")
 	}
@@ -67,7 +67,7 @@ func (t *Transaction) checkName(name []byte) []byte {
 // DispositionName finds the file name of a Content-Disposition value (RFC 6266): filename* before filename, nil when
 // there is neither.
 func DispositionName(v []byte) []byte {
-	var plain []byte
+	var plainName []byte
 	for len(v) > 0 {
 		var item []byte
 		item, v = nextParameter(v)
@@ -85,11 +85,11 @@ func DispositionName(v []byte) []byte {
 					return decodePercent(nil, name)
 				}
 			}
-		case equalFold(key, "filename") && plain == nil:
-			plain = unquote(value)
+		case equalFold(key, "filename") && plainName == nil:
+			plainName = unquote(value)
 		}
 	}
-	return plain
+	return plainName
 }
 
 // nextParameter cuts at the next ";" that is not inside quotes.

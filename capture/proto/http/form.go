@@ -27,22 +27,22 @@ const (
 // form parses a multipart body incrementally (RFC 7578). Parts with a file name become files. Any multipart type is
 // accepted, as servers do.
 type form struct {
-	body         *body
-	boundary     []byte // with the leading "--"
-	stage        formStage
-	carry        []byte // bytes that may belong to an incomplete boundary or header
-	file         *file.File
-	awaitingData bool // the part has a file name but no byte yet
-	begun        bool // bytes of this part, or of the preamble, have been consumed
+	body          *body
+	boundary      []byte // with the leading "--"
+	stage         formStage
+	carry         []byte // bytes that may belong to an incomplete boundary or header
+	file          *file.File
+	awaitingData  bool // the part has a file name but no byte yet
+	pastPartStart bool // bytes of this part, or of the preamble, have been consumed
 }
 
 const multipart = "multipart/"
 
 // newForm returns nil for other content types and for those without boundary.
 func newForm(parent *body, contentType []byte) *form {
-	kind, rest := nextParameter(contentType)
-	if len(kind) < len(multipart) || !equalFold(kind[:len(multipart)], multipart) ||
-		equalFold(kind, "multipart/byteranges") {
+	mediaType, rest := nextParameter(contentType)
+	if len(mediaType) < len(multipart) || !equalFold(mediaType[:len(multipart)], multipart) ||
+		equalFold(mediaType, "multipart/byteranges") {
 		return nil
 	}
 	for len(rest) > 0 {
@@ -52,11 +52,11 @@ func newForm(parent *body, contentType []byte) *form {
 		if !ok || !equalFold(bytes.TrimSpace(key), "boundary") {
 			continue
 		}
-		b := unquote(bytes.TrimSpace(value))
-		if len(b) == 0 || len(b) > boundaryMax {
+		boundary := unquote(bytes.TrimSpace(value))
+		if len(boundary) == 0 || len(boundary) > boundaryMax {
 			break
 		}
-		return &form{body: parent, boundary: append([]byte("--"), b...)}
+		return &form{body: parent, boundary: append([]byte("--"), boundary...)}
 	}
 	parent.tx.Anomaly("multipart_generic_error")
 	return nil
@@ -86,11 +86,11 @@ func (f *form) step(b []byte) int {
 		i := f.findBoundary(b)
 		if i < 0 {
 			n := max(0, len(b)-len(f.boundary)-1) // hold back a possible partial boundary and its line end
-			f.begun = f.begun || n > 0
+			f.pastPartStart = f.pastPartStart || n > 0
 			f.writePartData(b[:n])
 			return n
 		}
-		f.begun = false
+		f.pastPartStart = false
 		f.writePartData(trimLineEnd(b[:i]))
 		f.endPart()
 		f.stage = atBoundary
@@ -140,7 +140,7 @@ func (f *form) findBoundary(b []byte) int {
 			return -1
 		}
 		i += at
-		startsPart := i == 0 && !f.begun
+		startsPart := i == 0 && !f.pastPartStart
 		followsLineEnd := i > 0 && b[i-1] == '\n'
 		if startsPart || followsLineEnd {
 			return i
@@ -156,7 +156,7 @@ func trimLineEnd(b []byte) []byte {
 
 // beginPart reads a part's header.
 func (f *form) beginPart(head []byte) {
-	found := false
+	hasDisposition := false
 	for len(head) > 0 {
 		var line []byte
 		line, head = nextLine(head)
@@ -171,14 +171,14 @@ func (f *form) beginPart(head []byte) {
 		if !equalFold(bytes.TrimSpace(name), "content-disposition") {
 			continue
 		}
-		found = true
-		if file := DispositionName(value); len(file) > 0 && len(f.body.tx.files[flow.ToServer]) < partsMax {
-			f.file = f.body.c.NewFile(f.body.dir, f.body.tx.checkName(file))
+		hasDisposition = true
+		if fileName := DispositionName(value); len(fileName) > 0 && len(f.body.tx.files[flow.ToServer]) < partsMax {
+			f.file = f.body.parserCtx.NewFile(f.body.dir, f.body.tx.flagLongName(fileName))
 			f.body.tx.addFile(f.body.dir, f.file)
 			f.awaitingData = true
 		}
 	}
-	if !found {
+	if !hasDisposition {
 		f.body.tx.Anomaly("multipart_invalid_header")
 	}
 }

@@ -67,7 +67,7 @@ func (t *Transaction) SetFields(dir flow.Direction, fields []Header, protocol st
 	} else {
 		t.fillResponseFromFields(protocol)
 	}
-	t.buildViews(dir, m)
+	t.buildRuleBuffers(dir, m)
 	if m.Line != nil {
 		m.Line = append(m.Line, "\r\n"...)
 	}

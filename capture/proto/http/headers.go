@@ -56,7 +56,7 @@ func (t *Transaction) parseHeaders(dir flow.Direction, block []byte, l *Limits) 
 	m := t.Side(dir)
 	m.RawHeaders = block
 	m.Headers = t.readFields(dir, block, l)
-	t.buildViews(dir, m)
+	t.buildRuleBuffers(dir, m)
 }
 
 // addTrailers parses the fields after a chunked body. Rules see them among the headers.
@@ -71,7 +71,7 @@ func (t *Transaction) SetTrailers(dir flow.Direction, fields []Header) {
 		m.Trailers = fields
 		t.Revised[dir] = true // the header buffers change, so rules must inspect them again
 		m.Headers = append(m.Headers, m.Trailers...)
-		t.buildViews(dir, m)
+		t.buildRuleBuffers(dir, m)
 	}
 }
 
@@ -79,15 +79,15 @@ func (t *Transaction) SetTrailers(dir flow.Direction, fields []Header) {
 func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []Header {
 	side := sideName(dir)
 	list := make([]Header, 0, bytes.Count(block, []byte{'\n'}))
-	total := 0
+	fieldCount := 0
 	for len(block) > 0 {
 		var line []byte
 		line, block = nextLine(block)
 		if len(line) == 0 {
 			continue
 		}
-		total++
-		if total > l.HeadersMax {
+		fieldCount++
+		if fieldCount > l.HeadersMax {
 			t.Anomaly(side + "_too_many_headers")
 			break
 		}
@@ -106,8 +106,8 @@ func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []
 			}
 			line = append(append(line, ' '), more...)
 		}
-		name, value, colon := bytes.Cut(line, []byte{':'})
-		if !colon {
+		name, value, hasColon := bytes.Cut(line, []byte{':'})
+		if !hasColon {
 			t.Anomaly(side + "_field_missing_colon")
 			name, value = nil, line
 		}
@@ -174,22 +174,22 @@ func nextLine(b []byte) (line, rest []byte) {
 	return bytes.TrimRight(b[:i], "\r"), b[i+1:]
 }
 
-// buildViews builds the buffers that rules inspect.
-func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
+// buildRuleBuffers builds the buffers that rules inspect.
+func (t *Transaction) buildRuleBuffers(dir flow.Direction, m *Message) {
 	// The buffers share one allocation. Its size is an estimate: the headers appear twice, plus separators.
 	size := 2*len(m.RawHeaders) + len(m.Line) + 8*len(m.Headers) + 8
 	arena := make([]byte, 0, size)
-	at := 0
+	bufferStart := 0
 	// takeView returns the bytes that were appended to arena since its last call.
-	takeView := func() []byte {
-		v := arena[at:len(arena):len(arena)]
-		at = len(arena)
+	takeBuffer := func() []byte {
+		v := arena[bufferStart:len(arena):len(arena)]
+		bufferStart = len(arena)
 		return v
 	}
 	arena = append(arena, m.Line...)
 	arena = append(arena, "\r\n"...)
 	arena = append(arena, m.RawHeaders...)
-	m.Start = takeView()
+	m.Start = takeBuffer()
 	for i := range m.Headers {
 		h := &m.Headers[i]
 		if isCookie(dir, h.Name) {
@@ -201,7 +201,7 @@ func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
 		arena = append(arena, h.Value...)
 		arena = append(arena, "\r\n"...)
 	}
-	m.NormHeaders = takeView()
+	m.NormHeaders = takeBuffer()
 	if len(m.Headers) == 0 {
 		return
 	}
@@ -211,7 +211,7 @@ func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
 		arena = append(arena, "\r\n"...)
 	}
 	arena = append(arena, "\r\n"...)
-	m.HeaderNames = takeView()
+	m.HeaderNames = takeBuffer()
 }
 
 func isCookie(dir flow.Direction, name []byte) bool {

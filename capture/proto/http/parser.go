@@ -11,18 +11,18 @@ import (
 type stage uint8
 
 const (
-	atStart        stage = iota // before a start line
-	atHeaders                   // before the end of the header block
-	atLength                    // in a body of known length
-	atClose                     // in a body that ends with the connection
-	atChunk                     // before a chunk-size line
-	atData                      // in a chunk
-	atDataEnd                   // before the line end that follows a chunk
-	atTrailer                   // before the end of the trailer
-	atLost                      // after a gap, searching for a start line
-	atProtocol                  // after a request line without a protocol; the next bytes decide whether headers follow
-	atTrailing                  // directly after a message: the next message, or more body than was declared
-	atHeadlessBody              // in a body without a header, until something resembling a response arrives
+	atStart              stage = iota // before a start line
+	atHeaders                         // before the end of the header block
+	inSizedBody                       // in a body of known length
+	inBodyUntilClose                  // in a body that ends with the connection
+	atChunk                           // before a chunk-size line
+	atData                            // in a chunk
+	atDataEnd                         // before the line end that follows a chunk
+	atTrailer                         // before the end of the trailer
+	atLost                            // after a gap, searching for a start line
+	afterBareRequestLine              // after a request line without a protocol; the next bytes decide whether headers follow
+	afterMessage                      // directly after a message: the next message, or more body than was declared
+	atHeadlessBody                    // in a body without a header, until something resembling a response arrives
 )
 
 // directionState is the parser's state for one direction.
@@ -83,9 +83,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 	}
-	// The input ends exactly where the message does, so complete the message now. At atProtocol, the message is an
+	// The input ends exactly where the message does, so complete the message now. At afterBareRequestLine, the message is an
 	// HTTP/0.9 request, which consists of the request line alone.
-	if done == len(b) && (side.stage == atTrailing || side.stage == atProtocol) {
+	if done == len(b) && (side.stage == afterMessage || side.stage == afterBareRequestLine) {
 		c.Frames.Close(Frames[dir], b, done)
 		return done, p.complete(c, dir)
 	}
@@ -122,9 +122,9 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		return p.startLine(c, dir, b)
 	case atHeaders, atTrailer:
 		return p.headers(c, dir, b)
-	case atTrailing, atHeadlessBody:
+	case afterMessage, atHeadlessBody:
 		return p.readTrailing(c, dir, b)
-	case atLength, atData:
+	case inSizedBody, atData:
 		if side.expectRejected && p.isBodySkipped(b) {
 			return 0, p.complete(c, dir)
 		}
@@ -136,17 +136,17 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			if side.stage == atData {
 				side.stage = atDataEnd
 			} else {
-				side.stage = atTrailing
+				side.stage = afterMessage
 			}
 		}
 		return n, proto.Continue
-	case atClose:
+	case inBodyUntilClose:
 		side.body.write(c, b)
 		side.tx.Touch(dir)
 		return len(b), proto.Continue
 	case atDataEnd:
 		return p.chunkEnd(dir, b)
-	case atProtocol:
+	case afterBareRequestLine:
 		return p.handleMissingProtocol(c, b)
 	}
 	return p.chunkSize(c, dir, b)
@@ -238,7 +238,7 @@ func (p *Parser) handleNonResponse(c *proto.Context, dir flow.Direction, b []byt
 	side.body.write(c, b)
 	side.stage = atHeadlessBody
 	if t.RequestSeen && t.Request.Protocol == nil {
-		side.stage = atClose
+		side.stage = inBodyUntilClose
 	}
 	return proto.Continue
 }
@@ -313,7 +313,7 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, b []byte) (int, p
 	side.scanned = 0
 	if side.stage == atTrailer {
 		side.tx.addTrailers(dir, bytes.Clone(b[:n]), p.limits)
-		side.stage = atTrailing
+		side.stage = afterMessage
 		return n, proto.Continue
 	}
 	side.tx.parseHeaders(dir, bytes.Clone(b[:n]), p.limits)
@@ -410,12 +410,12 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 	m := side.tx.Side(dir)
 	m.Gap = true
 	switch {
-	case side.stage == atClose:
+	case side.stage == inBodyUntilClose:
 		side.body.gap(n)
-	case (side.stage == atLength || side.stage == atData) && n < side.left:
+	case (side.stage == inSizedBody || side.stage == atData) && n < side.left:
 		side.left -= n
 		side.body.gap(n)
-	case side.stage == atLength && n == side.left:
+	case side.stage == inSizedBody && n == side.left:
 		side.body.gap(n)
 		return p.complete(c, dir)
 	default:
@@ -440,7 +440,7 @@ func (p *Parser) abandon(c *proto.Context, dir flow.Direction, rest []byte) {
 		side.body.write(c, rest) // an unterminated size line: the body is not really chunked
 	}
 	// A body without a declared length ends wherever the data ends, so it is not truncated.
-	side.truncated = side.stage != atClose && side.stage != atHeadlessBody
+	side.truncated = side.stage != inBodyUntilClose && side.stage != atHeadlessBody
 	if side.truncated && side.stage != atHeaders {
 		t.Side(dir).Body.Truncated = true
 	}

@@ -18,14 +18,14 @@ func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
 		t.Anomaly("request_line_leading_whitespace")
 		line = trimmed
 	}
-	i := bytes.IndexAny(line, " \t\v\f\r")
-	if i < 0 {
+	methodEnd := bytes.IndexAny(line, " \t\v\f\r")
+	if methodEnd < 0 {
 		r.Method = line
 		t.Anomaly("request_line_incomplete")
 	} else {
-		r.Method = line[:i]
-		rest := bytes.TrimLeft(line[i:], " \t\v\f\r")
-		if bytes.ContainsAny(line[i:len(line)-len(rest)], "\t\v\f\r") {
+		r.Method = line[:methodEnd]
+		rest := bytes.TrimLeft(line[methodEnd:], " \t\v\f\r")
+		if bytes.ContainsAny(line[methodEnd:len(line)-len(rest)], "\t\v\f\r") {
 			t.Anomaly("method_delim_non_compliant")
 		}
 		t.splitTarget(rest)
@@ -38,7 +38,7 @@ func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
 	t.advance(flow.ToServer, InHeaders)
 	// A GET without a protocol may be HTTP/0.9, which has no headers.
 	if noProtocol && bytes.Equal(r.Method, []byte("GET")) {
-		side.stage = atProtocol
+		side.stage = afterBareRequestLine
 		return proto.Continue
 	}
 	if noProtocol {
@@ -52,26 +52,26 @@ func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
 // one begins with "HTTP/", the target extends up to that last word instead.
 func (t *Transaction) splitTarget(rest []byte) {
 	r := &t.Request
-	i := bytes.IndexByte(rest, ' ')
-	if i < 0 {
-		i = bytes.IndexAny(rest, "\t\v\f\r")
-		if i >= 0 {
+	targetEnd := bytes.IndexByte(rest, ' ')
+	if targetEnd < 0 {
+		targetEnd = bytes.IndexAny(rest, "\t\v\f\r")
+		if targetEnd >= 0 {
 			t.Anomaly("uri_delim_non_compliant")
 		}
 	}
-	if i < 0 {
+	if targetEnd < 0 {
 		r.RawURI = rest
 		return
 	}
-	r.RawURI = rest[:i]
-	if afterTarget := bytes.TrimSpace(rest[i:]); len(afterTarget) > 0 {
+	r.RawURI = rest[:targetEnd]
+	if afterTarget := bytes.TrimSpace(rest[targetEnd:]); len(afterTarget) > 0 {
 		r.Protocol = afterTarget
 		// "GET /a b HTTP/1.1": the last word is the protocol, the spaces belong to the target.
-		if j := bytes.LastIndexByte(afterTarget, ' '); j >= 0 && hasPrefix(afterTarget[j+1:], "HTTP/") {
-			r.Protocol = afterTarget[j+1:]
+		if lastSpace := bytes.LastIndexByte(afterTarget, ' '); lastSpace >= 0 && hasPrefix(afterTarget[lastSpace+1:], "HTTP/") {
+			r.Protocol = afterTarget[lastSpace+1:]
 			// j counts from the second word of rest, so find where that word begins.
-			secondWordAt := len(rest) - len(bytes.TrimLeft(rest[i:], " \t"))
-			r.RawURI = bytes.TrimRight(rest[:secondWordAt+j], " ")
+			secondWordAt := len(rest) - len(bytes.TrimLeft(rest[targetEnd:], " \t"))
+			r.RawURI = bytes.TrimRight(rest[:secondWordAt+lastSpace], " ")
 		}
 	}
 }
@@ -166,18 +166,18 @@ func (p *Parser) finishRequestHeaders(c *proto.Context) proto.Verdict {
 	case r.Chunked:
 		side.stage = atChunk
 	case r.ContentLength > 0:
-		side.stage = atLength
+		side.stage = inSizedBody
 		side.left = r.ContentLength
 	case bytes.Equal(r.Method, []byte("PUT")) && r.ContentLength < 0 && !hasPrefix(r.Protocol, "HTTP/1"):
 		// The body of a PUT without a length, in a protocol other than HTTP/1.x, lasts until the connection closes.
-		side.stage = atClose
+		side.stage = inBodyUntilClose
 	default:
 		// The request has no body. If the client may switch to another protocol after it, it is complete now.
-		// Otherwise, the stage atTrailing checks whether the next bytes are a new message or an undeclared body.
+		// Otherwise, the stage afterMessage checks whether the next bytes are a new message or an undeclared body.
 		if t.requestsSwitch() {
 			return p.complete(c, flow.ToServer)
 		}
-		side.stage = atTrailing
+		side.stage = afterMessage
 		return proto.Continue
 	}
 	p.startBody(t, side, flow.ToServer)

@@ -81,7 +81,7 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 		return p.complete(c, flow.ToClient)
 	case isInformational, r.Status == statusNoContent, r.Status == statusNotModified, string(method) == "HEAD":
 		t.advance(flow.ToClient, InBody)
-		side.stage = atTrailing // ignore the declared length, but parse a body if one arrives anyway
+		side.stage = afterMessage // ignore the declared length, but parse a body if one arrives anyway
 		return proto.Continue
 	}
 	// Note whether the server has rejected a request with "Expect: 100-continue" before its body was sent.
@@ -100,13 +100,13 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 	case r.Chunked:
 		side.stage = atChunk
 	case r.ContentLength > 0:
-		side.stage = atLength
+		side.stage = inSizedBody
 		side.left = r.ContentLength
-	// As above, atTrailing expects the next message, but also accepts a body that was not declared.
+	// As above, afterMessage expects the next message, but also accepts a body that was not declared.
 	case r.ContentLength == 0:
-		side.stage = atTrailing
+		side.stage = afterMessage
 	default:
-		side.stage = atClose
+		side.stage = inBodyUntilClose
 	}
 	return proto.Continue
 }

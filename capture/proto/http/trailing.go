@@ -7,12 +7,12 @@ import (
 	"fengsui/capture/proto"
 )
 
-// readTrailing handles bytes that directly follow a message (the stage atTrailing). It also handles a body that arrived
+// readTrailing handles bytes that directly follow a message (the stage afterMessage). It also handles a body that arrived
 // without any header. Unless the bytes start a new message, they are treated as more body than was declared, as clients
 // and lenient servers do.
 func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	side := &p.sides[dir]
-	if side.stage == atTrailing {
+	if side.stage == afterMessage {
 		if n := emptyLines(b); n > 0 {
 			return n, proto.Continue
 		}
@@ -31,7 +31,7 @@ func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (i
 	} else if startsResponse(b) {
 		// Directly after a message, the lenient check of startsResponse is enough. Inside a body that arrived without a
 		// header, the stricter responseLike must agree.
-		startsMessage = side.stage == atTrailing || responseLike(b) == proto.Yes
+		startsMessage = side.stage == afterMessage || responseLike(b) == proto.Yes
 	}
 	if startsMessage {
 		return 0, p.complete(c, dir)
@@ -97,6 +97,6 @@ func (p *Parser) recordExpectRejection(t *Transaction) {
 		side.expectRejected = false
 		return
 	}
-	bodyNotBegun := side.tx == t && side.stage == atLength && side.left == t.Request.ContentLength
+	bodyNotBegun := side.tx == t && side.stage == inSizedBody && side.left == t.Request.ContentLength
 	side.expectRejected = bodyNotBegun && equalFold(t.Request.Get("expect"), "100-continue")
 }

@@ -41,9 +41,9 @@ func splitURI(raw []byte, connect bool) (authority, path, query, fragment []byte
 
 // normalURI appends the normalised URI: path decoded and cleaned, query decoded, fragment.
 func normalURI(dst, path, query, fragment []byte, anomaly func(string)) []byte {
-	at := len(dst)
+	pathStart := len(dst)
 	dst = decodePath(dst, path, anomaly)
-	dst = dst[:at+cleanPath(dst[at:])]
+	dst = dst[:pathStart+cleanPath(dst[pathStart:])]
 	if query != nil {
 		dst = append(dst, '?')
 		dst = decodePercent(dst, query)
@@ -57,7 +57,7 @@ func normalURI(dst, path, query, fragment []byte, anomaly func(string)) []byte {
 
 // decodePath appends the path, percent-decoded once and with its separators normalised.
 func decodePath(dst, b []byte, anomaly func(string)) []byte {
-	at := len(dst)
+	pathStart := len(dst)
 	put := func(c byte) {
 		dst = append(dst, c)
 	}
@@ -92,7 +92,7 @@ func decodePath(dst, b []byte, anomaly func(string)) []byte {
 	if doubleEncoded {
 		anomaly("double_encoded_uri")
 	}
-	return dst[:at+foldPathChars(dst[at:])]
+	return dst[:pathStart+foldPathChars(dst[pathStart:])]
 }
 
 // foldPathChars works in place and returns the new length. It replaces each character that has a best-fit byte with
