@@ -73,7 +73,7 @@ func (bo *body) write(c *proto.Context, b []byte) {
 	bo.stored.Wire += uint64(len(b))
 	bo.parserCtx = c
 	switch {
-	case bo.undecodable: // an encoded body cannot be decoded after a gap
+	case bo.undecodable: // Discard b, because an encoded body cannot be decoded after a gap.
 	case bo.numDecoders == 0:
 		bo.writeDecoded(b)
 	default:
@@ -98,7 +98,8 @@ func (bo *body) updateAccount() {
 	bo.accountedBytes = n
 }
 
-// sinkForLayer returns the sink for the output of decoder i.
+// sinkForLayer returns the sink for the output of decoder i. Each decoder feeds the one before it, and decoder 0
+// produces the fully decoded bytes.
 func (bo *body) sinkForLayer(i int) coding.Sink {
 	if i == 0 {
 		return bo.decodedSink
@@ -123,14 +124,15 @@ func (bo *body) handleOutcome(o coding.Outcome) bool {
 		if bo.file != nil {
 			bo.file.Abort()
 		}
-	case coding.Plain: // not encoded despite the header, as some servers send it
+	case coding.Plain: // The body is not encoded, although its header says so. Some servers send such bodies.
 		bo.tx.Anomaly("gzip_decompression_failed")
 		return true
 	}
 	return false
 }
 
-// writeDecoded passes decoded bytes to the form, the file or the stored body.
+// writeDecoded passes decoded bytes to the multipart parser, if there is one, and stores them. A body that is extracted
+// as a file is stored in that file. Any other body is stored up to BodyBytesMax.
 func (bo *body) writeDecoded(b []byte) {
 	bo.stored.Total += uint64(len(b))
 	if bo.form != nil {
@@ -152,6 +154,7 @@ func (bo *body) writeDecoded(b []byte) {
 	}
 	oldCap := cap(bo.stored.Data)
 	bo.stored.Data = append(bo.stored.Data, b...)
+	// Charge the buffer's growth to the flow's memory account.
 	bo.tx.Hold(cap(bo.stored.Data) - oldCap)
 }
 

@@ -8,7 +8,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Files implements proto.FileCarrier: response bodies, bodies of POST and PUT, and the files of forms, each a file.
+// Files implements proto.FileCarrier. A response body counts as a file, and so does the body of a POST or PUT request
+// and each file that is uploaded in a form.
 func (t *Transaction) Files(dir flow.Direction) []*file.File { return t.files[dir] }
 
 var _ proto.FileCarrier = (*Transaction)(nil)
@@ -33,6 +34,8 @@ func (t *Transaction) openFile(c *proto.Context, dir flow.Direction) *file.File 
 			if !ok {
 				t.Anomaly("range_invalid")
 			}
+			// The body is a piece of a larger file. Start is the offset of the piece, and Whole is the size of that
+			// file.
 			f.Start = first
 			f.Whole = total
 		}
@@ -57,6 +60,7 @@ func (t *Transaction) bodyName(dir flow.Direction) []byte {
 	return t.flagLongName(path)
 }
 
+// flagLongName records an anomaly if name is too long. It returns name unchanged.
 func (t *Transaction) flagLongName(name []byte) []byte {
 	if len(name) > file.NameBytesMax {
 		t.Anomaly("file_name_too_long")
@@ -64,8 +68,8 @@ func (t *Transaction) flagLongName(name []byte) []byte {
 	return name
 }
 
-// DispositionName finds the file name of a Content-Disposition value (RFC 6266): filename* before filename, nil when
-// there is neither.
+// DispositionName returns the file name in a Content-Disposition value (RFC 6266). It prefers the filename* parameter
+// to filename, and returns nil if there is neither.
 func DispositionName(v []byte) []byte {
 	var plainName []byte
 	for len(v) > 0 {
@@ -79,7 +83,7 @@ func DispositionName(v []byte) []byte {
 		value = bytes.TrimSpace(value)
 		switch {
 		case equalFold(key, "filename*"):
-			// charset'language'percent-encoded (RFC 8187)
+			// The value has the form charset'language'name, with a percent-encoded name (RFC 8187).
 			if _, rest, ok := bytes.Cut(value, []byte{'\''}); ok {
 				if _, name, ok := bytes.Cut(rest, []byte{'\''}); ok {
 					return decodePercent(nil, name)

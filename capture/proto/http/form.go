@@ -21,11 +21,11 @@ const (
 const (
 	boundaryMax = 256  // bytes of a boundary; the standard's limit is 70
 	partHeadMax = 8192 // bytes of a part's header
-	partsMax    = 1024 // files taken out of one form
+	partsMax    = 1024 // maximum number of files that are extracted from one form
 )
 
-// form parses a multipart body incrementally (RFC 7578). Parts with a file name become files. Any multipart type is
-// accepted, as servers do.
+// form parses a multipart body incrementally (RFC 7578). Parts with a file name become files. Like servers, it accepts
+// multipart types other than form-data too.
 type form struct {
 	body          *body
 	boundary      []byte // with the leading "--"
@@ -33,12 +33,13 @@ type form struct {
 	carry         []byte // bytes that may belong to an incomplete boundary or header
 	file          *file.File
 	awaitingData  bool // the part has a file name but no byte yet
-	pastPartStart bool // bytes of this part, or of the preamble, have been consumed
+	pastPartStart bool // bytes of this part or of the preamble have been consumed, so a boundary must now follow a line end
 }
 
 const multipart = "multipart/"
 
-// newForm returns nil for other content types and for those without boundary.
+// newForm returns the parser for a body with the given Content-Type. It returns nil if the type is not multipart or is
+// multipart/byteranges. It also returns nil, and records an anomaly, if the type has no valid boundary.
 func newForm(parent *body, contentType []byte) *form {
 	mediaType, rest := nextParameter(contentType)
 	if len(mediaType) < len(multipart) || !equalFold(mediaType[:len(multipart)], multipart) ||
@@ -105,6 +106,7 @@ func (f *form) step(b []byte) int {
 		}
 		i := bytes.IndexByte(b, '\n')
 		if i < 0 {
+			// The boundary line is too long. Discard the input up to the next boundary, as in the preamble.
 			if len(b) > boundaryMax {
 				f.body.tx.Anomaly("multipart_generic_error")
 				f.stage = inPreamble
@@ -117,6 +119,7 @@ func (f *form) step(b []byte) int {
 	case inPartHead:
 		n := headersEnd(b, 0)
 		if n < 0 {
+			// The header is too long. Treat the rest as the data of a part without a file, which is discarded.
 			if len(b) > partHeadMax {
 				f.body.tx.Anomaly("multipart_invalid_header")
 				f.stage = inPart
@@ -128,10 +131,10 @@ func (f *form) step(b []byte) int {
 		f.stage = inPart
 		return n
 	}
-	return len(b) // epilogue
+	return len(b) // the epilogue, after the final boundary, is discarded
 }
 
-// findBoundary looks for a boundary at the beginning of a line.
+// findBoundary returns the offset of the first boundary that begins a line, or -1 if there is none.
 func (f *form) findBoundary(b []byte) int {
 	at := 0
 	for {
@@ -202,7 +205,8 @@ func (f *form) endPart() {
 	f.awaitingData = false
 }
 
-// gap records n missing bytes. The current part receives the carried-over bytes and then the gap.
+// gap records n missing bytes. Inside a part, the part receives the carried-over bytes and then the gap. Anywhere else,
+// the parser discards the input up to the next boundary, as in the preamble.
 func (f *form) gap(n int64) {
 	if f.stage == inPart {
 		f.writePartData(f.carry)

@@ -8,7 +8,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Kit is the state shared by the parsers of one worker: limits and a pool of decoders.
+// Kit is the exported name of workerState, the state that the parsers of one worker share: limits and a pool of body
+// decoders. It lets the HTTP/2 parser reuse this package's handling of bodies.
 type Kit = workerState
 
 // NewKit returns a Kit for the parser of another HTTP framing. A framing is a way to carry HTTP messages other than
@@ -67,6 +68,7 @@ func (t *Transaction) SetFields(dir flow.Direction, fields []Header, protocol st
 	} else {
 		t.fillResponseFromFields(protocol)
 	}
+	// Build the buffers that rules inspect.
 	t.buildRuleBuffers(dir, m)
 	if m.Line != nil {
 		m.Line = append(m.Line, "\r\n"...)

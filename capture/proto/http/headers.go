@@ -38,6 +38,7 @@ func isSpace(c byte) bool { return c == ' ' || (c >= '\t' && c <= '\r') || c == 
 
 // trim takes white space off both ends. The result is never nil, also when nothing is left.
 func trim(b []byte) []byte {
+	// Limit the capacity, so that appending to the result cannot overwrite the bytes after b.
 	b = b[:len(b):len(b)]
 	for len(b) > 0 && isSpace(b[0]) {
 		b = b[1:]
@@ -100,6 +101,7 @@ func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []
 			if len(more) == 0 {
 				break
 			}
+			// line points into block, which is kept as the raw headers, so copy it before the first append.
 			if !cloned {
 				line = bytes.Clone(line)
 				cloned = true
@@ -142,7 +144,8 @@ func sideName(dir flow.Direction) string {
 	return "request"
 }
 
-// addField appends a field or joins it to an earlier one of its name.
+// addField appends a field to list. If list already has a field of that name, the value is joined to that field's value
+// instead. A repeated Content-Length is dropped, so the first one counts.
 func (t *Transaction) addField(list []Header, name, value []byte, side string) []Header {
 	for i := range list {
 		if !bytes.EqualFold(list[i].Name, name) || len(name) == 0 {
@@ -174,13 +177,15 @@ func nextLine(b []byte) (line, rest []byte) {
 	return bytes.TrimRight(b[:i], "\r"), b[i+1:]
 }
 
-// buildRuleBuffers builds the buffers that rules inspect.
+// buildRuleBuffers builds the buffers that rules inspect. m.Start is the first line and the raw headers (http.start).
+// m.NormHeaders is the normalised headers without cookies (http.header). m.HeaderNames is the names alone
+// (http.header_names).
 func (t *Transaction) buildRuleBuffers(dir flow.Direction, m *Message) {
 	// The buffers share one allocation. Its size is an estimate: the headers appear twice, plus separators.
 	size := 2*len(m.RawHeaders) + len(m.Line) + 8*len(m.Headers) + 8
 	arena := make([]byte, 0, size)
 	bufferStart := 0
-	// takeView returns the bytes that were appended to arena since its last call.
+	// takeBuffer returns the bytes that were appended to arena since its last call.
 	takeBuffer := func() []byte {
 		v := arena[bufferStart:len(arena):len(arena)]
 		bufferStart = len(arena)

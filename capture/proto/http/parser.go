@@ -21,7 +21,7 @@ const (
 	atTrailer                         // before the end of the trailer
 	atLost                            // after a gap, searching for a start line
 	afterBareRequestLine              // after a request line without a protocol; the next bytes decide whether headers follow
-	afterMessage                      // directly after a message: the next message, or more body than was declared
+	afterMessage                      // directly after a message; either the next message follows, or more body than was declared
 	atHeadlessBody                    // in a body without a header, until something resembling a response arrives
 )
 
@@ -30,7 +30,7 @@ type directionState struct {
 	stage          stage
 	tx             *Transaction
 	left           int64 // bytes left of the body or chunk
-	scanned        int   // of the unconsumed bytes, how many were searched for the end of the line or block
+	scanned        int   // number of unconsumed bytes that were already searched for the end of the line or block
 	body           body
 	truncated      bool // the message ended prematurely
 	midLine        bool // the next bytes continue a line that is not a request
@@ -39,7 +39,7 @@ type directionState struct {
 
 // pendingRequest is a request that awaits its response.
 type pendingRequest struct {
-	tx     *Transaction // nil if the transaction was evicted
+	tx     *Transaction // nil if Forget has evicted the transaction to free memory
 	method string       // kept after eviction, because it determines how the response is parsed
 }
 
@@ -83,8 +83,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 	}
-	// The input ends exactly where the message does, so complete the message now. At afterBareRequestLine, the message is an
-	// HTTP/0.9 request, which consists of the request line alone.
+	// The input ends exactly where the message does, so complete the message now. At afterBareRequestLine, the message
+	// is an HTTP/0.9 request, which consists of the request line alone.
 	if done == len(b) && (side.stage == afterMessage || side.stage == afterBareRequestLine) {
 		c.Frames.Close(Frames[dir], b, done)
 		return done, p.complete(c, dir)
@@ -164,6 +164,9 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 	if i < 0 {
 		side.scanned = len(b)
 		// Wait for the rest of the line, unless it is too long or is server data that cannot be a status line.
+		//
+		// startsResponse is a lenient check that accepts "http" in any case, as clients do. responseLike, used below,
+		// is the strict check.
 		if len(b) <= p.limits.HeaderBytesMax {
 			mayBeStartLine := side.stage == atLost || dir == flow.ToServer || startsResponse(b)
 			if mayBeStartLine {
@@ -289,9 +292,10 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
 		p.waiting = append(p.waiting, pendingRequest{tx: t})
 		return t
 	}
+	// No request awaits this response, so the response gets a transaction without a request.
 	t.ResponseSeen = true
 	t.Anomaly("unable_to_match_response_to_request")
-	p.waiting = append(p.waiting, pendingRequest{tx: t}) // complete removes it
+	p.waiting = append(p.waiting, pendingRequest{tx: t}) // listed like any other transaction, until complete removes it
 	t.progress[flow.ToServer] = Done
 	t.Touch(flow.ToServer)
 	return t
@@ -323,7 +327,8 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, b []byte) (int, p
 	return n, p.responseHeaders(c)
 }
 
-// complete ends the current message of a direction.
+// complete ends the current message of a direction, and prepares that direction for the next message. It returns
+// proto.Restart if a tunnel follows, so that the tunnel's protocol is detected.
 func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 	side := &p.sides[dir]
 	t := side.tx
@@ -345,7 +350,7 @@ func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 	}
 	t.Side(dir).Body.Done = true
 	t.advance(dir, Done)
-	// Request pattern matching of the raw stream up to the end of this message.
+	// Flush asks the caller to match the raw stream, up to the end of this message, against the rules' patterns.
 	c.Flush[dir] = true
 	if dir == flow.ToServer {
 		p.holdClient = t.requestsSwitch()
@@ -399,7 +404,8 @@ func (t *Transaction) advance(dir flow.Direction, to int) {
 	t.Touch(dir)
 }
 
-// Gap implements proto.Parser.
+// Gap implements proto.Parser. n bytes were lost after rest, the bytes that Data left unconsumed. If the gap lies
+// within a body, parsing continues. Otherwise the parser abandons the message and searches for the next start line.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	side := &p.sides[dir]
 	if side.tx == nil {

@@ -36,7 +36,8 @@ func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
 		t.Anomaly("request_invalid_protocol")
 	}
 	t.advance(flow.ToServer, InHeaders)
-	// A GET without a protocol may be HTTP/0.9, which has no headers.
+	// A GET without a protocol may be HTTP/0.9, which has no headers. In the stage afterBareRequestLine, the next bytes
+	// decide whether headers follow.
 	if noProtocol && bytes.Equal(r.Method, []byte("GET")) {
 		side.stage = afterBareRequestLine
 		return proto.Continue
@@ -69,7 +70,7 @@ func (t *Transaction) splitTarget(rest []byte) {
 		// "GET /a b HTTP/1.1": the last word is the protocol, the spaces belong to the target.
 		if lastSpace := bytes.LastIndexByte(afterTarget, ' '); lastSpace >= 0 && hasPrefix(afterTarget[lastSpace+1:], "HTTP/") {
 			r.Protocol = afterTarget[lastSpace+1:]
-			// j counts from the second word of rest, so find where that word begins.
+			// lastSpace counts from the second word of rest, so find where that word begins.
 			secondWordAt := len(rest) - len(bytes.TrimLeft(rest[targetEnd:], " \t"))
 			r.RawURI = bytes.TrimRight(rest[:secondWordAt+lastSpace], " ")
 		}

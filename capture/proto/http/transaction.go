@@ -16,34 +16,36 @@ const (
 	Done              // message complete
 )
 
-// Header is one header field, repeated fields joined with ", " as libhtp does.
+// Header is one header field. The values of a repeated field are joined with ", ", as in libhtp, Suricata's HTTP
+// parser.
 type Header struct {
 	Name  []byte // as sent
 	Value []byte // without surrounding white space, continuation lines unfolded
 }
 
-// Body is a message body after transfer and content decoding, bounded.
+// Body is a message body after transfer and content decoding. Only its beginning is kept, up to the body limit.
 type Body struct {
 	Data      []byte // the first bytes, up to the body limit
 	Total     uint64 // decoded bytes seen, also past the limit
 	Wire      uint64 // bytes on the wire, before decoding
-	Truncated bool   // Data does not hold all of it: limit, gap or early end
-	Done      bool   // no more will come
+	Truncated bool   // Data is incomplete because of the limit, lost bytes or an early end
+	Done      bool   // no more body bytes will arrive
 }
 
-// Message holds the parts common to requests and responses.
+// Message holds the parts common to requests and responses. Names such as http.header in its comments are the keywords
+// with which detection rules inspect a field.
 type Message struct {
 	Line     []byte   // request or status line without line end
 	Protocol []byte   // "HTTP/1.1" as sent
 	Headers  []Header // in order of first appearance
 	// RawHeaders is the header block as sent, from the byte after the first line up to and including the blank line.
 	RawHeaders []byte
-	// NormHeaders is the header block as http.header shows it: "Name: value\r\n" for each header but
-	// Cookie and Set-Cookie, values normalised.
+	// NormHeaders is the buffer of http.header. It has "Name: value\r\n", with a normalised value, for each header
+	// except Cookie and Set-Cookie.
 	NormHeaders []byte
-	// HeaderNames is "\r\nHost\r\nAccept\r\n\r\n": names in order between line ends, as http.header_names shows them.
+	// HeaderNames is the buffer of http.header_names. It lists the names in order, as in "\r\nHost\r\nAccept\r\n\r\n".
 	HeaderNames []byte
-	// Start is line and raw headers together, as http.start shows them.
+	// Start is the buffer of http.start: the first line followed by the raw headers.
 	Start []byte
 	// Cookie is the value of Cookie (requests) or Set-Cookie (responses).
 	Cookie []byte
@@ -82,7 +84,7 @@ type Response struct {
 	Message
 	StatCode []byte // three digits as sent
 	StatMsg  []byte // reason phrase
-	Status   int    // StatCode as a number, 0 when it is none
+	Status   int    // StatCode as a number; 0 if it is not numeric
 }
 
 // Transaction is one request with its response.
@@ -93,10 +95,11 @@ type Transaction struct {
 	// RequestSeen and ResponseSeen report whether each side exists; a response may arrive without its request.
 	RequestSeen, ResponseSeen bool
 
+	// progress and files are indexed by flow.Direction.
 	progress      [2]int
 	files         [2][]*file.File
 	continued     bool     // 100 Continue was seen
-	hostAnomalies []string // raised once the request is complete
+	hostAnomalies []string // anomalies in the host name; reported once the request is complete
 }
 
 // Protocol implements proto.Transaction.

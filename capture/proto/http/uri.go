@@ -39,7 +39,8 @@ func splitURI(raw []byte, connect bool) (authority, path, query, fragment []byte
 	return authority, rest, query, fragment
 }
 
-// normalURI appends the normalised URI: path decoded and cleaned, query decoded, fragment.
+// normalURI appends the normalised URI to dst. The path is decoded and cleaned, the query is percent-decoded, and the
+// fragment is unchanged. anomaly is called with the name of each irregularity found.
 func normalURI(dst, path, query, fragment []byte, anomaly func(string)) []byte {
 	pathStart := len(dst)
 	dst = decodePath(dst, path, anomaly)
@@ -55,7 +56,8 @@ func normalURI(dst, path, query, fragment []byte, anomaly func(string)) []byte {
 	return dst
 }
 
-// decodePath appends the path, percent-decoded once and with its separators normalised.
+// decodePath appends the path b to dst, percent-decoded once and with its separators normalised. It reports an anomaly
+// if the path is encoded twice, as in %252e.
 func decodePath(dst, b []byte, anomaly func(string)) []byte {
 	pathStart := len(dst)
 	put := func(c byte) {
@@ -77,7 +79,7 @@ func decodePath(dst, b []byte, anomaly func(string)) []byte {
 			}
 			continue
 		}
-		if i+5 < len(b) && (b[i+1] == 'u' || b[i+1] == 'U') { // the %uXXXX of IIS
+		if i+5 < len(b) && (b[i+1] == 'u' || b[i+1] == 'U') { // IIS accepts %uXXXX, and maps the character to one byte (see foldPathChars)
 			hi, ok1 := hexByte(b, i+2)
 			lo, ok2 := hexByte(b, i+4)
 			if ok1 && ok2 {
@@ -95,9 +97,11 @@ func decodePath(dst, b []byte, anomaly func(string)) []byte {
 	return dst[:pathStart+foldPathChars(dst[pathStart:])]
 }
 
-// foldPathChars works in place and returns the new length. It replaces each character that has a best-fit byte with
-// that byte, as Windows servers do, turns backslashes into slashes, and collapses repeated slashes. Other characters
-// are unchanged, so that rules can match them.
+// foldPathChars normalises the characters of a path in place, and returns the new length.
+//
+// Windows servers map many Unicode characters to a single byte that looks similar, such as the full-width '／' to '/'.
+// This is called best-fit mapping, and foldPathChars does the same. It also turns backslashes into slashes, and
+// collapses repeated slashes. Characters without a best-fit byte are unchanged, so that rules can match them.
 func foldPathChars(b []byte) int {
 	n := 0
 	for i := 0; i < len(b); {
@@ -171,11 +175,13 @@ func cleanPath(b []byte) int {
 			i += 3
 		case len(out) == 0 && i == 0 && hasPrefix(rest, "./"):
 			i += 2
+		// Here and for "/../", the trailing slash stays unread, because it begins the next segment.
 		case hasPrefix(rest, "/./"):
 			i += 2
 		case string(rest) == "/.":
 			out = append(out, '/')
 			i = len(b)
+		// ".." removes the last segment of the output.
 		case hasPrefix(rest, "/../"):
 			out = out[:max(0, bytes.LastIndexByte(out, '/'))]
 			i += 3
@@ -183,6 +189,7 @@ func cleanPath(b []byte) int {
 			out = append(out[:max(0, bytes.LastIndexByte(out, '/'))], '/')
 			i = len(b)
 		default:
+			// Copy an ordinary segment, up to the next slash.
 			out = append(out, rest[0])
 			i++
 			for i < len(b) && b[i] != '/' {
@@ -204,6 +211,7 @@ func hostName(b []byte) (host []byte, port int, valid bool) {
 		b = b[i+1:]
 	}
 	port, valid = -1, true
+	// The last colon begins the port, unless it is inside the brackets of an IPv6 address.
 	if i := bytes.LastIndexByte(b, ':'); i >= 0 && bytes.IndexByte(b[i:], ']') < 0 {
 		port, valid = parseUint16(b[i+1:])
 		b = b[:i]
@@ -247,13 +255,16 @@ func validHost(b []byte) bool {
 	return true
 }
 
-// hasInvalidPort reports whether an authority has a port that is not valid.
+// hasInvalidPort reports whether an authority names a port that is not between 1 and 65535. port is the value that
+// hostName returned for the authority.
 func hasInvalidPort(authority []byte, port int) bool {
 	i := bytes.LastIndexByte(authority, ':')
 	namesPort := i >= 0 && bytes.IndexByte(authority[i:], ']') < 0
 	return namesPort && (port <= 0 || port > 65535)
 }
 
+// parseUint16 parses one to five decimal digits, and reports whether they form a number up to 65535. A larger number is
+// still returned. For any other input, the number is -1.
 func parseUint16(b []byte) (int, bool) {
 	if len(b) == 0 || len(b) > 5 {
 		return -1, false
