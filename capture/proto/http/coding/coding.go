@@ -57,10 +57,10 @@ const (
 	// OutputDefault is the default limit on the decoded size of a body.
 	OutputDefault = 64 << 20
 
-	headBytesMax      = 64 << 10 // of a gzip header
+	maxHeaderBytes    = 64 << 10 // of a gzip header
 	maxRawPrefixBytes = 4096     // input kept until the first output, in case it is not encoded at all
 	maxZstdInputBytes = 512 << 10
-	stepBytes         = 8192
+	readBufferBytes   = 8192
 )
 
 // Outcome is the state of decoding.
@@ -77,26 +77,26 @@ const (
 
 // Decoder decodes one content coding.
 type Decoder struct {
-	kind        Kind
-	in, out     uint64
-	maxOutput   uint64
-	pool        *Pool
-	outcome     Outcome
-	ended       bool
-	rawPrefix   []byte   // input received before the first output
-	passthrough bool     // input is passed through unchanged
-	wrapping    wrapping // how the DEFLATE data is wrapped
-	tentative   []byte   // output withheld until the input proves to be raw DEFLATE
-	head        []byte   // partial gzip or zlib header, or buffered zstd input
-	inBody      bool     // the header has been consumed
-	trailerLeft int      // bytes of a gzip trailer still to skip
+	kind                    Kind
+	inputBytes, outputBytes uint64
+	maxOutput               uint64
+	pool                    *Pool
+	outcome                 Outcome
+	ended                   bool
+	rawPrefix               []byte   // input received before the first output
+	passthrough             bool     // input is passed through unchanged
+	wrapping                wrapping // how the DEFLATE data is wrapped
+	tentative               []byte   // output withheld until the input proves to be raw DEFLATE
+	buffered                []byte   // partial gzip or zlib header, or buffered zstd input
+	inBody                  bool     // the header has been consumed
+	trailerLeft             int      // bytes of a gzip trailer still to skip
 
-	inflate     *Inflater
-	brotli      *brotli.Reader
-	window      int // brotli window size
-	feed        feeder
-	sink        Sink // receives the output; set only during Write and Close
-	limitedSink Sink // the method value d.emit, stored so that it is allocated only once
+	inflate           *Inflater
+	brotli            *brotli.Reader
+	brotliWindowBytes int // brotli window size
+	brotliInput       feeder
+	sink              Sink // receives the output; set only during Write and Close
+	emitFunc          Sink // the method value d.emit, stored so that it is allocated only once
 }
 
 // Pool is shared by the decoders of one worker. It holds spare inflaters, and the credit that limits excessive output.
@@ -105,7 +105,7 @@ type Pool struct {
 	spent int64 // credit used
 }
 
-const poolMax = 16
+const maxSpareInflaters = 16
 
 // These constants keep traffic that is crafted to expand from occupying a worker for long. A stream may always produce
 // freeBytes plus freeRatio times its input; ordinary pages and data stay within that. Further output is charged to the
@@ -137,7 +137,7 @@ func (p *Pool) spend(n int) bool {
 	return true
 }
 
-func (p *Pool) get() *Inflater {
+func (p *Pool) getInflater() *Inflater {
 	if p != nil && len(p.free) > 0 {
 		z := p.free[len(p.free)-1]
 		p.free = p.free[:len(p.free)-1]
@@ -155,22 +155,22 @@ func New(kind Kind, maxOutput uint64, pool *Pool) *Decoder {
 	d := &Decoder{kind: kind, maxOutput: maxOutput, pool: pool}
 	switch kind {
 	case Gzip, Deflate:
-		d.inflate = pool.get()
+		d.inflate = pool.getInflater()
 	case Brotli:
-		d.brotli = brotli.NewReader(&d.feed)
+		d.brotli = brotli.NewReader(&d.brotliInput)
 	}
-	d.limitedSink = d.emit
+	d.emitFunc = d.emit
 	return d
 }
 
 // Release gives the decoder's memory back. The decoder is not used afterwards.
 func (d *Decoder) Release(pool *Pool) {
-	if d.inflate != nil && pool != nil && len(pool.free) < poolMax {
+	if d.inflate != nil && pool != nil && len(pool.free) < maxSpareInflaters {
 		pool.free = append(pool.free, d.inflate)
 	}
 	d.inflate = nil
 	d.brotli = nil
-	d.head = nil
+	d.buffered = nil
 }
 
 // Approximate memory use of decoders, excluding the brotli window.
@@ -181,12 +181,12 @@ const (
 
 // Held returns the number of bytes that the decoder holds.
 func (d *Decoder) Held() int {
-	n := cap(d.head)
+	n := cap(d.buffered)
 	if d.inflate != nil {
 		n += inflateOverheadBytes
 	}
 	if d.brotli != nil {
-		n += brotliOverheadBytes + d.window
+		n += brotliOverheadBytes + d.brotliWindowBytes
 	}
 	return n
 }
@@ -207,22 +207,22 @@ func brotliWindow(b byte) int {
 }
 
 // Produced returns the number of bytes decoded.
-func (d *Decoder) Produced() uint64 { return d.out }
+func (d *Decoder) Produced() uint64 { return d.outputBytes }
 
 // emit passes output to the sink and enforces the limits. It reports whether decoding may continue.
 func (d *Decoder) emit(b []byte) bool {
-	allowance := freeBytes + freeRatio*d.in
-	outBefore := d.out
-	d.out += uint64(len(b))
-	if d.out > allowance && !d.pool.spend(len(b)) {
+	allowance := freeBytes + freeRatio*d.inputBytes
+	outBefore := d.outputBytes
+	d.outputBytes += uint64(len(b))
+	if d.outputBytes > allowance && !d.pool.spend(len(b)) {
 		d.outcome = Bomb
 		if outBefore < allowance { // always emit the free allowance
 			d.sink(b[:allowance-outBefore])
 		}
 		return false
 	}
-	exceedsRatio := d.out > BombBytes && d.out > RatioMax*d.in
-	if d.out > d.maxOutput || exceedsRatio {
+	exceedsRatio := d.outputBytes > BombBytes && d.outputBytes > RatioMax*d.inputBytes
+	if d.outputBytes > d.maxOutput || exceedsRatio {
 		d.outcome = Bomb
 		return false
 	}
@@ -238,7 +238,7 @@ func (d *Decoder) Write(b []byte, sink Sink) Outcome {
 	if d.outcome != Fine || d.ended {
 		return d.outcome
 	}
-	d.in += uint64(len(b))
+	d.inputBytes += uint64(len(b))
 	d.pool.earn(len(b))
 	d.sink = sink
 	defer func() { d.sink = nil }()
@@ -247,7 +247,7 @@ func (d *Decoder) Write(b []byte, sink Sink) Outcome {
 		return d.outcome
 	}
 	var overflow []byte
-	if d.out == 0 {
+	if d.outputBytes == 0 {
 		n := min(len(b), maxRawPrefixBytes-len(d.rawPrefix))
 		d.rawPrefix = append(d.rawPrefix, b[:n]...)
 		overflow = b[n:]
@@ -261,7 +261,7 @@ func (d *Decoder) updateOutcome(err error, overflow []byte) Outcome {
 	if d.outcome != Fine { // emit has already set the outcome
 		return d.outcome
 	}
-	hasOutput := d.out > 0
+	hasOutput := d.outputBytes > 0
 	if err == nil {
 		if hasOutput {
 			d.rawPrefix = nil // the input is known to be encoded
@@ -277,7 +277,7 @@ func (d *Decoder) updateOutcome(err error, overflow []byte) Outcome {
 	d.passthrough = true
 	d.ended = false
 	d.rawPrefix = nil
-	d.head = nil
+	d.buffered = nil
 	d.tentative = nil
 	if d.emit(prefix) && len(overflow) > 0 {
 		d.emit(overflow)
@@ -296,8 +296,8 @@ func (d *Decoder) decode(b []byte) error {
 		return d.decodeBrotli(b)
 	case Zstd:
 		// zstd is not decoded incrementally. Its input is buffered until the limit is reached or the body ends.
-		d.head = append(d.head, b[:min(len(b), maxZstdInputBytes-len(d.head))]...)
-		if len(d.head) >= maxZstdInputBytes {
+		d.buffered = append(d.buffered, b[:min(len(b), maxZstdInputBytes-len(d.buffered))]...)
+		if len(d.buffered) >= maxZstdInputBytes {
 			return d.decodeZstd()
 		}
 	default:
@@ -320,10 +320,10 @@ func (d *Decoder) Close(sink Sink) Outcome {
 	switch {
 	case d.kind == Zstd:
 		err = d.decodeZstd()
-		if d.out > 0 { // an error after some output is ignored
+		if d.outputBytes > 0 { // an error after some output is ignored
 			err = nil
 		}
-	case (d.kind == Gzip || d.kind == Deflate) && !d.inBody && len(d.head) > 0: // the input ended inside a header
+	case (d.kind == Gzip || d.kind == Deflate) && !d.inBody && len(d.buffered) > 0: // the input ended inside a header
 		err = ErrFormat
 	case d.tentative != nil:
 		d.flushTentative()
@@ -346,11 +346,11 @@ func (f *feeder) Read(p []byte) (int, error) {
 }
 
 func (d *Decoder) decodeBrotli(b []byte) error {
-	if d.window == 0 && len(b) > 0 {
-		d.window = brotliWindow(b[0])
+	if d.brotliWindowBytes == 0 && len(b) > 0 {
+		d.brotliWindowBytes = brotliWindow(b[0])
 	}
-	d.feed.b = b
-	var buf [stepBytes]byte
+	d.brotliInput.b = b
+	var buf [readBufferBytes]byte
 	for {
 		n, err := d.brotli.Read(buf[:])
 		if n > 0 && !d.emit(buf[:n]) {
@@ -371,14 +371,14 @@ func (d *Decoder) decodeBrotli(b []byte) error {
 // decodeZstd decodes the buffered input.
 func (d *Decoder) decodeZstd() error {
 	d.ended = true
-	r, err := zstd.NewReader(bytes.NewReader(d.head), zstd.WithDecoderConcurrency(1),
+	r, err := zstd.NewReader(bytes.NewReader(d.buffered), zstd.WithDecoderConcurrency(1),
 		zstd.WithDecoderMaxMemory(16<<20), zstd.WithDecoderMaxWindow(8<<20))
 	if err != nil {
 		return ErrFormat
 	}
 	defer r.Close()
-	d.head = nil
-	var buf [stepBytes]byte
+	d.buffered = nil
+	var buf [readBufferBytes]byte
 	for {
 		n, err := r.Read(buf[:])
 		if n > 0 && !d.emit(buf[:n]) {
@@ -388,7 +388,7 @@ func (d *Decoder) decodeZstd() error {
 			return nil
 		}
 		if err != nil {
-			if d.out > 0 { // the stream is truncated; keep the output so far
+			if d.outputBytes > 0 { // the stream is truncated; keep the output so far
 				return nil
 			}
 			return ErrFormat

@@ -40,12 +40,12 @@ func isZlibHeader(methodAndWindow, flags byte) bool {
 // Content-Encoding header, because servers mix up the names and clients detect the format too.
 func (d *Decoder) decodeDeflate(b []byte) error {
 	if d.wrapping == wrappingUnknown {
-		d.head = append(d.head, b...)
-		if len(d.head) < 3 {
+		d.buffered = append(d.buffered, b...)
+		if len(d.buffered) < 3 {
 			return nil
 		}
-		b = d.head
-		d.head = nil
+		b = d.buffered
+		d.buffered = nil
 		switch {
 		case b[0] == gzipID1 && b[1] == gzipID2:
 			d.wrapping = wrappingGzip
@@ -64,7 +64,7 @@ func (d *Decoder) decodeDeflate(b []byte) error {
 	if d.wrapping == wrappingGzip {
 		return d.decodeGzip(b)
 	}
-	sink := d.limitedSink
+	sink := d.emitFunc
 	if d.tentative != nil {
 		sink = func(p []byte) bool { d.tentative = append(d.tentative, p...); return true }
 	}
@@ -79,7 +79,7 @@ func (d *Decoder) decodeDeflate(b []byte) error {
 		d.ended = true
 	}
 	// Accept the input as raw DEFLATE once the stream has ended, or enough input or output has passed without error.
-	isConfirmed := d.ended || d.in >= maxRawPrefixBytes || len(d.tentative) > headBytesMax
+	isConfirmed := d.ended || d.inputBytes >= maxRawPrefixBytes || len(d.tentative) > maxHeaderBytes
 	if d.tentative != nil && isConfirmed {
 		d.flushTentative()
 	}
@@ -105,23 +105,23 @@ func (d *Decoder) decodeGzip(b []byte) error {
 			continue
 		}
 		if !d.inBody {
-			d.head = append(d.head, b...)
-			n, ok := gzipHeaderLen(d.head)
+			d.buffered = append(d.buffered, b...)
+			n, ok := gzipHeaderLen(d.buffered)
 			switch {
-			case !ok && d.out > 0: // an earlier member has produced output, so this is trailing data
+			case !ok && d.outputBytes > 0: // an earlier member has produced output, so this is trailing data
 				d.ended = true
 				return nil
-			case !ok, n == 0 && len(d.head) > headBytesMax: // not a header, or one that is too long
+			case !ok, n == 0 && len(d.buffered) > maxHeaderBytes: // not a header, or one that is too long
 				return ErrFormat
 			case n == 0: // the header is incomplete, so wait for more input
 				return nil
 			}
-			b = d.head[n:]
-			d.head = nil
+			b = d.buffered[n:]
+			d.buffered = nil
 			d.inBody = true
 			d.inflate.Reset()
 		}
-		rest, err := d.inflate.Write(b, d.limitedSink)
+		rest, err := d.inflate.Write(b, d.emitFunc)
 		if err != nil {
 			return err
 		}

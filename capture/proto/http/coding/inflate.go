@@ -15,12 +15,12 @@ var (
 )
 
 const (
-	windowBytes  = 32 << 10
-	bufferBytes  = 2 * windowBytes
-	literalBits  = 10
-	distanceBits = 8
-	codesMax     = 288
-	longestMatch = 258
+	windowBytes      = 32 << 10
+	bufferBytes      = 2 * windowBytes
+	literalFastBits  = 10
+	distanceFastBits = 8
+	codesMax         = 288
+	longestMatch     = 258
 )
 
 // The layout of Inflater.lengths: first the lengths of the code-length code, and then, from symbolLengthsAt, those of
@@ -41,63 +41,63 @@ const (
 type inflateState uint8
 
 const (
-	atBlock inflateState = iota
-	atStored
+	atBlockHeader inflateState = iota
+	atStoredHeader
 	inStored
 	atCounts
-	atCodeLengths
-	atLengths
+	atCodeLengthCode
+	atSymbolLengths
 	inCodes
 	atEnd
 )
 
 // Inflater decodes DEFLATE (RFC 1951) fed in pieces of any size.
 type Inflater struct {
-	bits    uint64 // taken from the input, not used yet; the next one is the lowest
-	numBits uint
-	state   inflateState
-	final   bool
-	fixed   bool // the tables are the fixed ones
-	stored  int  // bytes left of a stored block
+	bitBuf       uint64 // taken from the input, not used yet; the next one is the lowest
+	numBits      uint
+	state        inflateState
+	inFinalBlock bool
+	fixed        bool // the tables are the fixed ones
+	storedLeft   int  // bytes left of a stored block
 
 	// These fields hold the dynamic block header parsed so far: the numbers of literal, distance and code-length codes,
 	// and how many of their lengths have been read.
-	literals, distances, codes, read int
-	lengths                          [symbolLengthsAt + codesMax + 32]uint8 // the last 32 are for the distance codes
+	numLiterals, numDistances, numCodeLengthCodes, lengthsRead int
+	lengths                                                    [symbolLengthsAt + codesMax + 32]uint8 // the last 32 are for the distance codes
 
-	literal, distance huffmanTable
-	buf               [bufferBytes + longestMatch]byte
-	used, flushed     int // bytes of buf that are filled, and that were passed to the sink
+	literalTable, distanceTable huffmanTable
+	buf                         [bufferBytes + longestMatch]byte
+	used, flushed               int // bytes of buf that are filled, and that were passed to the sink
 }
 
 // huffmanTable decodes one Huffman code. The field bits is the width of the look-up table fast. Codes of at most that
 // length are decoded by one look-up, and longer ones by the method slow.
 type huffmanTable struct {
-	bits   uint
-	fast   [1 << literalBits]uint16 // symbol<<4 | length; 0 when the code is longer or does not exist
-	count  [16]uint16               // codes by length
-	symbol [codesMax]uint16         // symbols by code
+	fastBits uint
+	fast     [1 << literalFastBits]uint16 // symbol<<4 | length; 0 when the code is longer or does not exist
+	count    [16]uint16                   // codes by length
+	symbols  [codesMax]uint16             // symbols by code
 }
 
 // Reset restores the decoder's initial state.
 func (in *Inflater) Reset() {
-	in.bits = 0
+	in.bitBuf = 0
 	in.numBits = 0
-	in.state = atBlock
-	in.final = false
+	in.state = atBlockHeader
+	in.inFinalBlock = false
 	in.fixed = false
-	in.stored = 0
+	in.storedLeft = 0
 	in.used = 0
 	in.flushed = 0
 }
 
 // NextMessage starts a new message whose matches may refer to earlier output (RFC 7692 7.2.2).
 func (in *Inflater) NextMessage() {
-	in.bits = 0
+	in.bitBuf = 0
 	in.numBits = 0
-	in.state = atBlock
-	in.final = false
-	in.stored = 0
+	in.state = atBlockHeader
+	in.inFinalBlock = false
+	in.storedLeft = 0
 }
 
 // Done reports whether the last block has ended.
@@ -125,20 +125,20 @@ func (in *Inflater) Write(b []byte, sink Sink) (rest []byte, err error) {
 func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, needInput bool, err error) {
 	b = in.refill(b)
 	switch in.state {
-	case atBlock:
-		if in.final {
+	case atBlockHeader:
+		if in.inFinalBlock {
 			in.state = atEnd
 			return in.unreadInput(b), false, nil
 		}
 		if in.numBits < 3 {
 			return b, true, nil
 		}
-		in.final = in.takeBits(1) == 1
+		in.inFinalBlock = in.takeBits(1) == 1
 		// The block type is 0 for stored, 1 for fixed codes and 2 for dynamic codes.
 		switch in.takeBits(2) {
 		case 0:
 			in.takeBits(in.numBits & 7) // to the next byte
-			in.state = atStored
+			in.state = atStoredHeader
 		case 1:
 			in.useFixed()
 			in.state = inCodes
@@ -148,7 +148,7 @@ func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, needInput bool, e
 		default:
 			return nil, false, ErrFormat
 		}
-	case atStored:
+	case atStoredHeader:
 		if in.numBits < 32 {
 			return b, true, nil
 		}
@@ -156,7 +156,7 @@ func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, needInput bool, e
 		if n != ^complement {
 			return nil, false, ErrFormat
 		}
-		in.stored = int(n)
+		in.storedLeft = int(n)
 		in.state = inStored
 	case inStored:
 		return in.copyStored(b, sink)
@@ -165,30 +165,30 @@ func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, needInput bool, e
 		if in.numBits < 14 {
 			return b, true, nil
 		}
-		in.literals = int(in.takeBits(5)) + 257
-		in.distances = int(in.takeBits(5)) + 1
-		in.codes = int(in.takeBits(4)) + 4
-		in.read = 0
-		if in.literals > 286 || in.distances > 30 {
+		in.numLiterals = int(in.takeBits(5)) + 257
+		in.numDistances = int(in.takeBits(5)) + 1
+		in.numCodeLengthCodes = int(in.takeBits(4)) + 4
+		in.lengthsRead = 0
+		if in.numLiterals > 286 || in.numDistances > 30 {
 			return nil, false, ErrFormat
 		}
 		clear(in.lengths[:codeLengthCodes])
-		in.state = atCodeLengths
-	case atCodeLengths:
+		in.state = atCodeLengthCode
+	case atCodeLengthCode:
 		if in.numBits < 3 {
 			return b, true, nil
 		}
-		in.lengths[codeOrder[in.read]] = uint8(in.takeBits(3))
-		in.read++
-		if in.read == in.codes {
+		in.lengths[codeOrder[in.lengthsRead]] = uint8(in.takeBits(3))
+		in.lengthsRead++
+		if in.lengthsRead == in.numCodeLengthCodes {
 			// The literal table temporarily holds the code-length code.
-			if !in.literal.build(in.lengths[:codeLengthCodes], literalBits) {
+			if !in.literalTable.build(in.lengths[:codeLengthCodes], literalFastBits) {
 				return nil, false, ErrFormat
 			}
-			in.read = 0
-			in.state = atLengths
+			in.lengthsRead = 0
+			in.state = atSymbolLengths
 		}
-	case atLengths:
+	case atSymbolLengths:
 		return in.readLengths(b)
 	case inCodes:
 		return in.decode(b, sink)
@@ -202,15 +202,15 @@ var codeOrder = [19]uint8{16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2,
 // refill takes input until there are at least 56 bits or no more bytes.
 func (in *Inflater) refill(b []byte) []byte {
 	if len(b) >= 8 && in.numBits < 56 {
-		in.bits |= binary.LittleEndian.Uint64(b) << in.numBits
+		in.bitBuf |= binary.LittleEndian.Uint64(b) << in.numBits
 		// Keep only the n whole bytes that fit into the bit buffer.
 		n := (63 - in.numBits) >> 3
 		in.numBits += n << 3
-		in.bits &= 1<<in.numBits - 1
+		in.bitBuf &= 1<<in.numBits - 1
 		return b[n:]
 	}
 	for in.numBits < 56 && len(b) > 0 {
-		in.bits |= uint64(b[0]) << in.numBits
+		in.bitBuf |= uint64(b[0]) << in.numBits
 		in.numBits += 8
 		b = b[1:]
 	}
@@ -218,8 +218,8 @@ func (in *Inflater) refill(b []byte) []byte {
 }
 
 func (in *Inflater) takeBits(n uint) uint64 {
-	v := in.bits & (1<<n - 1)
-	in.bits >>= n
+	v := in.bitBuf & (1<<n - 1)
+	in.bitBuf >>= n
 	in.numBits -= n
 	return v
 }
@@ -238,35 +238,35 @@ func (in *Inflater) unreadInput(b []byte) []byte {
 }
 
 func (in *Inflater) copyStored(b []byte, sink Sink) (rest []byte, needInput bool, err error) {
-	for in.stored > 0 {
+	for in.storedLeft > 0 {
 		if in.used >= bufferBytes && !in.slide(sink) {
 			return nil, false, ErrFull
 		}
 		if in.numBits > 0 {
 			in.buf[in.used] = byte(in.takeBits(8))
 			in.used++
-			in.stored--
+			in.storedLeft--
 			continue
 		}
 		if len(b) == 0 {
 			return b, true, nil
 		}
-		n := min(in.stored, len(b), bufferBytes-in.used)
+		n := min(in.storedLeft, len(b), bufferBytes-in.used)
 		copy(in.buf[in.used:], b[:n])
 		in.used += n
-		in.stored -= n
+		in.storedLeft -= n
 		b = b[n:]
 	}
-	in.state = atBlock
+	in.state = atBlockHeader
 	return b, false, nil
 }
 
 // readLengths reads the code lengths of a dynamic block, one symbol a call.
 func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err error) {
-	total := in.literals + in.distances
-	savedBits := in.bits
+	total := in.numLiterals + in.numDistances
+	savedBits := in.bitBuf
 	savedNumBits := in.numBits
-	symbol, status := in.literal.next(in)
+	symbol, status := in.literalTable.next(in)
 	if status == symbolInvalid {
 		return nil, false, ErrFormat
 	}
@@ -277,10 +277,10 @@ func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err erro
 		extra, base := uint(2), 3
 		switch symbol {
 		case 16:
-			if in.read == 0 {
+			if in.lengthsRead == 0 {
 				return nil, false, ErrFormat
 			}
-			value = in.lengths[symbolLengthsAt+in.read-1]
+			value = in.lengths[symbolLengthsAt+in.lengthsRead-1]
 		case 17:
 			extra, value = 3, 0
 		default:
@@ -295,25 +295,25 @@ func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err erro
 		}
 	}
 	if status == symbolIncomplete {
-		in.bits = savedBits
+		in.bitBuf = savedBits
 		in.numBits = savedNumBits
 		return b, true, nil
 	}
-	if in.read+repeat > total {
+	if in.lengthsRead+repeat > total {
 		return nil, false, ErrFormat
 	}
 	for range repeat {
-		in.lengths[symbolLengthsAt+in.read] = value
-		in.read++
+		in.lengths[symbolLengthsAt+in.lengthsRead] = value
+		in.lengthsRead++
 	}
-	if in.read < total {
+	if in.lengthsRead < total {
 		return b, false, nil
 	}
 	list := in.lengths[symbolLengthsAt : symbolLengthsAt+total]
 	if list[256] == 0 { // symbol 256 ends the block, so it must have a code
 		return nil, false, ErrFormat
 	}
-	if !in.literal.build(list[:in.literals], literalBits) || !in.distance.build(list[in.literals:], distanceBits) {
+	if !in.literalTable.build(list[:in.numLiterals], literalFastBits) || !in.distanceTable.build(list[in.numLiterals:], distanceFastBits) {
 		return nil, false, ErrFormat
 	}
 	in.state = inCodes
@@ -326,24 +326,24 @@ func (in *Inflater) useFixed() {
 		return
 	}
 	in.fixed = true
-	var l [codesMax]uint8
-	for i := range l {
+	var lengths [codesMax]uint8
+	for i := range lengths {
 		switch {
 		case i < 144:
-			l[i] = 8
+			lengths[i] = 8
 		case i < 256:
-			l[i] = 9
+			lengths[i] = 9
 		case i < 280:
-			l[i] = 7
+			lengths[i] = 7
 		default:
-			l[i] = 8
+			lengths[i] = 8
 		}
 	}
-	in.literal.build(l[:], literalBits)
+	in.literalTable.build(lengths[:], literalFastBits)
 	for i := range 32 { // the last two never occur
-		l[i] = 5
+		lengths[i] = 5
 	}
-	in.distance.build(l[:32], distanceBits)
+	in.distanceTable.build(lengths[:32], distanceFastBits)
 }
 
 // lengthBase and distanceBase are the minimum values of the length and distance symbols; lengthExtra and distanceExtra
@@ -371,17 +371,17 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 		if in.used >= bufferBytes && !in.slide(sink) {
 			return nil, false, ErrFull
 		}
-		savedBits := in.bits
+		savedBits := in.bitBuf
 		savedNumBits := in.numBits
 		var symbol uint
 		// This is huffmanTable.next, inlined. An entry holds the symbol above the four bits of the code's length.
-		if e := in.literal.fast[in.bits&(1<<literalBits-1)]; e != 0 && uint(e&15) <= in.numBits {
-			in.bits >>= e & 15
+		if e := in.literalTable.fast[in.bitBuf&(1<<literalFastBits-1)]; e != 0 && uint(e&15) <= in.numBits {
+			in.bitBuf >>= e & 15
 			in.numBits -= uint(e & 15)
 			symbol = uint(e >> 4)
 		} else {
 			var status int
-			symbol, status = in.literal.slow(in)
+			symbol, status = in.literalTable.nextSlow(in)
 			if status != symbolDecoded {
 				return in.rewindOrFail(b, status, savedBits, savedNumBits)
 			}
@@ -393,7 +393,7 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 			in.used++
 			continue
 		case symbol == 256:
-			in.state = atBlock
+			in.state = atBlockHeader
 			return b, false, nil
 		case symbol > 285:
 			return nil, false, ErrFormat
@@ -404,7 +404,7 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 			return in.rewindOrFail(b, symbolIncomplete, savedBits, savedNumBits)
 		}
 		matchLength := int(lengthBase[symbol]) + int(in.takeBits(extra))
-		symbol, distanceStatus := in.distance.next(in)
+		symbol, distanceStatus := in.distanceTable.next(in)
 		if distanceStatus != symbolDecoded {
 			return in.rewindOrFail(b, distanceStatus, savedBits, savedNumBits)
 		}
@@ -425,12 +425,12 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, needInput bool, er
 
 // rewindOrFail handles a symbol that could not be decoded. If it is incomplete, rewindOrFail restores the bit buffer
 // and asks for more input. If it is invalid, it returns ErrFormat.
-func (in *Inflater) rewindOrFail(b []byte, status int, bits uint64, numBits uint) ([]byte, bool, error) {
+func (in *Inflater) rewindOrFail(b []byte, status int, savedBits uint64, savedNumBits uint) ([]byte, bool, error) {
 	if status == symbolInvalid {
 		return nil, false, ErrFormat
 	}
-	in.bits = bits
-	in.numBits = numBits
+	in.bitBuf = savedBits
+	in.numBits = savedNumBits
 	return b, true, nil
 }
 
@@ -464,15 +464,15 @@ func (in *Inflater) flush(sink Sink) bool {
 
 // next decodes a symbol. status is symbolDecoded, symbolIncomplete or symbolInvalid.
 func (t *huffmanTable) next(inflater *Inflater) (symbol uint, status int) {
-	if e := t.fast[inflater.bits&(1<<t.bits-1)]; e != 0 && uint(e&15) <= inflater.numBits {
+	if e := t.fast[inflater.bitBuf&(1<<t.fastBits-1)]; e != 0 && uint(e&15) <= inflater.numBits {
 		inflater.takeBits(uint(e & 15))
 		return uint(e >> 4), symbolDecoded
 	}
-	return t.slow(inflater)
+	return t.nextSlow(inflater)
 }
 
-// slow decodes a symbol bit by bit over the counts of each length.
-func (t *huffmanTable) slow(inflater *Inflater) (symbol uint, status int) {
+// nextSlow decodes a symbol bit by bit over the counts of each length.
+func (t *huffmanTable) nextSlow(inflater *Inflater) (symbol uint, status int) {
 	code := 0
 	first := 0
 	index := 0
@@ -480,12 +480,12 @@ func (t *huffmanTable) slow(inflater *Inflater) (symbol uint, status int) {
 		if n > inflater.numBits {
 			return 0, symbolIncomplete
 		}
-		code |= int(inflater.bits >> (n - 1) & 1)
+		code |= int(inflater.bitBuf >> (n - 1) & 1)
 		count := int(t.count[n])
 		// Codes of one length are consecutive. first is the lowest of length n, and index is its position in symbol.
 		if code < first+count {
 			inflater.takeBits(n)
-			return uint(t.symbol[index+code-first]), symbolDecoded
+			return uint(t.symbols[index+code-first]), symbolDecoded
 		}
 		index += count
 		first = (first + count) << 1
@@ -497,17 +497,17 @@ func (t *huffmanTable) slow(inflater *Inflater) (symbol uint, status int) {
 // build fills the table from the code length of each symbol (RFC 1951 3.2.2). bits is the width of the look-up table.
 // build returns false if the lengths do not form a complete Huffman code. A code with a single symbol may be
 // incomplete, because encoders write such codes.
-func (t *huffmanTable) build(lengths []uint8, bits uint) bool {
-	t.bits = bits
+func (t *huffmanTable) build(lengths []uint8, fastBits uint) bool {
+	t.fastBits = fastBits
 	clear(t.count[:])
-	clear(t.fast[:1<<bits])
+	clear(t.fast[:1<<fastBits])
 	for _, n := range lengths {
 		t.count[n]++
 	}
 	t.count[0] = 0
 	// For each length, find its first code and its first position in t.symbol. unusedCodes counts the codes of the
 	// current length that are still free, and becomes negative if the lengths need too many.
-	unusedCodes, used := 1, 0
+	unusedCodes, numCodes := 1, 0
 	var nextCode, nextIndex [16]int
 	code, index := 0, 0
 	for n := 1; n <= 15; n++ {
@@ -515,24 +515,24 @@ func (t *huffmanTable) build(lengths []uint8, bits uint) bool {
 		if unusedCodes < 0 {
 			return false
 		}
-		used += int(t.count[n])
+		numCodes += int(t.count[n])
 		nextCode[n] = code
 		nextIndex[n] = index
 		code = (code + int(t.count[n])) << 1
 		index += int(t.count[n])
 	}
-	if unusedCodes > 0 && used > 1 {
+	if unusedCodes > 0 && numCodes > 1 {
 		return false
 	}
 	for symbol, n := range lengths {
 		if n == 0 {
 			continue
 		}
-		t.symbol[nextIndex[n]] = uint16(symbol)
+		t.symbols[nextIndex[n]] = uint16(symbol)
 		nextIndex[n]++
 		code := nextCode[n]
 		nextCode[n]++
-		if uint(n) > bits {
+		if uint(n) > fastBits {
 			continue
 		}
 		// Codes are packed with their most significant bit first, so the table is indexed by the reversed code,
@@ -542,7 +542,7 @@ func (t *huffmanTable) build(lengths []uint8, bits uint) bool {
 			bit := (code >> i) & 1
 			reversed |= bit << (int(n) - 1 - i)
 		}
-		for i := reversed; i < 1<<bits; i += 1 << n {
+		for i := reversed; i < 1<<fastBits; i += 1 << n {
 			t.fast[i] = uint16(symbol)<<4 | uint16(n)
 		}
 	}
