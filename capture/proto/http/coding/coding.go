@@ -57,8 +57,8 @@ const (
 	// OutputDefault is the default limit on the decoded size of a body.
 	OutputDefault = 64 << 20
 
-	maxHeaderBytes    = 64 << 10 // of a gzip header
-	maxRawPrefixBytes = 4096     // input kept until the first output, in case it is not encoded at all
+	maxHeaderBytes    = 64 << 10 // size limit of a gzip header, and of the output that is withheld in Decoder.tentative
+	maxRawPrefixBytes = 4096     // how much input is kept until the first output, in case the body is not encoded at all
 	maxZstdInputBytes = 512 << 10
 	readBufferBytes   = 8192
 )
@@ -82,24 +82,26 @@ type Decoder struct {
 	maxOutput               uint64
 	pool                    *Pool
 	outcome                 Outcome
-	ended                   bool
-	rawPrefix               []byte   // input received before the first output
-	passthrough             bool     // input is passed through unchanged
-	wrapping                wrapping // how the DEFLATE data is wrapped
-	tentative               []byte   // output withheld until the input proves to be raw DEFLATE
-	buffered                []byte   // partial gzip or zlib header, or buffered zstd input
-	inBody                  bool     // the header has been consumed
-	trailerLeft             int      // bytes of a gzip trailer still to skip
+	// ended is set once the encoded stream or the input has ended. Further input is ignored.
+	ended       bool
+	rawPrefix   []byte   // input received before the first output
+	passthrough bool     // input is passed through unchanged
+	wrapping    wrapping // how the DEFLATE data is wrapped
+	tentative   []byte   // output withheld until the input proves to be raw DEFLATE
+	buffered    []byte   // input that is not decoded yet: a partial gzip or zlib header, or the zstd stream
+	inBody      bool     // the header has been consumed
+	trailerLeft int      // bytes of a gzip trailer still to skip
 
 	inflate           *Inflater
 	brotli            *brotli.Reader
-	brotliWindowBytes int // brotli window size
+	brotliWindowBytes int // size of the brotli window; 0 until the first byte has arrived
 	brotliInput       feeder
 	sink              Sink // receives the output; set only during Write and Close
 	emitFunc          Sink // the method value d.emit, stored so that it is allocated only once
 }
 
-// Pool is shared by the decoders of one worker. It holds spare inflaters, and the credit that limits excessive output.
+// Pool is shared by the decoders of one worker. It holds spare inflaters. It also holds the credit, a shared allowance
+// of bytes that limits the output of streams that expand unusually far.
 type Pool struct {
 	free  []*Inflater
 	spent int64 // credit used
@@ -216,7 +218,7 @@ func (d *Decoder) emit(b []byte) bool {
 	d.outputBytes += uint64(len(b))
 	if d.outputBytes > allowance && !d.pool.spend(len(b)) {
 		d.outcome = Bomb
-		if outBefore < allowance { // always emit the free allowance
+		if outBefore < allowance { // still deliver the part of b that lies within the free allowance
 			d.sink(b[:allowance-outBefore])
 		}
 		return false
@@ -233,7 +235,8 @@ func (d *Decoder) emit(b []byte) bool {
 	return true
 }
 
-// Write decodes the next bytes. After an outcome other than Fine and Plain it does nothing.
+// Write decodes the next bytes, and passes the output to sink. It returns Plain once, from the call that discovers that
+// the input is not encoded. After an outcome other than Fine and Plain, it does nothing.
 func (d *Decoder) Write(b []byte, sink Sink) Outcome {
 	if d.outcome != Fine || d.ended {
 		return d.outcome
@@ -246,6 +249,8 @@ func (d *Decoder) Write(b []byte, sink Sink) Outcome {
 		d.emit(b)
 		return d.outcome
 	}
+	// Until there is output, keep the start of the input, so that it can be passed through if it proves not to be
+	// encoded.
 	var overflow []byte
 	if d.outputBytes == 0 {
 		n := min(len(b), maxRawPrefixBytes-len(d.rawPrefix))
@@ -345,6 +350,7 @@ func (f *feeder) Read(p []byte) (int, error) {
 	return n, nil
 }
 
+// decodeBrotli decodes b. It returns ErrFull if emit has stopped the decoding.
 func (d *Decoder) decodeBrotli(b []byte) error {
 	if d.brotliWindowBytes == 0 && len(b) > 0 {
 		d.brotliWindowBytes = brotliWindow(b[0])

@@ -41,6 +41,7 @@ func isZlibHeader(methodAndWindow, flags byte) bool {
 func (d *Decoder) decodeDeflate(b []byte) error {
 	if d.wrapping == wrappingUnknown {
 		d.buffered = append(d.buffered, b...)
+		// Wait until there are enough bytes to detect the format.
 		if len(d.buffered) < 3 {
 			return nil
 		}
@@ -64,6 +65,7 @@ func (d *Decoder) decodeDeflate(b []byte) error {
 	if d.wrapping == wrappingGzip {
 		return d.decodeGzip(b)
 	}
+	// d.emitFunc passes output on, up to the decoder's output limit.
 	sink := d.emitFunc
 	if d.tentative != nil {
 		sink = func(p []byte) bool { d.tentative = append(d.tentative, p...); return true }
@@ -74,11 +76,12 @@ func (d *Decoder) decodeDeflate(b []byte) error {
 	}
 	if d.inflate.Done() {
 		if d.tentative != nil && len(rest) > 0 {
-			return ErrFormat // a text that happens to begin like a stream
+			return ErrFormat // data follows the end of the stream, so this is a text that only begins like DEFLATE
 		}
 		d.ended = true
 	}
 	// Accept the input as raw DEFLATE once the stream has ended, or enough input or output has passed without error.
+	// maxHeaderBytes, the limit for a gzip header, also bounds the withheld output.
 	isConfirmed := d.ended || d.inputBytes >= maxRawPrefixBytes || len(d.tentative) > maxHeaderBytes
 	if d.tentative != nil && isConfirmed {
 		d.flushTentative()
@@ -95,7 +98,8 @@ func (d *Decoder) flushTentative() {
 	}
 }
 
-// decodeGzip decodes consecutive gzip members (RFC 1952). Data after the last one is skipped.
+// decodeGzip decodes consecutive gzip members (RFC 1952). Data after the last one is skipped. Each member has a header,
+// a DEFLATE body and a trailer. d.inBody and d.trailerLeft keep the position within a member between calls.
 func (d *Decoder) decodeGzip(b []byte) error {
 	for len(b) > 0 {
 		if d.trailerLeft > 0 {
@@ -128,7 +132,7 @@ func (d *Decoder) decodeGzip(b []byte) error {
 		if !d.inflate.Done() {
 			return nil
 		}
-		// The trailer holds the CRC-32 and the size.
+		// Skip the trailer, which holds the CRC-32 and the size. Neither is checked.
 		d.inBody = false
 		d.trailerLeft = 8
 		b = rest

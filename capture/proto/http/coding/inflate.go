@@ -15,12 +15,14 @@ var (
 )
 
 const (
-	windowBytes      = 32 << 10
-	bufferBytes      = 2 * windowBytes
+	windowBytes = 32 << 10
+	bufferBytes = 2 * windowBytes
+	// literalFastBits and distanceFastBits are the widths of the look-up tables; see huffmanTable.
 	literalFastBits  = 10
 	distanceFastBits = 8
-	codesMax         = 288
-	longestMatch     = 258
+	// codesMax is the size of the largest alphabet, that of literals and match lengths.
+	codesMax     = 288
+	longestMatch = 258
 )
 
 // The layout of Inflater.lengths: first the lengths of the code-length code, and then, from symbolLengthsAt, those of
@@ -37,7 +39,9 @@ const (
 	symbolDecoded    = 1
 )
 
-// inflateState is an Inflater's position in the DEFLATE format.
+// inflateState is an Inflater's position in the DEFLATE format. Each block begins with a header. A stored block
+// continues with its own header and its raw bytes. A dynamic block continues with three counts, the code-length code,
+// and the code lengths of its symbols. The compressed data of a fixed or dynamic block is read in the state inCodes.
 type inflateState uint8
 
 const (
@@ -53,7 +57,7 @@ const (
 
 // Inflater decodes DEFLATE (RFC 1951) fed in pieces of any size.
 type Inflater struct {
-	bitBuf       uint64 // taken from the input, not used yet; the next one is the lowest
+	bitBuf       uint64 // input bits that are not used yet; the next one is the lowest
 	numBits      uint
 	state        inflateState
 	inFinalBlock bool
@@ -70,13 +74,13 @@ type Inflater struct {
 	used, flushed               int // bytes of buf that are filled, and that were passed to the sink
 }
 
-// huffmanTable decodes one Huffman code. The field bits is the width of the look-up table fast. Codes of at most that
-// length are decoded by one look-up, and longer ones by the method slow.
+// huffmanTable decodes one Huffman code. Codes of at most fastBits bits are decoded by one look-up in fast, and longer
+// ones by nextSlow.
 type huffmanTable struct {
 	fastBits uint
 	fast     [1 << literalFastBits]uint16 // symbol<<4 | length; 0 when the code is longer or does not exist
-	count    [16]uint16                   // codes by length
-	symbols  [codesMax]uint16             // symbols by code
+	count    [16]uint16                   // number of codes of each length
+	symbols  [codesMax]uint16             // the symbols, sorted by their codes
 }
 
 // Reset restores the decoder's initial state.
@@ -169,6 +173,7 @@ func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, needInput bool, e
 		in.numDistances = int(in.takeBits(5)) + 1
 		in.numCodeLengthCodes = int(in.takeBits(4)) + 4
 		in.lengthsRead = 0
+		// DEFLATE defines only 286 literal and length symbols, and 30 distance symbols.
 		if in.numLiterals > 286 || in.numDistances > 30 {
 			return nil, false, ErrFormat
 		}
@@ -237,6 +242,8 @@ func (in *Inflater) unreadInput(b []byte) []byte {
 	return append(rest, b...)
 }
 
+// copyStored copies the bytes of a stored (uncompressed) block. It takes the bytes that are already in the bit buffer
+// first, and then those of b.
 func (in *Inflater) copyStored(b []byte, sink Sink) (rest []byte, needInput bool, err error) {
 	for in.storedLeft > 0 {
 		if in.used >= bufferBytes && !in.slide(sink) {
@@ -443,7 +450,8 @@ func (in *Inflater) copyMatch(distance, n int) {
 	}
 }
 
-// slide flushes the decoded output and keeps only the last window of it.
+// slide flushes the decoded output, and keeps only the last windowBytes of it, to which matches may still refer. It
+// reports whether the sink wants more output.
 func (in *Inflater) slide(sink Sink) bool {
 	ok := in.flush(sink)
 	keep := min(in.used, windowBytes)
@@ -471,7 +479,7 @@ func (t *huffmanTable) next(inflater *Inflater) (symbol uint, status int) {
 	return t.nextSlow(inflater)
 }
 
-// nextSlow decodes a symbol bit by bit over the counts of each length.
+// nextSlow decodes a symbol bit by bit. It tries each code length in turn, starting with the shortest.
 func (t *huffmanTable) nextSlow(inflater *Inflater) (symbol uint, status int) {
 	code := 0
 	first := 0
@@ -482,7 +490,8 @@ func (t *huffmanTable) nextSlow(inflater *Inflater) (symbol uint, status int) {
 		}
 		code |= int(inflater.bitBuf >> (n - 1) & 1)
 		count := int(t.count[n])
-		// Codes of one length are consecutive. first is the lowest of length n, and index is its position in symbol.
+		// The codes of length n are the count consecutive numbers from first on. index is the position in t.symbols of
+		// the symbol whose code is first.
 		if code < first+count {
 			inflater.takeBits(n)
 			return uint(t.symbols[index+code-first]), symbolDecoded
@@ -494,8 +503,8 @@ func (t *huffmanTable) nextSlow(inflater *Inflater) (symbol uint, status int) {
 	return 0, symbolInvalid
 }
 
-// build fills the table from the code length of each symbol (RFC 1951 3.2.2). bits is the width of the look-up table.
-// build returns false if the lengths do not form a complete Huffman code. A code with a single symbol may be
+// build fills the table from the code length of each symbol (RFC 1951 3.2.2). fastBits is the width of the look-up
+// table. build returns false if the lengths do not form a complete Huffman code. A code with a single symbol may be
 // incomplete, because encoders write such codes.
 func (t *huffmanTable) build(lengths []uint8, fastBits uint) bool {
 	t.fastBits = fastBits
@@ -505,7 +514,7 @@ func (t *huffmanTable) build(lengths []uint8, fastBits uint) bool {
 		t.count[n]++
 	}
 	t.count[0] = 0
-	// For each length, find its first code and its first position in t.symbol. unusedCodes counts the codes of the
+	// For each length, find its first code and its first position in t.symbols. unusedCodes counts the codes of the
 	// current length that are still free, and becomes negative if the lengths need too many.
 	unusedCodes, numCodes := 1, 0
 	var nextCode, nextIndex [16]int
