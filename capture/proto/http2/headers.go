@@ -13,10 +13,10 @@ import (
 
 // resetTable creates an empty HPACK table for a direction.
 func (p *Parser) resetTable(dir flow.Direction) {
-	h := &p.half[dir]
-	h.table = hpack.NewDecoder(4096, func(f hpack.HeaderField) { h.addField(f) })
-	h.table.SetAllowedMaxDynamicTableSize(tableBytesMax)
-	h.table.SetMaxStringLength(stringBytesMax)
+	half := &p.dirs[dir]
+	half.table = hpack.NewDecoder(4096, func(f hpack.HeaderField) { half.addField(f) })
+	half.table.SetAllowedMaxDynamicTableSize(tableBytesMax)
+	half.table.SetMaxStringLength(stringBytesMax)
 }
 
 // addField takes one field of the block being read.
@@ -29,9 +29,9 @@ func (h *halfState) addField(f hpack.HeaderField) {
 	h.fields = append(h.fields, http.Header{Name: []byte(f.Name), Value: []byte(f.Value)})
 }
 
-// headers reads HEADERS and PUSH_PROMISE (RFC 9113 6.2, 6.6).
-func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, flags byte, b []byte) {
-	h := &p.half[dir]
+// readHeadersFrame reads HEADERS and PUSH_PROMISE (RFC 9113 6.2, 6.6).
+func (p *Parser) readHeadersFrame(c *proto.Context, dir flow.Direction, s *stream, kind, flags byte, b []byte) {
+	half := &p.dirs[dir]
 	t := s.tx
 	if flags&flagPadded != 0 {
 		if len(b) < 1 || int(b[0]) > len(b)-1 {
@@ -41,9 +41,9 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 		}
 		b = b[1 : len(b)-int(b[0])]
 	}
-	h.blockStream = s
-	h.pushed = false
-	h.headersEndStream = flags&flagEndStream != 0
+	half.blockStream = s
+	half.pushed = false
+	half.headersEndStream = flags&flagEndStream != 0
 	switch {
 	case kind == FramePush:
 		if len(b) < 4 {
@@ -58,10 +58,10 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 			promised = t.Stream
 		}
 		t.Touch(dir)
-		h.blockStream = p.stream(c, dir, promised)
-		h.pushed = true
-		h.headersEndStream = true
-		h.blockStream.tx.Frames[dir].recordType(kind)
+		half.blockStream = p.stream(c, dir, promised)
+		half.pushed = true
+		half.headersEndStream = true
+		half.blockStream.tx.Frames[dir].recordType(kind)
 	case flags&flagPriority != 0:
 		if len(b) < 5 {
 			t.Anomaly("invalid_frame_length")
@@ -70,28 +70,28 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 		t.Frames[dir].Priorities = appendBounded(t.Frames[dir].Priorities, b[4])
 		b = b[5:]
 	}
-	h.blockOpen = true
-	h.blockFailed = false
-	h.atBlockStart = true
-	h.fields = nil
-	h.blockSize = 0
+	half.blockOpen = true
+	half.blockFailed = false
+	half.atBlockStart = true
+	half.fields = nil
+	half.blockSize = 0
 	p.decodeFragment(c, dir, flags, b)
 }
 
 // decodeFragment decodes a piece of a header block.
 func (p *Parser) decodeFragment(c *proto.Context, dir flow.Direction, flags byte, b []byte) {
-	h := &p.half[dir]
-	t := h.blockStream.tx
-	if h.atBlockStart && len(b) > 0 {
-		h.atBlockStart = false
+	half := &p.dirs[dir]
+	t := half.blockStream.tx
+	if half.atBlockStart && len(b) > 0 {
+		half.atBlockStart = false
 		t.Frames[dir].recordSizeUpdates(b)
 	}
-	if !h.blockFailed {
-		if _, err := h.table.Write(b); err != nil {
+	if !half.blockFailed {
+		if _, err := half.table.Write(b); err != nil {
 			p.failBlock(dir, err)
 		}
 	}
-	if h.blockSize > blockBytesMax || len(h.fields) >= fieldsMax {
+	if half.blockSize > blockBytesMax || len(half.fields) >= fieldsMax {
 		t.Anomaly("request_too_many_headers")
 	}
 	if flags&flagEndHeaders != 0 {
@@ -103,13 +103,13 @@ func (p *Parser) decodeFragment(c *proto.Context, dir flow.Direction, flags byte
 
 // failBlock records that a header block cannot be decoded, and resets the table.
 func (p *Parser) failBlock(dir flow.Direction, err error) {
-	h := &p.half[dir]
-	h.blockFailed = true
+	half := &p.dirs[dir]
+	half.blockFailed = true
 	name := "invalid_header"
 	if strings.Contains(err.Error(), "varint") { // the library exports no error value for this
 		name = "header_integer_overflow"
 	}
-	h.blockStream.tx.Anomaly(name)
+	half.blockStream.tx.Anomaly(name)
 	p.resetTable(dir)
 }
 
@@ -140,18 +140,18 @@ func (f *Frames) recordSizeUpdates(b []byte) {
 
 // endBlock finishes a header block and stores its fields in the transaction.
 func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
-	h := &p.half[dir]
-	s, fields := h.blockStream, h.fields
-	if !h.blockFailed {
-		if err := h.table.Close(); err != nil {
+	half := &p.dirs[dir]
+	s, fields := half.blockStream, half.fields
+	if !half.blockFailed {
+		if err := half.table.Close(); err != nil {
 			p.failBlock(dir, err)
 		}
 	}
-	endsStream := h.headersEndStream
-	pushed := h.pushed
-	h.blockOpen = false
-	h.blockStream = nil
-	h.fields = nil
+	endsStream := half.headersEndStream
+	pushed := half.pushed
+	half.blockOpen = false
+	half.blockStream = nil
+	half.fields = nil
 	side := dir
 	if pushed {
 		side = flow.ToServer // a promise is the request the client would have sent

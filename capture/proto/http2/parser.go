@@ -47,8 +47,8 @@ type halfState struct {
 	blockFailed      bool
 	atBlockStart     bool // no byte of the block was read
 
-	// lost is set after a gap, until a plausible frame header is found.
-	lost            bool
+	// framingLost is set after a gap, until a plausible frame header is found.
+	framingLost     bool
 	highestStreamID uint32 // highest stream ID opened
 }
 
@@ -63,11 +63,11 @@ type stream struct {
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	// kit holds the limits and decoders that the parsers of one worker share.
-	kit       *http.Kit
-	half      [2]halfState
-	streams   map[uint32]*stream
-	order     []uint32 // stream IDs in order of opening
-	upgradeTx *http.Transaction
+	kit         *http.Kit
+	dirs        [2]halfState
+	streams     map[uint32]*stream
+	streamOrder []uint32 // stream IDs in order of opening
+	upgradeTx   *http.Transaction
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -92,10 +92,10 @@ func NewExpected(l http.Limits) func(data any) proto.Parser {
 
 func newParser(kit *http.Kit) *Parser {
 	p := &Parser{kit: kit, streams: map[uint32]*stream{}}
-	for dir := range p.half {
+	for dir := range p.dirs {
 		p.resetTable(flow.Direction(dir))
 	}
-	p.half[flow.ToClient].prefaceDone = true // only the client sends a preface string
+	p.dirs[flow.ToClient].prefaceDone = true // only the client sends a preface string
 	return p
 }
 
@@ -107,20 +107,20 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	if p.upgradeTx != nil {
 		p.adoptUpgradeRequest(c)
 	}
-	done := 0
-	for done < len(b) {
-		n, v := p.step(c, dir, b[done:])
-		done += n
+	consumed := 0
+	for consumed < len(b) {
+		n, v := p.step(c, dir, b[consumed:])
+		consumed += n
 		if v != proto.Continue || n == 0 {
-			return done, v
+			return consumed, v
 		}
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
 // step consumes the preface, a frame, or the available part of a DATA frame. Zero means that more input is needed.
 func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	switch {
 	case h.skip > 0:
 		n := min(h.skip, len(b))
@@ -142,7 +142,7 @@ func (p *Parser) readPreface(c *proto.Context, dir flow.Direction, b []byte) (in
 		if http.GoesOn(b) {
 			return 0, proto.Restart
 		}
-		p.half[dir].prefaceDone = true
+		p.dirs[dir].prefaceDone = true
 		if len(b) >= frameHeaderBytes && isPlausibleFrameHeader(b) { // the capture began in mid-connection
 			return p.readFrame(c, dir, b)
 		}
@@ -152,7 +152,7 @@ func (p *Parser) readPreface(c *proto.Context, dir flow.Direction, b []byte) (in
 	if n < len(preface) {
 		return 0, proto.Continue
 	}
-	p.half[dir].prefaceDone = true
+	p.dirs[dir].prefaceDone = true
 	return n, proto.Continue
 }
 
@@ -208,15 +208,15 @@ const protocolName = "HTTP/2"
 
 // readFrame reads one frame header, and the frame unless it is DATA.
 func (p *Parser) readFrame(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	if len(b) < frameHeaderBytes {
 		return 0, proto.Continue
 	}
-	if h.lost {
+	if h.framingLost {
 		if !isPlausibleFrameHeader(b) {
 			return 1, proto.Continue // after a gap, skip one byte at a time until a frame header is found
 		}
-		h.lost = false
+		h.framingLost = false
 	}
 	length := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
 	kind := b[3]
@@ -242,38 +242,38 @@ func (p *Parser) readFrame(c *proto.Context, dir flow.Direction, b []byte) (int,
 
 // beginData parses the header of a DATA frame. The content is consumed as it arrives.
 func (p *Parser) beginData(
-	c *proto.Context, dir flow.Direction, b []byte, n int, flags byte, id uint32,
+	c *proto.Context, dir flow.Direction, b []byte, payloadBytes int, flags byte, id uint32,
 ) (int, proto.Verdict) {
-	h := &p.half[dir]
-	taken := frameHeaderBytes
+	h := &p.dirs[dir]
+	consumed := frameHeaderBytes
 	h.padding = 0
-	if flags&flagPadded != 0 && n > 0 {
+	if flags&flagPadded != 0 && payloadBytes > 0 {
 		if len(b) < frameHeaderBytes+1 {
 			return 0, proto.Continue
 		}
 		h.padding = int(b[frameHeaderBytes])
-		taken++
-		n--
+		consumed++
+		payloadBytes--
 	}
 	s := p.stream(c, dir, id)
 	s.tx.Frames[dir].recordType(FrameData)
-	if h.padding > n {
+	if h.padding > payloadBytes {
 		s.tx.Anomaly("invalid_frame_data")
-		h.padding = n
+		h.padding = payloadBytes
 	}
 	h.dataStream = s
-	h.dataLeft = n - h.padding
+	h.dataLeft = payloadBytes - h.padding
 	h.dataEndsStream = flags&flagEndStream != 0
 	s.tx.Touch(dir)
 	if h.dataLeft == 0 {
 		p.endData(c, dir)
 	}
-	return taken, proto.Continue
+	return consumed, proto.Continue
 }
 
 // readData takes content of a DATA frame.
 func (p *Parser) readData(c *proto.Context, dir flow.Direction, b []byte) int {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	n := min(h.dataLeft, len(b))
 	h.dataLeft -= n
 	if s := h.dataStream; s != nil {
@@ -304,7 +304,7 @@ func (p *Parser) writeBody(c *proto.Context, dir flow.Direction, s *stream, b []
 }
 
 func (p *Parser) endData(c *proto.Context, dir flow.Direction) {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	s := h.dataStream
 	h.dataStream = nil
 	h.skip = h.padding
@@ -334,7 +334,7 @@ func (p *Parser) endSide(c *proto.Context, dir flow.Direction, s *stream, comple
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	switch {
 	// A gap within skipped bytes, or within the content of a DATA frame, leaves the framing intact.
 	case int64(h.skip) >= n && h.dataStream == nil && h.dataLeft == 0:
@@ -366,7 +366,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 	h.blockStream = nil
 	h.fields = nil
 	h.prefaceDone = true
-	h.lost = true
+	h.framingLost = true
 	p.resetTable(dir)
 	return proto.Continue
 }
@@ -376,7 +376,7 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, _ []byte) {
 	if p.upgradeTx != nil {
 		p.adoptUpgradeRequest(c)
 	}
-	for _, id := range append([]uint32(nil), p.order...) {
+	for _, id := range append([]uint32(nil), p.streamOrder...) {
 		if s := p.streams[id]; s != nil {
 			p.endSide(c, dir, s, false)
 		}

@@ -22,23 +22,23 @@ func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream
 	t.Request.ContentLength = -1
 	t.Response.ContentLength = -1
 	c.Begin(t)
-	if len(p.order) >= streamsMax {
+	if len(p.streamOrder) >= streamsMax {
 		t.Anomaly("too_many_streams")
 		// Free a slot by ending both sides of the oldest stream as incomplete.
-		oldest := p.streams[p.order[0]]
+		oldest := p.streams[p.streamOrder[0]]
 		p.endSide(c, flow.ToServer, oldest, false)
 		p.endSide(c, flow.ToClient, oldest, false)
 	}
 	p.streams[id] = s
-	p.order = append(p.order, id)
+	p.streamOrder = append(p.streamOrder, id)
 	clientOpensID := id%2 == 1
 	sentByClient := dir == flow.ToServer
 	senderOwnsID := clientOpensID == sentByClient
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	switch {
 	case id > h.highestStreamID:
 		h.highestStreamID = id
-	case senderOwnsID && !h.lost:
+	case senderOwnsID && !h.framingLost:
 		// The sender has gone back to a lower ID. This is not reported while the parser is resynchronizing after a
 		// gap in the capture, because frames were missed.
 		t.Anomaly("stream_id_reuse")
@@ -49,11 +49,11 @@ func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream
 // removeStream removes a stream from the open streams.
 func (p *Parser) removeStream(id uint32) {
 	delete(p.streams, id)
-	if i := slices.Index(p.order, id); i >= 0 {
-		p.order = slices.Delete(p.order, i, i+1)
+	if i := slices.Index(p.streamOrder, id); i >= 0 {
+		p.streamOrder = slices.Delete(p.streamOrder, i, i+1)
 	}
-	for dir := range p.half {
-		h := &p.half[dir]
+	for dir := range p.dirs {
+		h := &p.dirs[dir]
 		if h.dataStream != nil && h.dataStream.tx.Stream == id {
 			h.dataStream = nil // skip the rest of its frame
 			h.skip += h.dataLeft + h.padding
@@ -70,8 +70,8 @@ func (p *Parser) Forget(tx proto.Transaction) bool {
 	if !ok {
 		return true // a DNS message
 	}
-	for dir := range p.half {
-		h := &p.half[dir]
+	for dir := range p.dirs {
+		h := &p.dirs[dir]
 		readingData := h.dataStream != nil && h.dataStream.tx == t
 		readingHeaders := h.blockStream != nil && h.blockStream.tx == t
 		if readingData || readingHeaders {
@@ -90,9 +90,9 @@ func (p *Parser) Forget(tx proto.Transaction) bool {
 // adoptUpgradeRequest turns the HTTP/1 upgrade request into stream 1 (RFC 7540 3.2), with its header fields as sent,
 // and its settings into a connection-level frame.
 func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
-	from := p.upgradeTx
+	upgrade := p.upgradeTx
 	p.upgradeTx = nil
-	r := &from.Request
+	r := &upgrade.Request
 	if v := r.Get("http2-settings"); v != nil {
 		t := p.beginConnectionTx(c, flow.ToServer)
 		b, err := base64.RawURLEncoding.DecodeString(string(bytes.TrimRight(v, "=")))
@@ -124,7 +124,7 @@ func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
 // handleFrame handles any frame other than a stream's DATA. b is the payload, whose length and layout for each frame
 // type are those of RFC 9113 6.
 func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags byte, id uint32, b []byte) {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	// Only a CONTINUATION of the same stream may follow an unfinished header block. A pushed block belongs to the
 	// promised stream, so its ID is not compared.
 	continuesBlock := kind == FrameContinuation && h.blockStream != nil && (h.pushed || id == h.blockStream.tx.Stream)
@@ -148,17 +148,17 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 		p.handleConnectionFrame(c, dir, kind, b)
 		return
 	}
-	highest := h.highestStreamID
+	previousHighestID := h.highestStreamID
 	s := p.stream(c, dir, id)
 	t := s.tx
 	f := &t.Frames[dir]
 	f.recordType(kind)
 	switch kind {
 	case FrameHeaders, FramePush:
-		p.headers(c, dir, s, kind, flags, b)
+		p.readHeadersFrame(c, dir, s, kind, flags, b)
 		return
 	case FramePriority:
-		h.highestStreamID = highest // PRIORITY may name a stream that opens later, or never
+		h.highestStreamID = previousHighestID // PRIORITY may name a stream that opens later, or never
 		if len(b) == 5 {
 			f.Priorities = appendBounded(f.Priorities, b[4]) // the weight
 		} else {
@@ -212,7 +212,7 @@ func (p *Parser) handleConnectionFrame(c *proto.Context, dir flow.Direction, kin
 		f.recordSettings(b)
 		for _, s := range f.Settings {
 			if s.ID == 1 { // SETTINGS_HEADER_TABLE_SIZE limits the table of the other direction
-				p.half[dir.Other()].table.SetAllowedMaxDynamicTableSize(min(s.Value, tableBytesMax))
+				p.dirs[dir.Other()].table.SetAllowedMaxDynamicTableSize(min(s.Value, tableBytesMax))
 			}
 		}
 	case FramePing:
