@@ -11,7 +11,8 @@ import (
 	"fengsui/capture/proto/http"
 )
 
-// resetTable creates an empty HPACK table for a direction.
+// resetTable creates an empty HPACK table for a direction, with the protocol's default size of 4096 bytes. p.half holds
+// the parser's state for each direction.
 func (p *Parser) resetTable(dir flow.Direction) {
 	half := &p.dirs[dir]
 	half.table = hpack.NewDecoder(4096, func(f hpack.HeaderField) { half.addField(f) })
@@ -19,7 +20,7 @@ func (p *Parser) resetTable(dir flow.Direction) {
 	half.table.SetMaxStringLength(stringBytesMax)
 }
 
-// addField takes one field of the block being read.
+// addField records one decoded field of the header block being read. It drops the fields beyond the limits.
 func (h *halfState) addField(f hpack.HeaderField) {
 	// HPACK counts 32 bytes of overhead for each field (RFC 7541 4.1).
 	h.blockSize += len(f.Name) + len(f.Value) + 32
@@ -29,10 +30,12 @@ func (h *halfState) addField(f hpack.HeaderField) {
 	h.fields = append(h.fields, http.Header{Name: []byte(f.Name), Value: []byte(f.Value)})
 }
 
-// readHeadersFrame reads HEADERS and PUSH_PROMISE (RFC 9113 6.2, 6.6).
+// readHeadersFrame reads the payload b of a HEADERS or PUSH_PROMISE frame (RFC 9113 6.2, 6.6). Touch marks a side of a
+// transaction as changed, so that it is inspected again.
 func (p *Parser) readHeadersFrame(c *proto.Context, dir flow.Direction, s *stream, kind, flags byte, b []byte) {
 	half := &p.dirs[dir]
 	t := s.tx
+	// The first byte gives the length of the padding at the end.
 	if flags&flagPadded != 0 {
 		if len(b) < 1 || int(b[0]) > len(b)-1 {
 			t.Anomaly("invalid_frame_data")
@@ -53,6 +56,7 @@ func (p *Parser) readHeadersFrame(c *proto.Context, dir flow.Direction, s *strea
 		// The top bit of a stream ID is reserved.
 		promised := be32(b) &^ (1 << 31)
 		b = b[4:]
+		// Only a server may push, and not on stream 0. Attribute an invalid promise to the frame's own stream.
 		if promised == 0 || dir == flow.ToServer {
 			t.Anomaly("invalid_frame_data")
 			promised = t.Stream
@@ -60,6 +64,7 @@ func (p *Parser) readHeadersFrame(c *proto.Context, dir flow.Direction, s *strea
 		t.Touch(dir)
 		half.blockStream = p.stream(c, dir, promised)
 		half.pushed = true
+		// A promised request has no body, so its headers end its side.
 		half.headersEndStream = true
 		half.blockStream.tx.Frames[dir].recordType(kind)
 	case flags&flagPriority != 0:
@@ -67,6 +72,7 @@ func (p *Parser) readHeadersFrame(c *proto.Context, dir flow.Direction, s *strea
 			t.Anomaly("invalid_frame_length")
 			return
 		}
+		// The priority is a 4-byte stream dependency and a 1-byte weight. Only the weight is recorded.
 		t.Frames[dir].Priorities = appendBounded(t.Frames[dir].Priorities, b[4])
 		b = b[5:]
 	}
@@ -120,6 +126,7 @@ func (f *Frames) recordSizeUpdates(b []byte) {
 		// An update is the bits 001 followed by an integer with a 5-bit prefix (RFC 7541 5.1).
 		n, shift := uint64(b[0]&0x1f), 0
 		b = b[1:]
+		// If the prefix is all ones, the integer continues with seven bits in each following byte.
 		if n == 0x1f {
 			for {
 				if len(b) == 0 || shift > 56 {
@@ -176,6 +183,8 @@ func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
 	}
 }
 
+// setFields stores the headers of a request or response. It also prepares to decode the body if that is a DNS over
+// HTTPS message.
 func (p *Parser) setFields(st *stream, side flow.Direction, fields []http.Header) {
 	t := st.tx
 	if side == flow.ToServer && hasHostMismatch(fields) {
@@ -186,7 +195,7 @@ func (p *Parser) setFields(st *stream, side flow.Direction, fields []http.Header
 	st.dns[side] = nil
 	switch {
 	case side == flow.ToClient && t.Response.Status >= 100 && t.Response.Status < 200:
-		st.headersSeen[side] = false // the final response comes under the same stream
+		st.headersSeen[side] = false // a 1xx response is interim, and the final one follows on the same stream
 		t.Advance(side, http.InHeaders)
 		return
 	case side == flow.ToServer:

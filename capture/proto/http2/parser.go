@@ -25,29 +25,32 @@ const (
 	flagPriority   = 0x20
 )
 
-// halfState is the parser's state for one direction.
+// halfState is the parser's state for one direction of the connection. The part of a stream that travels in one
+// direction, its request or its response, is called a side.
 type halfState struct {
 	prefaceDone bool // the preface has been consumed or is not expected
 	skip        int  // bytes to pass over
 
-	// The DATA frame being read.
+	// The DATA frame being read. dataStream is nil if there is none, or if its stream was removed in mid-frame. The
+	// remaining content is then discarded.
 	dataStream     *stream
 	dataLeft       int // content bytes still to come
 	padding        int
-	dataEndsStream bool // it ends its side of the stream
+	dataEndsStream bool // the frame has END_STREAM
 
-	// The header block being read.
+	// The header block being read. A block is the compressed header list in a HEADERS or PUSH_PROMISE frame and the
+	// CONTINUATION frames that follow it.
 	table            *hpack.Decoder
 	fields           []http.Header
 	blockSize        int
 	blockOpen        bool // CONTINUATION frames are expected
 	blockStream      *stream
 	pushed           bool // the block is of PUSH_PROMISE
-	headersEndStream bool // its HEADERS frame ends the side
+	headersEndStream bool // the block's HEADERS frame has END_STREAM
 	blockFailed      bool
 	atBlockStart     bool // no byte of the block was read
 
-	// framingLost is set after a gap, until a plausible frame header is found.
+	// framingLost is set after a gap in the captured bytes, until a plausible frame header is found.
 	framingLost     bool
 	highestStreamID uint32 // highest stream ID opened
 }
@@ -99,7 +102,8 @@ func newParser(kit *http.Kit) *Parser {
 	return p
 }
 
-// FrameNames lists the names of the frames that the parser marks. It must not be modified.
+// FrameNames lists the names under which rules can inspect a frame: "pdu" is the whole frame, "hdr" its header, and
+// "data" its payload. It must not be modified.
 var FrameNames = []string{"pdu", "hdr", "data"}
 
 // Data implements proto.Parser.
@@ -118,7 +122,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return consumed, proto.Continue
 }
 
-// step consumes the preface, a frame, or the available part of a DATA frame. Zero means that more input is needed.
+// step consumes the preface, a frame, or the available part of a DATA frame. It returns the number of bytes consumed,
+// which is 0 if more input is needed.
 func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	h := &p.dirs[dir]
 	switch {
@@ -191,6 +196,7 @@ func (p *Parser) connectionAnomaly(c *proto.Context, dir flow.Direction, name st
 // beginConnectionTx begins the transaction for a connection-level frame. It is complete at once in both directions.
 func (p *Parser) beginConnectionTx(c *proto.Context, dir flow.Direction) *Transaction {
 	t := &Transaction{}
+	// A length of -1 means that none was declared.
 	t.Request.ContentLength = -1
 	t.Response.ContentLength = -1
 	c.Begin(t)
@@ -271,7 +277,7 @@ func (p *Parser) beginData(
 	return consumed, proto.Continue
 }
 
-// readData takes content of a DATA frame.
+// readData consumes the available content of the current DATA frame, and returns the number of bytes consumed.
 func (p *Parser) readData(c *proto.Context, dir flow.Direction, b []byte) int {
 	h := &p.dirs[dir]
 	n := min(h.dataLeft, len(b))
@@ -327,6 +333,7 @@ func (p *Parser) endSide(c *proto.Context, dir flow.Direction, s *stream, comple
 	t.Side(dir).Body.Done = true
 	t.Advance(dir, http.Done)
 	c.Flush[dir] = true
+	// The stream is finished once both sides have ended.
 	if t.Complete(dir.Other()) {
 		p.removeStream(t.Stream)
 	}
@@ -376,6 +383,7 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, _ []byte) {
 	if p.upgradeTx != nil {
 		p.adoptUpgradeRequest(c)
 	}
+	// Iterate over a copy, because endSide may remove streams.
 	for _, id := range append([]uint32(nil), p.streamOrder...) {
 		if s := p.streams[id]; s != nil {
 			p.endSide(c, dir, s, false)

@@ -19,6 +19,7 @@ func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream
 	}
 	s := &stream{tx: &Transaction{Stream: id}}
 	t := s.tx
+	// The content lengths are not known yet.
 	t.Request.ContentLength = -1
 	t.Response.ContentLength = -1
 	c.Begin(t)
@@ -55,7 +56,7 @@ func (p *Parser) removeStream(id uint32) {
 	for dir := range p.dirs {
 		h := &p.dirs[dir]
 		if h.dataStream != nil && h.dataStream.tx.Stream == id {
-			h.dataStream = nil // skip the rest of its frame
+			h.dataStream = nil // skip the rest of the DATA frame that is being read
 			h.skip += h.dataLeft + h.padding
 			h.dataLeft = 0
 			h.padding = 0
@@ -68,7 +69,7 @@ func (p *Parser) removeStream(id uint32) {
 func (p *Parser) Forget(tx proto.Transaction) bool {
 	t, ok := tx.(*Transaction)
 	if !ok {
-		return true // a DNS message
+		return true // a DNS over HTTPS message, which has no stream of its own
 	}
 	for dir := range p.dirs {
 		h := &p.dirs[dir]
@@ -96,6 +97,7 @@ func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
 	if v := r.Get("http2-settings"); v != nil {
 		t := p.beginConnectionTx(c, flow.ToServer)
 		b, err := base64.RawURLEncoding.DecodeString(string(bytes.TrimRight(v, "=")))
+		// Each setting has six bytes.
 		if err != nil || len(b)%6 != 0 {
 			t.Anomaly("invalid_http1_settings")
 		}
@@ -125,8 +127,10 @@ func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
 // type are those of RFC 9113 6.
 func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags byte, id uint32, b []byte) {
 	h := &p.dirs[dir]
-	// Only a CONTINUATION of the same stream may follow an unfinished header block. A pushed block belongs to the
-	// promised stream, so its ID is not compared.
+	// A header block is a set of compressed headers. It begins in a HEADERS or PUSH_PROMISE frame, and may go on in
+	// CONTINUATION frames. While a block is unfinished, only a CONTINUATION of the same stream may follow. The block of
+	// a PUSH_PROMISE (h.pushed) is stored with the promised stream, whose ID differs from that of the frames, so the
+	// IDs are not compared then.
 	continuesBlock := kind == FrameContinuation && h.blockStream != nil && (h.pushed || id == h.blockStream.tx.Stream)
 	if h.blockOpen && !continuesBlock {
 		h.blockStream.tx.Anomaly("invalid_frame_header")
@@ -158,7 +162,7 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 		p.readHeadersFrame(c, dir, s, kind, flags, b)
 		return
 	case FramePriority:
-		h.highestStreamID = previousHighestID // PRIORITY may name a stream that opens later, or never
+		h.highestStreamID = previousHighestID // undo any increase by p.stream: PRIORITY may name a stream that opens later, or never
 		if len(b) == 5 {
 			f.Priorities = appendBounded(f.Priorities, b[4]) // the weight
 		} else {
@@ -192,6 +196,8 @@ func be32(b []byte) uint32 {
 	return uint32(b[0])<<24 | uint32(b[1])<<16 | uint32(b[2])<<8 | uint32(b[3])
 }
 
+// streamOrConnectionTx returns the transaction of an open stream, and marks it as changed. If the stream is not open,
+// it begins a connection-level transaction instead.
 func (p *Parser) streamOrConnectionTx(c *proto.Context, dir flow.Direction, id uint32) *Transaction {
 	if s := p.streams[id]; s != nil {
 		s.tx.Touch(dir)
