@@ -118,8 +118,8 @@ func (t *Transaction) addSAFields(e *event.Event) {
 	}
 	var offered []string
 	for _, p := range t.Proposals {
-		for _, list := range p.Transforms {
-			for _, a := range list {
+		for _, attributes := range p.Transforms {
+			for _, a := range attributes {
 				if len(offered) < transformsMax {
 					offered = append(offered, a.Name+":"+strconv.FormatUint(uint64(a.Value), 10))
 				}

@@ -223,29 +223,29 @@ func (m *Message) parseProposals(b []byte) bool {
 	r := wire.NewReader(b)
 	for r.Len() > 0 && len(m.Proposals) < proposalsMax {
 		r.Skip(2)
-		in := wire.NewReader(r.Bytes(int(r.BE16()) - 4))
-		p := Proposal{Number: in.U8(), Protocol: in.U8()}
-		spiSize, count := in.U8(), in.U8()
-		in.Skip(int(spiSize))
-		if r.Short() || in.Short() {
+		proposalReader := wire.NewReader(r.Bytes(int(r.BE16()) - 4))
+		p := Proposal{Number: proposalReader.U8(), Protocol: proposalReader.U8()}
+		spiSize, declaredTransforms := proposalReader.U8(), proposalReader.U8()
+		proposalReader.Skip(int(spiSize))
+		if r.Short() || proposalReader.Short() {
 			return false
 		}
-		for in.Len() > 0 && m.numTransforms < transformsMax {
-			in.Skip(2)
-			body := in.Bytes(int(in.BE16()) - 4)
-			if in.Short() {
+		for proposalReader.Len() > 0 && m.numTransforms < transformsMax {
+			proposalReader.Skip(2)
+			body := proposalReader.Bytes(int(proposalReader.BE16()) - 4)
+			if proposalReader.Short() {
 				return false
 			}
-			t, ok := m.parseTransform(body)
+			attributes, ok := m.parseTransform(body)
 			if !ok {
 				return false
 			}
-			p.Transforms = append(p.Transforms, t)
+			p.Transforms = append(p.Transforms, attributes)
 			m.numTransforms++
 		}
 		// The known protocols are ISAKMP, AH, ESP and IPComp (4).
 		m.protocolsKnown = m.protocolsKnown && p.Protocol >= protoISAKMP && p.Protocol <= 4
-		m.proposalsValid = m.proposalsValid && count > 0 && int(count) == len(p.Transforms)
+		m.proposalsValid = m.proposalsValid && declaredTransforms > 0 && int(declaredTransforms) == len(p.Transforms)
 		m.Proposals = append(m.Proposals, p)
 	}
 	return true
