@@ -41,15 +41,16 @@ var payloadNames = map[uint8]string{
 
 func hexSPI(n uint64) string { return fmt.Sprintf("%016x", n) }
 
-// InitiatorSPI returns the initiator's index as 16 hexadecimal digits.
+// InitiatorSPI returns the initiator's security parameter index as 16 hexadecimal digits.
 func (t *Transaction) InitiatorSPI() string { return hexSPI(t.InitSPI) }
 
-// ResponderSPI returns the responder's index as 16 hexadecimal digits.
+// ResponderSPI returns the responder's security parameter index as 16 hexadecimal digits.
 func (t *Transaction) ResponderSPI() string { return hexSPI(t.RespSPI) }
 
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
+	// Major is the IKE version. It is 0 if the message has no valid header, and there is then nothing to report.
 	if t.Major == 0 {
 		return
 	}
@@ -63,7 +64,7 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 	e.Uint(event.IKEExchangeTypeNumber, uint64(t.Exchange))
 	e.Uint(event.IKEMessageID, uint64(t.MessageID))
-	// Only is the direction in which the message was sent.
+	// A transaction is a single message, and t.Only is the direction in which it was sent.
 	if t.Only == flow.ToServer {
 		e.Str(event.IKERole, "initiator")
 	} else {
@@ -95,6 +96,7 @@ func (t *Transaction) Event(e *event.Event) {
 // addSAFields adds the security association to e: the attributes that the responder chose, or those that the initiator
 // offered.
 func (t *Transaction) addSAFields(e *event.Event) {
+	// Chosen is empty unless the message is from the responder.
 	for _, a := range t.Chosen() {
 		switch a.Name {
 		case "alg_enc":
@@ -113,6 +115,7 @@ func (t *Transaction) addSAFields(e *event.Event) {
 			e.Uint(event.IKESaLifeDuration, uint64(a.Value))
 		}
 	}
+	// The offered attributes are listed only for a message from the initiator.
 	if t.Only == flow.ToClient {
 		return
 	}

@@ -20,7 +20,8 @@ const (
 	protoESP      = 3
 )
 
-// Payload types of version 1 (RFC 2408 3.1) and version 2 (RFC 7296 3.2), paired by content.
+// Payload types of version 1 (RFC 2408 3.1) and version 2 (RFC 7296 3.2). A payload that exists in both versions has
+// both of its numbers on one line.
 const (
 	v1SA, v2SA         = 1, 33
 	v1Key, v2Key       = 4, 34
@@ -84,7 +85,7 @@ type Message struct {
 	Vendors        [][]byte
 	Notify         []uint16
 	protocolsKnown bool // every proposal's protocol is one we know
-	proposalsValid bool // every proposal has transforms
+	proposalsValid bool // every proposal has as many transforms as it declares, and at least one
 	numTransforms  int
 }
 
@@ -168,9 +169,12 @@ func (m *Message) parse(b []byte) bool {
 	return true
 }
 
-// parsePayload reads the body of one payload, and reports whether it is well formed. wire.Keep returns a copy of
-// limited length; nonceMax also serves as the limit for identities and vendor IDs. The key of version 2 and the
-// identities follow a 4-byte header, which is skipped.
+// parsePayload reads the body of one payload, and reports whether it is well formed.
+//
+// wire.Keep returns a copy of limited length. nonceMax also serves as the limit for identities and vendor IDs.
+//
+// The key of version 2 and the identities follow a 4-byte header, which is skipped. Of a notification, only the message
+// type is kept. It is at offset 6 in version 1, and at offset 2 in version 2.
 func (m *Message) parsePayload(kind uint8, b []byte) bool {
 	isV2 := m.Major == 2
 	switch {
@@ -251,7 +255,10 @@ func (m *Message) parseProposals(b []byte) bool {
 	return true
 }
 
-// parseTransform parses the part of a transform that follows its generic header.
+// parseTransform parses the part of a transform that follows its generic header. That part has four fixed bytes and
+// then a list of attributes. In version 2, the fixed bytes hold the transform's type and ID, which become the first
+// attribute of the result. In version 1, they are skipped. Attributes that have no name in the rule language are left
+// out.
 func (m *Message) parseTransform(b []byte) (list []Attribute, ok bool) {
 	r := wire.NewReader(b)
 	if m.Major == 2 {

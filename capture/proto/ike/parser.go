@@ -42,7 +42,7 @@ func (t *Transaction) Complete(flow.Direction) bool { return true }
 // Chosen returns the attributes of the proposal that the responder chose. It returns nil if the message is from the
 // initiator or has no proposal.
 func (t *Transaction) Chosen() []Attribute {
-	// Only is the direction in which the message was sent.
+	// Only is the direction in which the message was sent. The responder is the flow's server, so it sends ToClient.
 	if t.Only != flow.ToClient || len(t.Proposals) == 0 {
 		return nil
 	}
@@ -69,10 +69,11 @@ func (t *Transaction) checkProposals() {
 		t.Anomaly("multiple_server_proposal")
 	}
 	for _, p := range t.Proposals {
+		// AH authenticates but does not encrypt. In IKEv1, it is reported only if the responder chose it.
 		if p.Protocol == protoAH && (fromResponder || t.Major == 2) {
 			t.Anomaly("no_encryption")
 		}
-		if t.Major == 2 && len(p.Transforms) > 0 { // as in the reference engine, these events apply only to version 2
+		if t.Major == 2 && len(p.Transforms) > 0 { // as in Suricata, the weak_crypto events apply only to IKEv2
 			t.checkProposal(p)
 		}
 	}
@@ -110,7 +111,7 @@ func isAEAD(cipher uint32) bool {
 func (t *Transaction) checkTransform(a Attribute) {
 	switch a.Name {
 	case "alg_enc":
-		if (a.Value >= 1 && a.Value <= 9) || a.Value == 11 { // 64-bit blocks, NULL
+		if (a.Value >= 1 && a.Value <= 9) || a.Value == 11 { // 1–9 are ciphers with 64-bit blocks, and 11 is NULL
 			t.Anomaly("weak_crypto_enc")
 		}
 	case "alg_prf":
@@ -118,7 +119,7 @@ func (t *Transaction) checkTransform(a Attribute) {
 			t.Anomaly("weak_crypto_prf")
 		}
 	case "alg_auth":
-		if a.Value >= 1 && a.Value <= 7 && a.Value != 5 { // MD5, SHA-1 of 96 and 160 bits, DES, KPDK
+		if a.Value >= 1 && a.Value <= 7 && a.Value != 5 { // 1–4, 6 and 7 are based on MD5, SHA-1, DES or KPDK; 5 is AES-XCBC, which is not weak
 			t.Anomaly("weak_crypto_auth")
 		}
 	case "alg_dh":
@@ -131,7 +132,7 @@ func (t *Transaction) checkDHGroup(n uint32) {
 	switch n {
 	case 0:
 		t.Anomaly("weak_crypto_nodh")
-	case 1, 2, 5, 22: // 768, 1024, 1536 bits; 1024 with a small subgroup
+	case 1, 2, 5, 22: // groups 1, 2 and 5 have 768, 1024 and 1536 bits; group 22 has 1024 bits and a small subgroup
 		t.Anomaly("weak_crypto_dh")
 	}
 }
@@ -157,7 +158,8 @@ type Parser struct{}
 
 var _ proto.Parser = Parser{}
 
-// New makes a parser.
+// New returns a parser. Its argument, whether the flow consists of datagrams, is unused because IKE is recognised only
+// in datagrams.
 func New(bool) proto.Parser { return Parser{} }
 
 // Data implements proto.Parser.
@@ -168,6 +170,7 @@ func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.V
 		return n, proto.Continue // without the marker, a datagram on port 4500 is ESP or a keep-alive
 	}
 	t := &Transaction{}
+	// The transaction is a single message, so it has only this direction.
 	t.OneSide = true
 	t.Only = dir
 	if !t.parse(message) {
@@ -176,6 +179,7 @@ func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.V
 	}
 	t.checkProposals()
 	c.Begin(t)
+	// Touch marks the direction as changed, so that the message is inspected.
 	t.Touch(dir)
 	return n, proto.Continue
 }
