@@ -13,20 +13,20 @@ import (
 )
 
 const (
-	lineBytesMax    = 8 << 10
-	lineKeptMax     = 1024
-	requestsMax     = 64
-	responsesMax    = 256
-	waitingMax      = 128
-	mailsMax        = 32
-	filesMax        = 100
-	bodyKeptMax     = 16 << 10
-	tagBytesMax     = 64
-	userNameMax     = 256
-	mailboxMax      = 512
-	shortLiteralMax = 512 // longest literal (a {n} marker followed by n raw bytes) that is kept in a command
-	commandMax      = 32
-	sizeDigitsMax   = 10
+	lineBytesMax           = 8 << 10
+	storedLineBytesMax     = 1024
+	requestLinesMax        = 64
+	responseLinesMax       = 256
+	waitingTransactionsMax = 128
+	mailsMax               = 32
+	filesMax               = 100
+	storedBodyBytesMax     = 16 << 10
+	tagBytesMax            = 64
+	userNameBytesMax       = 256
+	mailboxBytesMax        = 512
+	shortLiteralMax        = 512 // longest literal (a {n} marker followed by n raw bytes) that is kept in a command
+	commandBytesMax        = 32
+	sizeDigitsMax          = 10
 )
 
 // directionState is the parser's state for one direction.
@@ -75,14 +75,14 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	first, _, complete := bytes.Cut(p.Data, []byte{'\n'})
 	if !complete {
-		if len(p.Data) > tagBytesMax+commandMax {
+		if len(p.Data) > tagBytesMax+commandBytesMax {
 			return proto.No
 		}
 		return proto.Maybe
 	}
 	_, rest := line.Word(bytes.TrimRight(first, "\r"))
 	word, _ := line.Word(rest)
-	switch string(line.Fold(word, commandMax)) {
+	switch string(line.Fold(word, commandBytesMax)) {
 	case "CAPABILITY", "LOGIN", "AUTHENTICATE", "STARTTLS", "ID", "NOOP", "LOGOUT":
 		return proto.Yes
 	}
@@ -148,21 +148,21 @@ func (p *Parser) parseRequest(b []byte) {
 	before, literalLen := literalSize(b)
 	switch t := p.currentCommand; {
 	case state.afterLiteral && t != nil: // continues the command after a literal
-		state.text = append(state.text, b[:min(len(b), lineKeptMax)]...)
+		state.text = append(state.text, b[:min(len(b), storedLineBytesMax)]...)
 	// The line answers a SASL challenge of the AUTHENTICATE command in progress.
 	case t != nil && t.sasl && !t.Complete(flow.ToClient):
-		t.keepRequest(b)
+		t.storeRequestLine(b)
 		p.parseSASLResponse(t, b)
 		t.markBegun(flow.ToServer)
 		return
 	case t != nil && string(t.Command) == "IDLE" && bytes.EqualFold(b, []byte("DONE")):
-		t.keepRequest(b)
+		t.storeRequestLine(b)
 		t.markBegun(flow.ToServer)
 		return
 	case len(b) == 0:
 		return
 	default:
-		state.text = append(state.text[:0], b[:min(len(b), lineKeptMax)]...)
+		state.text = append(state.text[:0], b[:min(len(b), storedLineBytesMax)]...)
 		p.beginCommand(b)
 	}
 	t := p.currentCommand
@@ -179,16 +179,16 @@ func (p *Parser) parseRequest(b []byte) {
 		}
 	}
 	if !state.afterLiteral {
-		t.keepRequest(state.text)
+		t.storeRequestLine(state.text)
 		p.parseArguments(t, state.text)
 	}
 	t.markBegun(flow.ToServer)
 }
 
-// keepRequest stores a line from the client.
-func (t *Transaction) keepRequest(b []byte) {
-	if len(t.Requests) < requestsMax {
-		b, _ = line.Clip(b, lineKeptMax)
+// storeRequestLine stores a line from the client.
+func (t *Transaction) storeRequestLine(b []byte) {
+	if len(t.Requests) < requestLinesMax {
+		b, _ = line.Clip(b, storedLineBytesMax)
 		t.Requests = append(t.Requests, b)
 	}
 }
@@ -200,10 +200,10 @@ func (p *Parser) beginCommand(b []byte) {
 	word, rest := line.Word(rest)
 	t.Tag, _ = line.Clip(tag, tagBytesMax)
 	// Fold returns the word in upper case, or nil if it is longer than the limit.
-	t.Command = line.Fold(word, commandMax)
+	t.Command = line.Fold(word, commandBytesMax)
 	if string(t.Command) == "UID" {
 		word, _ = line.Word(rest)
-		t.Command = append(append(t.Command, ' '), line.Fold(word, commandMax)...)
+		t.Command = append(append(t.Command, ' '), line.Fold(word, commandBytesMax)...)
 	}
 	p.ctx.Begin(t)
 	if len(t.Command) == 0 || len(tag) == 0 {
@@ -212,7 +212,7 @@ func (p *Parser) beginCommand(b []byte) {
 	}
 	t.sasl = string(t.Command) == "AUTHENTICATE"
 	p.currentCommand = t
-	if len(p.waiting) >= waitingMax {
+	if len(p.waiting) >= waitingTransactionsMax {
 		t.Anomaly("too_many_transactions")
 		p.waiting[0].finish()
 		p.waiting = p.waiting[:copy(p.waiting, p.waiting[1:])]
@@ -249,7 +249,7 @@ func (p *Parser) parseArguments(t *Transaction, b []byte) {
 	switch string(t.Command) {
 	case "LOGIN":
 		user, _ := cutAString(rest)
-		p.user, _ = line.Clip(user, userNameMax)
+		p.user, _ = line.Clip(user, userNameBytesMax)
 		t.User = p.user
 	case "AUTHENTICATE":
 		if _, initial := line.Word(rest); len(initial) > 0 {
@@ -257,7 +257,7 @@ func (p *Parser) parseArguments(t *Transaction, b []byte) {
 		}
 	case "SELECT", "EXAMINE", "APPEND":
 		box, _ := cutAString(rest)
-		t.Mailbox, _ = line.Clip(box, mailboxMax)
+		t.Mailbox, _ = line.Clip(box, mailboxBytesMax)
 	}
 }
 
@@ -276,7 +276,7 @@ func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 		_, rest := line.Word(t.Requests[0])
 		_, rest = line.Word(rest)
 		word, _ := line.Word(rest)
-		mechanism = string(line.Fold(word, commandMax))
+		mechanism = string(line.Fold(word, commandBytesMax))
 	}
 	switch mechanism {
 	case "PLAIN":
@@ -296,7 +296,7 @@ func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 		}
 	}
 	if len(name) > 0 {
-		p.user, _ = line.Clip(name, userNameMax)
+		p.user, _ = line.Clip(name, userNameBytesMax)
 		t.User = p.user
 	}
 }
@@ -321,7 +321,7 @@ func (p *Parser) newMail(t *Transaction, dir flow.Direction) *mime.Reader {
 				t.Anomaly("too_many_headers")
 			}
 		},
-		KeepBody: bodyKeptMax,
+		KeepBody: storedBodyBytesMax,
 	})
 	t.Mails[dir] = append(t.Mails[dir], r.Mail())
 	return r
@@ -343,7 +343,7 @@ func (p *Parser) consumeLiteral(dir flow.Direction, b []byte) {
 			state.mail = nil
 		}
 	case dir == flow.ToServer:
-		if len(state.text) < lineKeptMax {
+		if len(state.text) < storedLineBytesMax {
 			// The literal is stored as a quoted string, so replace its own double quotes with single ones.
 			state.text = append(state.text, bytes.ReplaceAll(b, []byte{'"'}, []byte{'\''})...)
 			if state.literalLeft == 0 {

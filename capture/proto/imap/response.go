@@ -11,12 +11,12 @@ import (
 // parseResponse parses a line from the server.
 func (p *Parser) parseResponse(b []byte) proto.Verdict {
 	state := &p.dirs[flow.ToClient]
-	before, n := literalSize(b)
+	beforeLiteral, literalLen := literalSize(b)
 	if state.afterLiteral && p.currentResponse != nil { // continues the response after a literal
 		t := p.currentResponse
 		t.keepResponse(b)
 		t.Touch(flow.ToClient)
-		p.expectLiteral(t, before, n)
+		p.expectLiteral(t, beforeLiteral, literalLen)
 		return proto.Continue
 	}
 	word, rest := line.Word(b)
@@ -33,7 +33,7 @@ func (p *Parser) parseResponse(b []byte) proto.Verdict {
 	t.keepResponse(b)
 	t.markBegun(flow.ToClient)
 	p.currentResponse = t
-	p.expectLiteral(t, before, n)
+	p.expectLiteral(t, beforeLiteral, literalLen)
 	// A response that belongs to no command ends here, unless a literal follows.
 	if t.Command == nil && !state.afterLiteral {
 		t.finish()
@@ -43,8 +43,8 @@ func (p *Parser) parseResponse(b []byte) proto.Verdict {
 
 // keepResponse stores a line from the server.
 func (t *Transaction) keepResponse(b []byte) {
-	if len(t.Responses) < responsesMax {
-		b, _ = line.Clip(b, lineKeptMax)
+	if len(t.Responses) < responseLinesMax {
+		b, _ = line.Clip(b, storedLineBytesMax)
 		t.Responses = append(t.Responses, b)
 	}
 }
@@ -63,17 +63,17 @@ func (p *Parser) untaggedTransaction() *Transaction {
 // expectLiteral prepares for the literal of n bytes that a line announces; n is -1 if it announces none. before is the
 // text in front of the announcement. A response that belongs to no command, such as the greeting, ends with its first
 // line that announces no literal.
-func (p *Parser) expectLiteral(t *Transaction, before []byte, n int64) {
+func (p *Parser) expectLiteral(t *Transaction, beforeLiteral []byte, literalLen int64) {
 	state := &p.dirs[flow.ToClient]
-	state.afterLiteral = n >= 0
-	if n <= 0 {
+	state.afterLiteral = literalLen >= 0
+	if literalLen <= 0 {
 		if t.Command == nil && !state.afterLiteral {
 			t.finish()
 		}
 		return
 	}
-	state.literalLeft = n
-	if isMail(before) {
+	state.literalLeft = literalLen
+	if isMail(beforeLiteral) {
 		state.mail = p.newMail(t, flow.ToClient)
 	}
 }
@@ -87,7 +87,7 @@ func isMail(b []byte) bool {
 		}
 		b = b[:i]
 	}
-	upper := bytes.ToUpper(b[max(len(b)-lineKeptMax, 0):])
+	upper := bytes.ToUpper(b[max(len(b)-storedLineBytesMax, 0):])
 	if bytes.HasSuffix(upper, []byte("RFC822")) || bytes.HasSuffix(upper, []byte("RFC822.HEADER")) {
 		return true
 	}
@@ -109,17 +109,17 @@ func isMail(b []byte) bool {
 
 // parseTagged parses the tagged response that ends a command. b is the whole line, and rest is the text after the tag.
 func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
-	at := -1
+	waitingIndex := -1
 	for i, t := range p.waiting {
 		if bytes.Equal(t.Tag, tag) {
-			at = i
+			waitingIndex = i
 			break
 		}
 	}
-	status, _ := line.Word(rest)
+	rawStatus, _ := line.Word(rest)
 	const statusBytesMax = 8 // a longer word folds to "", which is no valid status
-	word := string(line.Fold(status, statusBytesMax))
-	if word != "OK" && word != "NO" && word != "BAD" {
+	upperStatus := string(line.Fold(rawStatus, statusBytesMax))
+	if upperStatus != "OK" && upperStatus != "NO" && upperStatus != "BAD" {
 		t := p.untaggedTransaction()
 		t.keepResponse(b)
 		t.Anomaly("invalid_data")
@@ -130,7 +130,7 @@ func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
 		p.ctx.Malformed++
 		return proto.Continue
 	}
-	if at < 0 {
+	if waitingIndex < 0 {
 		t := &Transaction{User: p.user}
 		t.Tag, _ = line.Clip(tag, tagBytesMax)
 		p.ctx.Begin(t)
@@ -141,12 +141,12 @@ func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
 		t.finish()
 		return proto.Continue
 	}
-	t := p.waiting[at]
-	p.waiting = append(p.waiting[:at], p.waiting[at+1:]...)
+	t := p.waiting[waitingIndex]
+	p.waiting = append(p.waiting[:waitingIndex], p.waiting[waitingIndex+1:]...)
 	t.keepResponse(b)
-	t.Status = []byte(word)
+	t.Status = []byte(upperStatus)
 	t.finish()
-	if word != "OK" {
+	if upperStatus != "OK" {
 		if t == p.currentCommand && p.dirs[flow.ToServer].literalLeft > 0 { // the server rejected the announced literal
 			p.abortMail(flow.ToServer)
 			p.dirs[flow.ToServer].literalLeft, p.dirs[flow.ToServer].afterLiteral = 0, false

@@ -98,18 +98,18 @@ func (t *Transaction) maskedRequest(i int) string {
 	if i > 0 {
 		return masked
 	}
-	at := 0
+	keptBytes := 0
 	for range 3 { // keep three words: the tag, the command, and the user name or SASL mechanism
-		w, _ := line.Word(b[at:])
-		at += len(w)
-		for at < len(b) && (b[at] == ' ' || b[at] == '\t') {
-			at++
+		w, _ := line.Word(b[keptBytes:])
+		keptBytes += len(w)
+		for keptBytes < len(b) && (b[keptBytes] == ' ' || b[keptBytes] == '\t') {
+			keptBytes++
 		}
 	}
-	if at >= len(b) {
+	if keptBytes >= len(b) {
 		return string(b)
 	}
-	return string(bytes.TrimRight(b[:at], " \t")) + " " + masked
+	return string(bytes.TrimRight(b[:keptBytes], " \t")) + " " + masked
 }
 
 // Event implements proto.Transaction.
