@@ -109,7 +109,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 		done += n
-		// This is the remainder of an overlong line.
+		// This is the remainder of an overlong line, so skip it.
 		if l.Rest {
 			continue
 		}
@@ -212,6 +212,7 @@ func (p *Parser) beginCommand(b []byte) {
 	}
 	t.sasl = string(t.Command) == "AUTHENTICATE"
 	p.currentCommand = t
+	// If too many transactions await a response, finish the oldest and drop it.
 	if len(p.waiting) >= waitingTransactionsMax {
 		t.Anomaly("too_many_transactions")
 		p.waiting[0].finish()
@@ -242,7 +243,8 @@ func cutAString(b []byte) (s, rest []byte) {
 	return s, nil
 }
 
-// parseArguments extracts the user name or mailbox from a complete command line.
+// parseArguments extracts the user name or mailbox from a complete command line. The arguments follow two words, the
+// tag and the command.
 func (p *Parser) parseArguments(t *Transaction, b []byte) {
 	_, rest := line.Word(b)
 	_, rest = line.Word(rest)
@@ -252,6 +254,7 @@ func (p *Parser) parseArguments(t *Transaction, b []byte) {
 		p.user, _ = line.Clip(user, userNameBytesMax)
 		t.User = p.user
 	case "AUTHENTICATE":
+		// The mechanism's name may be followed by the client's initial SASL response.
 		if _, initial := line.Word(rest); len(initial) > 0 {
 			p.parseSASLResponse(t, initial)
 		}
@@ -273,6 +276,7 @@ func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 	var name []byte
 	mechanism := ""
 	if len(t.Requests) > 0 {
+		// The mechanism is the third word of the command line, after the tag and AUTHENTICATE.
 		_, rest := line.Word(t.Requests[0])
 		_, rest = line.Word(rest)
 		word, _ := line.Word(rest)
@@ -280,6 +284,7 @@ func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 	}
 	switch mechanism {
 	case "PLAIN":
+		// The response is the authorization identity, the user name and the password, separated by NUL.
 		if parts := bytes.Split(plain, []byte{0}); len(parts) == 3 {
 			name = parts[1]
 		}
@@ -289,8 +294,10 @@ func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 			name = plain
 		}
 	case "CRAM-MD5":
+		// The response is the user name, a space and a digest.
 		name = plain[:max(bytes.LastIndexByte(plain, ' '), 0)]
 	case "XOAUTH2", "OAUTHBEARER":
+		// The response consists of key=value pairs, separated by the byte 0x01.
 		if _, after, ok := bytes.Cut(plain, []byte("user=")); ok {
 			name, _, _ = bytes.Cut(after, []byte{1})
 		}
@@ -391,6 +398,7 @@ func (p *Parser) abortMail(dir flow.Direction) {
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	p.ctx = c
 	state := &p.dirs[dir]
+	// Parse the client's last, unterminated line, unless it is part of a literal or of a line that is being skipped.
 	if dir == flow.ToServer && len(rest) > 0 && state.literalLeft == 0 && !state.lines.Pending() {
 		p.parseRequest(rest)
 	}

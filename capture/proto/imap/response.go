@@ -8,7 +8,8 @@ import (
 	"fengsui/capture/proto/line"
 )
 
-// parseResponse parses a line from the server.
+// parseResponse parses a line from the server. A line may end by announcing a literal, as in "{123}". That many raw
+// bytes then follow, and the response continues after them.
 func (p *Parser) parseResponse(b []byte) proto.Verdict {
 	state := &p.dirs[flow.ToClient]
 	beforeLiteral, literalLen := literalSize(b)
@@ -49,8 +50,8 @@ func (t *Transaction) keepResponse(b []byte) {
 	}
 }
 
-// untaggedTransaction returns the transaction that an untagged response belongs to, creating one if no command is
-// pending.
+// untaggedTransaction returns the transaction that an untagged response belongs to. That is the oldest command that is
+// waiting for its response, or a new transaction if no command is waiting.
 func (p *Parser) untaggedTransaction() *Transaction {
 	if len(p.waiting) > 0 {
 		return p.waiting[0]
@@ -60,9 +61,10 @@ func (p *Parser) untaggedTransaction() *Transaction {
 	return t
 }
 
-// expectLiteral prepares for the literal of n bytes that a line announces; n is -1 if it announces none. before is the
-// text in front of the announcement. A response that belongs to no command, such as the greeting, ends with its first
-// line that announces no literal.
+// expectLiteral prepares for the literal of literalLen bytes that a line announces. literalLen is -1 if the line
+// announces none. beforeLiteral is the text in front of the announcement.
+//
+// A response that belongs to no command, such as the greeting, is finished by its first line that announces no literal.
 func (p *Parser) expectLiteral(t *Transaction, beforeLiteral []byte, literalLen int64) {
 	state := &p.dirs[flow.ToClient]
 	state.afterLiteral = literalLen >= 0
@@ -78,10 +80,11 @@ func (p *Parser) expectLiteral(t *Transaction, beforeLiteral []byte, literalLen 
 	}
 }
 
-// isMail reports whether the last item named in a FETCH response is a whole mail or its header.
+// isMail reports whether the last item named in a FETCH response is a whole mail or its header, as with "BODY[]",
+// "BODY[HEADER]" or "RFC822". b is the text up to the item's literal.
 func isMail(b []byte) bool {
 	b = bytes.TrimRight(b, " ")
-	if i := bytes.LastIndexByte(b, '<'); i > 0 && len(b) > 0 && b[len(b)-1] == '>' { // a partial fetch, from an offset
+	if i := bytes.LastIndexByte(b, '<'); i > 0 && len(b) > 0 && b[len(b)-1] == '>' { // a partial fetch; only one from offset 0 counts
 		if string(b[i:]) != "<0>" {
 			return false
 		}
@@ -169,6 +172,7 @@ func (p *Parser) stopParsing(v proto.Verdict) proto.Verdict {
 		w.finish()
 	}
 	p.waiting = nil
+	// Have the stream so far matched against the detection rules, in both directions.
 	p.ctx.Flush = [2]bool{true, true}
 	return v
 }

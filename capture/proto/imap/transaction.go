@@ -71,7 +71,7 @@ func (t *Transaction) Files(dir flow.Direction) []*file.File {
 	return list
 }
 
-// markBegun records that a side has sent data.
+// markBegun records that a side has sent data. Touch, here and in finish, makes the inspectors look at that side again.
 func (t *Transaction) markBegun(dir flow.Direction) {
 	t.progress[dir] = max(t.progress[dir], Begun)
 	t.Touch(dir)
@@ -112,7 +112,8 @@ func (t *Transaction) maskedRequest(i int) string {
 	return string(bytes.TrimRight(b[:keptBytes], " \t")) + " " + masked
 }
 
-// Event implements proto.Transaction.
+// Event implements proto.Transaction. Of the mails, it describes only the first one, and prefers a mail sent to the
+// server.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "email")
 	e.Bytes(event.IMAPTag, t.Tag)
