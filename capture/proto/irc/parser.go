@@ -109,23 +109,23 @@ var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	done := 0
-	for done < len(b) {
-		l, n := p.lines[dir].Next(b[done:], lineBytesMax)
+	consumed := 0
+	for consumed < len(b) {
+		l, n := p.lines[dir].Next(b[consumed:], lineBytesMax)
 		if n == 0 {
 			break
 		}
-		done += n
+		consumed += n
 		// Skip the remainder of an overlong line, and empty lines.
 		if l.Rest || len(l.Text) == 0 {
 			continue
 		}
 		c.Frames.Mark("pdu", l.Text, 0, len(l.Text))
 		if v := p.parseMessage(c, dir, l); v != proto.Continue {
-			return done, v
+			return consumed, v
 		}
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
 // parseMessage parses one line.
@@ -134,8 +134,8 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, l line.Line)
 	// Each message is a transaction of its own, which has only this direction.
 	t.OneSide = true
 	t.Only = dir
-	ok := t.parse(l.Text)
-	if !ok {
+	valid := t.parse(l.Text)
+	if !valid {
 		c.Malformed++
 		t.Anomaly("invalid_message")
 	}
@@ -151,7 +151,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, l line.Line)
 	if isRequest || isWelcome || isConfirmedChange {
 		p.nick, _ = line.Clip(t.Params[0], nameBytesMax)
 	}
-	if ok && !l.Cut && isIgnored(t.Command, dir) {
+	if valid && !l.Cut && isIgnored(t.Command, dir) {
 		return proto.Continue
 	}
 	t.User = p.nick
