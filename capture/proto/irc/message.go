@@ -36,13 +36,14 @@ type Message struct {
 func (m *Message) parse(b []byte) bool {
 	m.Line, _ = line.Clip(b, lineBytesMax)
 	b = bytes.TrimLeft(m.Line, " ")
-	if len(b) > 0 && b[0] == '@' { // tags
+	if len(b) > 0 && b[0] == '@' { // skip the IRCv3 message tags
 		_, b = line.Word(b)
 	}
 	if len(b) > 0 && b[0] == ':' {
 		m.Prefix, b = line.Word(b[1:])
 	}
 	word, b := line.Word(b)
+	// Fold converts to upper case. It returns nil for a word that is longer than its second argument.
 	m.Command = string(line.Fold(word, commandMax))
 	for _, c := range []byte(m.Command) {
 		if (c < 'A' || c > 'Z') && (c < '0' || c > '9') {
@@ -50,6 +51,8 @@ func (m *Message) parse(b []byte) bool {
 		}
 	}
 	for len(b) > 0 {
+		// The last parameter takes the rest of the line, including spaces. It begins with a colon, or is the last one
+		// that paramsMax allows.
 		if b[0] == ':' || len(m.Params) == paramsMax-1 {
 			m.Params = append(m.Params, bytes.TrimPrefix(b, []byte{':'}))
 			break
@@ -88,7 +91,7 @@ func (m *Message) Channel() []byte {
 			return p[:min(len(p), nameBytesMax)]
 		}
 		if m.Command == "PRIVMSG" || m.Command == "NOTICE" {
-			return nil // only the target counts
+			return nil // the second parameter is the message text, which may also begin with "#"
 		}
 	}
 	return nil
@@ -109,6 +112,7 @@ func (m *Message) ctcp() []byte {
 // parseDCC parses "DCC SEND name address port size". It returns nil if the message is not a DCC offer.
 func (m *Message) parseDCC() *DCC {
 	word, rest := line.Word(m.ctcp())
+	// The numbers 8 and 16 are the maximum lengths of the two words.
 	if string(line.Fold(word, 8)) != "DCC" {
 		return nil
 	}
@@ -131,6 +135,8 @@ func (m *Message) parseDCC() *DCC {
 	if err != nil {
 		return d
 	}
+	// An IPv4 address is normally written as one decimal number. Otherwise the address is parsed as text of up to 64
+	// bytes.
 	if v, err := strconv.ParseUint(string(addr), 10, 32); err == nil {
 		d.Addr = netip.AddrPortFrom(netip.AddrFrom4([4]byte{byte(v >> 24), byte(v >> 16), byte(v >> 8), byte(v)}),
 			uint16(n))
@@ -140,7 +146,8 @@ func (m *Message) parseDCC() *DCC {
 	return d
 }
 
-// secretParams reports whether the message has secret parameters, and returns the index at which they start.
+// secretParams reports whether the message has parameters that may hold a password, and returns the index at which they
+// start.
 func (m *Message) secretParams() (from int, ok bool) {
 	switch m.Command {
 	case "PASS", "AUTHENTICATE":
@@ -152,6 +159,7 @@ func (m *Message) secretParams() (from int, ok bool) {
 	case "PRIVMSG":
 		target, _, _ := bytes.Cut(m.Param(0), []byte{'@'})
 		switch string(line.Fold(target, commandMax)) {
+		// These are the authentication services of IRC networks, so the message text may hold a password.
 		case "NICKSERV", "CHANSERV", "AUTHSERV", "Q", "X":
 			return 1, true
 		}

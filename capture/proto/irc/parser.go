@@ -45,10 +45,12 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	switch command {
 	case "NICK":
+		// The nickname is a single word, or a trailing parameter that begins with a colon.
 		if len(args) > 0 && (!bytes.ContainsAny(args, " \t") || args[0] == ':') {
 			return proto.Yes
 		}
 	case "CAP":
+		// HasFold tests for a prefix, ignoring case.
 		if line.HasFold(args, "LS") || line.HasFold(args, "REQ") || line.HasFold(args, "END") {
 			return proto.Yes
 		}
@@ -172,6 +174,7 @@ func isIgnored(command string, dir flow.Direction) bool {
 	if command == "PING" || command == "PONG" {
 		return true
 	}
+	// Apart from those, only the server's numeric replies can be routine.
 	if dir == flow.ToServer || len(command) != 3 || command[0] < '0' || command[0] > '9' {
 		return false
 	}
@@ -179,7 +182,7 @@ func isIgnored(command string, dir flow.Direction) bool {
 	case "001", "332", "670", "691": // welcome, topic, STARTTLS
 		return false
 	}
-	return command < "400" // error replies are logged
+	return command < "400" // error replies, from 400 up, are not ignored
 }
 
 // Gap implements proto.Parser.
@@ -188,7 +191,8 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) pr
 	return proto.Continue
 }
 
-// End implements proto.Parser.
+// End implements proto.Parser. It parses a last line that has no line ending, unless that line is the remainder of an
+// overlong one (Pending).
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	if len(rest) > 0 && !p.lines[dir].Pending() {
 		p.parseMessage(c, dir, line.Line{Text: rest})
