@@ -16,8 +16,8 @@ var Anomalies = []string{"malformed_data", "weak_encryption"}
 
 const (
 	messageMax        = 128 << 10
-	partsMax          = 16
-	partMax           = 4 << 10
+	namePartsMax      = 16
+	stringBytesMax    = 4 << 10
 	etypesMax         = 64
 	lengthPrefixBytes = 4
 )

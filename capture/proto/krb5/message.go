@@ -197,7 +197,7 @@ func parseString(e *ber.Element) []byte {
 		return nil
 	}
 	b := s.Octets()
-	return append([]byte{}, b[:min(len(b), partMax)]...)
+	return append([]byte{}, b[:min(len(b), stringBytesMax)]...)
 }
 
 // parsePrincipalName returns the parts of a principal name (RFC 4120 5.2.2).
@@ -208,13 +208,13 @@ func parsePrincipalName(e *ber.Element) (parts [][]byte) {
 			return true
 		}
 		list, _ := innerSequence(e)
-		for list.More() && len(parts) < partsMax {
+		for list.More() && len(parts) < namePartsMax {
 			s, err := list.Next()
 			if err != nil {
 				return false
 			}
 			b := s.Octets()
-			parts = append(parts, append([]byte{}, b[:min(len(b), partMax)]...))
+			parts = append(parts, append([]byte{}, b[:min(len(b), stringBytesMax)]...))
 		}
 		return true
 	})

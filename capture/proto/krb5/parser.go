@@ -127,13 +127,13 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.parseMessage(c, dir, b)
 		return len(b), proto.Continue
 	}
-	done := 0
-	for done < len(b) {
-		rest := b[done:]
+	consumed := 0
+	for consumed < len(b) {
+		rest := b[consumed:]
 		if p.bytesToSkip[dir] > 0 {
 			n := min(p.bytesToSkip[dir], len(rest))
 			p.bytesToSkip[dir] -= n
-			done += n
+			consumed += n
 			continue
 		}
 		if len(rest) < lengthPrefixBytes {
@@ -154,7 +154,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 				return len(b), proto.Continue
 			}
 			p.bytesToSkip[dir] = int(n)
-			done += lengthPrefixBytes
+			consumed += lengthPrefixBytes
 			continue
 		}
 		if int64(len(rest)-lengthPrefixBytes) < n {
@@ -162,9 +162,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		p.parseMessage(c, dir, rest[lengthPrefixBytes:lengthPrefixBytes+int(n)])
 		c.Flush[dir] = true
-		done += lengthPrefixBytes + int(n)
+		consumed += lengthPrefixBytes + int(n)
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
 // parseMessage parses one message and creates its transaction.
