@@ -39,6 +39,8 @@ var ErrMalformed = errors.New("not a Kerberos message")
 func (m *Message) Parse(b []byte) error {
 	r := ber.NewReader(b)
 	e, err := r.Next()
+	// The top three bits of the identifier must mark a constructed application tag. The tag's number is the message
+	// type.
 	if err != nil || e.ID&0xe0 != ber.Application(0) {
 		return ErrMalformed
 	}
@@ -55,6 +57,7 @@ func (m *Message) Parse(b []byte) error {
 	case Error:
 		ok = m.parseError(body)
 	default:
+		// AP messages are valid, but their fields are not parsed.
 		ok = m.Type == APRequest || m.Type == APReply
 	}
 	if !ok {

@@ -12,7 +12,8 @@ type Parser struct {
 	datagram    bool
 	lastRequest uint32 // type of the last request
 	// lost is set for a direction whose message boundary is unknown, as after a gap.
-	lost        [2]bool
+	lost [2]bool
+	// bytesToSkip is, for each direction, the remaining length of a message that is oversized or was cut by a gap.
 	bytesToSkip [2]int
 }
 
@@ -21,7 +22,8 @@ var _ proto.Parser = (*Parser)(nil)
 // New returns a parser.
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
-// Recognise is the proto.Recogniser of Kerberos. The application tag, version and message type must be consistent.
+// Recognise is the proto.Recogniser of Kerberos. The application tag, version and message type must be consistent. If
+// TCP data is too short to decide, Recognise waits for more only on port 88, the Kerberos port.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if !p.Datagram {
@@ -78,7 +80,8 @@ func parseHeader(b []byte) (kind byte, ok, needMore bool) {
 		}
 		n := b[at]
 		at++
-		// In the long form of a length, the low bits give the number of bytes that follow.
+		// In the long form of a length, the low bits give the number of bytes that follow. Only 1 to 4 bytes are
+		// accepted.
 		if n >= 0x80 {
 			if n == 0x80 || n > 0x84 {
 				return 0, false, false
@@ -95,6 +98,7 @@ func parseHeader(b []byte) (kind byte, ok, needMore bool) {
 			at++
 		}
 	}
+	// The two fields that are checked below take 5 bytes each.
 	if len(b) < at+10 {
 		return 0, false, true
 	}
@@ -140,6 +144,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 		n := int64(binary.BigEndian.Uint32(rest))
+		// The message boundary is unknown. Discard the data unless it begins with a plausible length and header.
 		if p.lost[dir] {
 			if _, ok, _ := parseHeader(rest[lengthPrefixBytes:]); !ok || n > messageMax {
 				return len(b), proto.Continue
@@ -161,13 +166,15 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 		p.parseMessage(c, dir, rest[lengthPrefixBytes:lengthPrefixBytes+int(n)])
+		// The message is complete, so ask for the raw stream up to here to be matched against the rules.
 		c.Flush[dir] = true
 		consumed += lengthPrefixBytes + int(n)
 	}
 	return consumed, proto.Continue
 }
 
-// parseMessage parses one message and creates its transaction.
+// parseMessage parses one message and creates its transaction. OneSide and Only say that the transaction has data in
+// direction dir only, and Touch schedules it for inspection. AP messages get no transaction.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	t := &Transaction{}
 	t.OneSide = true
@@ -203,13 +210,14 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 	t.Touch(dir)
 }
 
-// Gap implements proto.Parser.
+// Gap implements proto.Parser. n bytes were lost after rest, the bytes that Data has left unconsumed.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	// If the gap falls within a message of known length, skip the rest of that message. Otherwise the message boundary
 	// is lost.
 	if p.bytesToSkip[dir] == 0 && len(rest) >= lengthPrefixBytes {
 		if size := int64(binary.BigEndian.Uint32(rest)); size <= messageMax {
 			p.bytesToSkip[dir] = int(size)
+			// The part of the message that is in rest is not passed again, so it counts as lost too.
 			n += int64(len(rest) - lengthPrefixBytes)
 		}
 	}
