@@ -77,8 +77,8 @@ type Response struct {
 var ErrMalformed = errors.New("not an LDAP message")
 
 // isRequest reports whether an operation is a request, and whether it is known.
-func isRequest(op uint32) (request, known bool) {
-	switch op {
+func isRequest(opTag uint32) (request, known bool) {
+	switch opTag {
 	case BindRequest, UnbindRequest, SearchRequest, ModifyRequest, AddRequest, DelRequest, ModDNRequest,
 		CompareRequest, AbandonRequest, ExtendedRequest:
 		return true, true
@@ -148,7 +148,7 @@ func readUint(r *ber.Reader, id byte) (uint64, bool) {
 }
 
 // parse reads a request's operation.
-func (re *Request) parse(op *ber.Element, quota *budget) bool {
+func (re *Request) parse(op *ber.Element, txBudget *budget) bool {
 	re.Op = uint8(op.Tag)
 	switch re.Op {
 	case UnbindRequest:
@@ -157,48 +157,48 @@ func (re *Request) parse(op *ber.Element, quota *budget) bool {
 		re.Abandoned, _ = op.Uint()
 		return true
 	case DelRequest:
-		re.DN = quota.clone(op.Body)
+		re.DN = txBudget.clone(op.Body)
 		re.HasDN = true
 		return true
 	case ExtendedRequest:
 		r := op.Inside()
 		e, err := r.Expect(ber.Context(0))
-		re.Name = quota.clone(e.Body)
+		re.Name = txBudget.clone(e.Body)
 		return err == nil
 	}
 	r := op.Inside()
 	if re.Op == BindRequest {
-		return re.parseBind(&r, quota)
+		return re.parseBind(&r, txBudget)
 	}
 	dn, ok := readOctetString(&r)
 	if !ok {
 		return false
 	}
-	re.DN = quota.clone(dn)
+	re.DN = txBudget.clone(dn)
 	re.HasDN = true
 	switch re.Op {
 	case SearchRequest:
-		return re.parseSearch(&r, quota)
+		return re.parseSearch(&r, txBudget)
 	case ModifyRequest:
-		return re.parseModify(&r, quota)
+		return re.parseModify(&r, txBudget)
 	case AddRequest:
 		seq, err := r.Expect(ber.Sequence)
 		if err != nil {
 			return false
 		}
-		re.Types, re.Attributes, ok = parseAttributes(seq.Inside(), quota)
+		re.Types, re.Attributes, ok = parseAttributes(seq.Inside(), txBudget)
 		return ok
 	case ModDNRequest:
 		rdn, ok := readOctetString(&r)
 		if !ok {
 			return false
 		}
-		re.NewRDN = quota.clone(rdn)
+		re.NewRDN = txBudget.clone(rdn)
 		if e, ok := r.Optional(ber.Boolean); ok {
 			re.DeleteOld = e.Bool()
 		}
 		if e, ok := r.Optional(ber.Context(0)); ok {
-			re.NewSuperior = quota.clone(e.Body)
+			re.NewSuperior = txBudget.clone(e.Body)
 		}
 	case CompareRequest:
 		seq, err := r.Expect(ber.Sequence)
@@ -211,13 +211,13 @@ func (re *Request) parse(op *ber.Element, quota *budget) bool {
 		if !ok1 || !ok2 {
 			return false
 		}
-		re.Types = [][]byte{quota.clone(kind)}
-		re.Attributes = []Attribute{{Type: re.Types[0], Value: quota.clone(value), HasValue: true}}
+		re.Types = [][]byte{txBudget.clone(kind)}
+		re.Attributes = []Attribute{{Type: re.Types[0], Value: txBudget.clone(value), HasValue: true}}
 	}
 	return true
 }
 
-func (re *Request) parseBind(r *ber.Reader, quota *budget) bool {
+func (re *Request) parseBind(r *ber.Reader, txBudget *budget) bool {
 	v, ok := readUint(r, ber.Integer)
 	if !ok {
 		return false
@@ -227,7 +227,7 @@ func (re *Request) parseBind(r *ber.Reader, quota *budget) bool {
 		return false
 	}
 	re.Version = uint8(min(v, 255))
-	re.DN = quota.clone(name)
+	re.DN = txBudget.clone(name)
 	re.HasDN = true
 	auth, err := r.Next()
 	if err != nil {
@@ -240,7 +240,7 @@ func (re *Request) parseBind(r *ber.Reader, quota *budget) bool {
 	case ber.Explicit(3): // SASL
 		in := auth.Inside()
 		m, ok := readOctetString(&in)
-		re.Mechanism = quota.clone(m)
+		re.Mechanism = txBudget.clone(m)
 		return ok
 	case ber.Context(9), ber.Context(10), ber.Context(11): // Microsoft's Sicily authentication
 		re.Mechanism = []byte("NTLM")
@@ -248,7 +248,7 @@ func (re *Request) parseBind(r *ber.Reader, quota *budget) bool {
 	return true
 }
 
-func (re *Request) parseSearch(r *ber.Reader, quota *budget) bool {
+func (re *Request) parseSearch(r *ber.Reader, txBudget *budget) bool {
 	scope, ok1 := readUint(r, ber.Enumerated)
 	deref, ok2 := readUint(r, ber.Enumerated)
 	sizeLimit, ok3 := readUint(r, ber.Integer)
@@ -266,22 +266,22 @@ func (re *Request) parseSearch(r *ber.Reader, quota *budget) bool {
 	if err != nil {
 		return false
 	}
-	re.Filter = quota.clone(appendFilter(nil, &filter, 0))
+	re.Filter = txBudget.clone(appendFilter(nil, &filter, 0))
 	list, ok := r.Optional(ber.Sequence)
 	if !ok {
 		return true
 	}
-	for in := list.Inside(); in.More() && quota.attributes < attributesMax; quota.attributes++ {
+	for in := list.Inside(); in.More() && txBudget.attributes < attributesMax; txBudget.attributes++ {
 		a, ok := readOctetString(&in)
 		if !ok {
 			return false
 		}
-		re.Types = append(re.Types, quota.clone(a))
+		re.Types = append(re.Types, txBudget.clone(a))
 	}
 	return true
 }
 
-func (re *Request) parseModify(r *ber.Reader, quota *budget) bool {
+func (re *Request) parseModify(r *ber.Reader, txBudget *budget) bool {
 	list, err := r.Expect(ber.Sequence)
 	if err != nil {
 		return false
@@ -291,11 +291,11 @@ func (re *Request) parseModify(r *ber.Reader, quota *budget) bool {
 		if err != nil {
 			return false
 		}
-		c := change.Inside()
-		if _, ok := readUint(&c, ber.Enumerated); !ok {
+		changeFields := change.Inside()
+		if _, ok := readUint(&changeFields, ber.Enumerated); !ok {
 			return false
 		}
-		types, attributes, ok := parseAttributes(c, quota)
+		types, attributes, ok := parseAttributes(changeFields, txBudget)
 		if !ok {
 			return false
 		}
@@ -306,9 +306,9 @@ func (re *Request) parseModify(r *ber.Reader, quota *budget) bool {
 }
 
 // parseAttributes parses a list of attributes, each a sequence of a type and a set of values.
-func parseAttributes(r ber.Reader, quota *budget) (types [][]byte, list []Attribute, ok bool) {
+func parseAttributes(r ber.Reader, txBudget *budget) (types [][]byte, list []Attribute, ok bool) {
 	for r.More() {
-		if quota.attributes >= attributesMax {
+		if txBudget.attributes >= attributesMax {
 			break
 		}
 		e, err := r.Expect(ber.Sequence)
@@ -320,26 +320,26 @@ func parseAttributes(r ber.Reader, quota *budget) (types [][]byte, list []Attrib
 		if !ok {
 			return types, list, false
 		}
-		kind := quota.clone(name)
-		types = append(types, kind)
-		quota.attributes++
+		attributeType := txBudget.clone(name)
+		types = append(types, attributeType)
+		txBudget.attributes++
 		values, found := in.Optional(ber.Set)
 		if !found {
 			continue
 		}
-		for vals := values.Inside(); vals.More() && quota.attributes < attributesMax; quota.attributes++ {
+		for vals := values.Inside(); vals.More() && txBudget.attributes < attributesMax; txBudget.attributes++ {
 			v, ok := readOctetString(&vals)
 			if !ok {
 				return types, list, false
 			}
-			list = append(list, Attribute{Type: kind, Value: quota.clone(v), HasValue: true})
+			list = append(list, Attribute{Type: attributeType, Value: txBudget.clone(v), HasValue: true})
 		}
 	}
 	return types, list, true
 }
 
 // parse reads a response's operation.
-func (re *Response) parse(op *ber.Element, quota *budget) bool {
+func (re *Response) parse(op *ber.Element, txBudget *budget) bool {
 	re.Op = uint8(op.Tag)
 	r := op.Inside()
 	switch re.Op {
@@ -348,26 +348,26 @@ func (re *Response) parse(op *ber.Element, quota *budget) bool {
 		if !ok {
 			return false
 		}
-		re.DN = quota.clone(dn)
+		re.DN = txBudget.clone(dn)
 		seq, err := r.Expect(ber.Sequence)
 		if err != nil {
 			return false
 		}
-		re.Types, re.Attributes, ok = parseAttributes(seq.Inside(), quota)
+		re.Types, re.Attributes, ok = parseAttributes(seq.Inside(), txBudget)
 		return ok
 	case SearchReference:
-		for r.More() && quota.attributes < attributesMax {
+		for r.More() && txBudget.attributes < attributesMax {
 			uri, ok := readOctetString(&r)
 			if !ok {
 				return false
 			}
-			quota.attributes++
-			re.References = append(re.References, quota.clone(uri))
+			txBudget.attributes++
+			re.References = append(re.References, txBudget.clone(uri))
 		}
 		return true
 	case Intermediate:
 		if e, ok := r.Optional(ber.Context(0)); ok {
-			re.Name = quota.clone(e.Body)
+			re.Name = txBudget.clone(e.Body)
 		}
 		return true
 	}
@@ -379,7 +379,7 @@ func (re *Response) parse(op *ber.Element, quota *budget) bool {
 	re.Result = uint32(min(code, 1<<32-1))
 	dn, ok1 := readOctetString(&r)
 	message, ok2 := readOctetString(&r)
-	re.DN, re.Message = quota.clone(dn), quota.clone(message)
+	re.DN, re.Message = txBudget.clone(dn), txBudget.clone(message)
 	if re.Op == ExtendedResponse {
 		for r.More() {
 			e, err := r.Next()
@@ -387,7 +387,7 @@ func (re *Response) parse(op *ber.Element, quota *budget) bool {
 				break
 			}
 			if e.ID == ber.Context(10) { // responseName
-				re.Name = quota.clone(e.Body)
+				re.Name = txBudget.clone(e.Body)
 			}
 		}
 	}

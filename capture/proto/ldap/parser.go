@@ -88,13 +88,13 @@ var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	done := 0
-	for done < len(b) {
-		rest := b[done:]
+	consumed := 0
+	for consumed < len(b) {
+		rest := b[consumed:]
 		if p.bytesToSkip[dir] > 0 {
 			n := min(p.bytesToSkip[dir], len(rest))
 			p.bytesToSkip[dir] -= n
-			done += n
+			consumed += n
 			continue
 		}
 		if p.lost[dir] {
@@ -107,22 +107,22 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		// Data that does not begin an LDAP message can only be a buffer of a SASL security layer.
 		if rest[0] != ber.Sequence {
-			n, v, ok := p.parseSASLBuffer(c, dir, rest)
+			n, verdict, ok := p.parseSASLBuffer(c, dir, rest)
 			if !ok || p.datagram {
 				p.reportInvalid(c, dir, "invalid_data")
 				p.lost[dir] = true
 				return len(b), proto.Continue
 			}
-			if n == 0 || v != proto.Continue {
-				return done + n, v
+			if n == 0 || verdict != proto.Continue {
+				return consumed + n, verdict
 			}
-			done += n
+			consumed += n
 			continue
 		}
 		size, err := ber.Size(rest)
 		switch {
 		case errors.Is(err, ber.ErrShort) && !p.datagram && len(rest) < messageMax:
-			return done, proto.Continue
+			return consumed, proto.Continue
 		case err != nil:
 			p.reportInvalid(c, dir, "invalid_data")
 			p.lost[dir] = true
@@ -136,15 +136,15 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 				p.reportInvalid(c, dir, "incomplete_data")
 				return len(b), proto.Continue
 			}
-			return done, proto.Continue
+			return consumed, proto.Continue
 		}
 		v := p.parseMessage(c, dir, rest[:size])
-		done += size
+		consumed += size
 		if v != proto.Continue {
-			return done, v
+			return consumed, v
 		}
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
 // reportInvalid creates a transaction that carries only the given anomaly.
@@ -199,10 +199,10 @@ func (p *Parser) handleRequest(c *proto.Context, dir flow.Direction, id uint64, 
 
 func (p *Parser) handleResponse(c *proto.Context, dir flow.Direction, id uint64, op *ber.Element) proto.Verdict {
 	var t *Transaction
-	at := -1
+	pendingIndex := -1
 	for i, pending := range p.pending {
 		if pending.Request.ID == id {
-			t, at = pending, i
+			t, pendingIndex = pending, i
 		}
 	}
 	if t == nil {
@@ -232,8 +232,8 @@ func (p *Parser) handleResponse(c *proto.Context, dir flow.Direction, id uint64,
 	if !moreFollow || t.Request == nil {
 		t.done[dir] = true
 		p.releaseUsage(t)
-		if at >= 0 {
-			p.pending = append(p.pending[:at], p.pending[at+1:]...)
+		if pendingIndex >= 0 {
+			p.pending = append(p.pending[:pendingIndex], p.pending[pendingIndex+1:]...)
 		}
 		verdict = p.checkStartTLS(c, t, &r)
 	}
