@@ -38,6 +38,10 @@ type Attribute struct {
 }
 
 // Request holds the parsed fields of an LDAP request.
+//
+// Types lists the names of the attributes that the request mentions, and Attributes has one element for each of their
+// values. NewRDN, NewSuperior and DeleteOld belong to a ModDNRequest. Abandoned is the message ID that an
+// AbandonRequest cancels.
 type Request struct {
 	Op                   uint8
 	ID                   uint64
@@ -50,7 +54,7 @@ type Request struct {
 	Scope, Deref         uint8 // of a search
 	SizeLimit, TimeLimit uint64
 	TypesOnly            bool
-	Filter               []byte // RFC 4515
+	Filter               []byte // the search filter, in the text form of RFC 4515
 	Types                [][]byte
 	Attributes           []Attribute
 	NewRDN, NewSuperior  []byte
@@ -59,7 +63,8 @@ type Request struct {
 	Abandoned            uint64
 }
 
-// Response holds the parsed fields of an LDAP response.
+// Response holds the parsed fields of an LDAP response. For a search entry, Types lists the names of its attributes,
+// and Attributes has one element for each of their values. References holds the URIs of a SearchReference.
 type Response struct {
 	Op         uint8
 	ID         uint64
@@ -92,7 +97,8 @@ func isRequest(opTag uint32) (request, known bool) {
 // flowUsage counts the data that all unfinished transactions of a flow hold.
 type flowUsage struct{ bytes, responses int }
 
-// budget limits the strings kept for one transaction and, through its flowUsage, for the whole flow.
+// budget counts the data that is kept for one transaction, so that it can be limited. bytes is the total length of the
+// kept strings, and attributes counts the attribute names and values. flow holds the counts for the whole flow.
 type budget struct {
 	bytes, attributes int
 	flow              *flowUsage
@@ -162,6 +168,7 @@ func (re *Request) parse(op *ber.Element, txBudget *budget) bool {
 		return true
 	case ExtendedRequest:
 		r := op.Inside()
+		// This element is the requestName, the OID of the operation.
 		e, err := r.Expect(ber.Context(0))
 		re.Name = txBudget.clone(e.Body)
 		return err == nil
@@ -235,6 +242,7 @@ func (re *Request) parseBind(r *ber.Reader, txBudget *budget) bool {
 	}
 	switch auth.ID {
 	case ber.Context(0):
+		// This is a simple bind, and the body is the password.
 		re.Simple = true
 		re.Password = len(auth.Body) > 0
 	case ber.Explicit(3): // SASL
@@ -292,6 +300,7 @@ func (re *Request) parseModify(r *ber.Reader, txBudget *budget) bool {
 			return false
 		}
 		changeFields := change.Inside()
+		// Skip the kind of change: add, delete or replace.
 		if _, ok := readUint(&changeFields, ber.Enumerated); !ok {
 			return false
 		}
@@ -371,6 +380,7 @@ func (re *Response) parse(op *ber.Element, txBudget *budget) bool {
 		}
 		return true
 	}
+	// All other responses begin with an LDAPResult: the result code, the matched DN and a message.
 	code, ok := readUint(&r, ber.Enumerated)
 	if !ok {
 		return false

@@ -10,9 +10,14 @@ import (
 
 // Parser parses one flow. It implements proto.Parser.
 type Parser struct {
-	datagram    bool
-	pending     []*Transaction
-	usage       flowUsage
+	datagram bool
+	// pending holds the requests that await their final response, oldest first.
+	pending []*Transaction
+	// usage counts the data that the unfinished transactions hold, so that it can be limited. Each transaction charges
+	// it through its budget.
+	usage flowUsage
+	// bytesToSkip is, for each direction, the number of coming bytes that are ignored, such as the rest of an oversized
+	// message.
 	bytesToSkip [2]int
 	// lost is set for a direction whose message boundary is unknown, as after a gap.
 	lost      [2]bool
@@ -25,7 +30,8 @@ var _ proto.Parser = (*Parser)(nil)
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
 // Recognise is the proto.Recogniser of LDAP. It matches a sequence of a message ID and a known operation, with
-// consistent lengths.
+// consistent lengths. If TCP data is too short to decide, it waits for more only on the ports of LDAP (389) and of the
+// Global Catalog (3268).
 func Recognise(p *proto.Probe) proto.Match {
 	op, ok, needMore := parseHeader(p.Data)
 	switch {
@@ -43,6 +49,8 @@ func Recognise(p *proto.Probe) proto.Match {
 
 // parseHeader checks the start of a message and returns its operation. needMore is true if b is too short to decide.
 func parseHeader(b []byte) (op uint32, ok, needMore bool) {
+	// ber.Head returns an element's header and its total size, which is -1 for an indefinite length. It is called three
+	// times here: for the whole message, for the message ID, and for the operation.
 	e, size, err := ber.Head(b)
 	if err != nil {
 		return 0, false, errors.Is(err, ber.ErrShort) && (len(b) == 0 || b[0] == ber.Sequence)
@@ -97,6 +105,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			consumed += n
 			continue
 		}
+		// The message boundary is unknown. Discard the data unless it begins an LDAP message or a SASL buffer.
 		if p.lost[dir] {
 			if _, ok, _ := parseHeader(rest); !ok {
 				if _, ok, _ := parseSASLHeader(rest); !ok {
@@ -113,6 +122,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 				p.lost[dir] = true
 				return len(b), proto.Continue
 			}
+			// n is 0 if the buffer is incomplete, and more input is needed.
 			if n == 0 || verdict != proto.Continue {
 				return consumed + n, verdict
 			}
@@ -147,7 +157,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return consumed, proto.Continue
 }
 
-// reportInvalid creates a transaction that carries only the given anomaly.
+// reportInvalid creates a transaction that carries only the given anomaly. OneSide and Only say that it has data in
+// direction dir only, and Touch schedules it for inspection. The field done marks each direction as complete.
 func (p *Parser) reportInvalid(c *proto.Context, dir flow.Direction, anomaly string) {
 	c.Malformed++
 	t := &Transaction{done: [2]bool{true, true}}
@@ -198,6 +209,8 @@ func (p *Parser) handleRequest(c *proto.Context, dir flow.Direction, id uint64, 
 }
 
 func (p *Parser) handleResponse(c *proto.Context, dir flow.Direction, id uint64, op *ber.Element) proto.Verdict {
+	// Find the pending request with this message ID. If there is none, pendingIndex stays -1, and the response gets a
+	// transaction of its own.
 	var t *Transaction
 	pendingIndex := -1
 	for i, pending := range p.pending {
@@ -210,7 +223,7 @@ func (p *Parser) handleResponse(c *proto.Context, dir flow.Direction, id uint64,
 		t.OneSide = true
 		t.Only = dir
 		t.done[dir.Other()] = true
-		if id != 0 && op.Tag != ExtendedResponse { // unsolicited notifications (RFC 4511 4.4)
+		if id != 0 && op.Tag != ExtendedResponse { // an unsolicited notification (RFC 4511 4.4) needs no request
 			t.Anomaly("request_not_found")
 		}
 		c.Begin(t)
@@ -221,6 +234,7 @@ func (p *Parser) handleResponse(c *proto.Context, dir flow.Direction, id uint64,
 		c.Malformed++
 		t.Anomaly("invalid_data")
 	}
+	// Count includes every response, but only a limited number of them are kept.
 	t.Count++
 	if len(t.Responses) < responsesMax && p.usage.responses < flowResponsesMax {
 		t.Responses = append(t.Responses, r)
@@ -262,13 +276,14 @@ func (p *Parser) checkStartTLS(c *proto.Context, t *Transaction, r *Response) pr
 	return proto.Continue
 }
 
-// Gap implements proto.Parser.
+// Gap implements proto.Parser. n bytes were lost after rest, the bytes that Data has left unconsumed.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	// If the gap falls within a message of known length, skip the rest of that message. Otherwise the message boundary
 	// is lost.
 	if p.bytesToSkip[dir] == 0 && len(rest) > 0 {
 		if _, size, err := ber.Head(rest); err == nil && size > 0 && size <= messageMax {
 			p.bytesToSkip[dir] = size
+			// The part of the message that is in rest is not passed again, so it counts as lost too.
 			n += int64(len(rest))
 		}
 	}
