@@ -124,15 +124,15 @@ func parseUUBegin(b []byte) []byte {
 	if !ok || len(rest) < 5 {
 		return nil
 	}
-	i := 0
-	for i < len(rest) && i < 4 && rest[i] >= '0' && rest[i] <= '7' {
-		i++
+	modeDigits := 0
+	for modeDigits < len(rest) && modeDigits < 4 && rest[modeDigits] >= '0' && rest[modeDigits] <= '7' {
+		modeDigits++
 	}
 	// The file mode has three or four octal digits.
-	if i < 3 || i >= len(rest) || rest[i] != ' ' {
+	if modeDigits < 3 || modeDigits >= len(rest) || rest[modeDigits] != ' ' {
 		return nil
 	}
-	return bytes.TrimSpace(rest[i:])
+	return bytes.TrimSpace(rest[modeDigits:])
 }
 
 // decodeUULine appends the decoded bytes of a line to dst. ok is false if the line is not uuencoded.
@@ -141,23 +141,23 @@ func decodeUULine(dst, b []byte) (out []byte, ok bool) {
 		return dst, false
 	}
 	// The first character gives the number of decoded bytes. Each further character holds six bits.
-	n := int(b[0]-' ') & 0x3f
+	decodedBytes := int(b[0]-' ') & 0x3f
 	b = b[1:]
 	// Some encoders omit trailing spaces, and none adds more than one group of four characters.
-	minChars, maxChars := (n*8+5)/6, n/3*4+8
+	minChars, maxChars := (decodedBytes*8+5)/6, decodedBytes/3*4+8
 	if len(b) < minChars || len(b) > maxChars {
 		return dst, false
 	}
-	at := len(dst)
-	for len(dst)-at < n {
+	start := len(dst)
+	for len(dst)-start < decodedBytes {
 		// Each group of four characters yields three bytes.
-		var g [4]byte
-		copy(g[:], b)
+		var group [4]byte
+		copy(group[:], b)
 		b = b[min(4, len(b)):]
-		for i := range g {
-			g[i] = (g[i] - ' ') & 0x3f
+		for i := range group {
+			group[i] = (group[i] - ' ') & 0x3f
 		}
-		dst = append(dst, g[0]<<2|g[1]>>4, g[1]<<4|g[2]>>2, g[2]<<6|g[3])
+		dst = append(dst, group[0]<<2|group[1]>>4, group[1]<<4|group[2]>>2, group[2]<<6|group[3])
 	}
-	return dst[:at+n], true
+	return dst[:start+decodedBytes], true
 }

@@ -22,9 +22,9 @@ var vitalFields = [...]string{
 	"to", "cc", "subject", "message-id", "x-mailer",
 }
 
-// admit reports whether a field is accepted although the header is full. Each vital field is accepted once, so that
+// admitVital reports whether a field is accepted although the header is full. Each vital field is accepted once, so that
 // padding the header cannot hide an attachment.
-func (h *header) admit(name []byte) bool {
+func (h *header) admitVital(name []byte) bool {
 	name = bytes.TrimRight(name, " \t")
 	for i, vital := range vitalFields {
 		if !h.vitalAdmitted[i] && bytes.EqualFold(name, []byte(vital)) {
@@ -53,7 +53,7 @@ func (h *header) addLine(b []byte, anomaly func(string)) {
 	}
 	if len(h.fields) >= headerFieldsMax || h.bytes > headerBytesMax {
 		anomaly("mime_parse_failed")
-		if !h.admit(name) {
+		if !h.admitVital(name) {
 			return
 		}
 	}
@@ -120,7 +120,7 @@ func mainValue(value []byte) string {
 // decodes percent-encoding and encoded words.
 func parameter(value []byte, name string) []byte {
 	var joined []byte
-	sections, encoded := 0, false
+	nextSection, encoded := 0, false
 	_, rest, _ := bytes.Cut(value, []byte{';'})
 	for len(rest) > 0 {
 		var key, val []byte
@@ -135,16 +135,16 @@ func parameter(value []byte, name string) []byte {
 			return []byte(decodeWords(string(val)))
 		case suffix == "*":
 			return decodeExtendedValue(val, true)
-		case suffix == "*"+strconv.Itoa(sections):
+		case suffix == "*"+strconv.Itoa(nextSection):
 			joined = append(joined, val...)
-			sections++
-		case suffix == "*"+strconv.Itoa(sections)+"*":
+			nextSection++
+		case suffix == "*"+strconv.Itoa(nextSection)+"*":
 			encoded = true
-			joined = append(joined, decodeExtendedValue(val, sections == 0)...)
-			sections++
+			joined = append(joined, decodeExtendedValue(val, nextSection == 0)...)
+			nextSection++
 		}
 	}
-	if sections == 0 {
+	if nextSection == 0 {
 		return nil
 	}
 	if !encoded {

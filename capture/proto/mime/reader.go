@@ -23,9 +23,9 @@ type Options struct {
 type readerState uint8
 
 const (
-	inHeader   readerState = iota // before the blank line of a header
-	inBody                        // in the content of a part
-	inPreamble                    // before the first delimiter or after the last
+	inHeader     readerState = iota // before the blank line of a header
+	inBody                          // in the content of a part
+	outsideParts                    // before the first delimiter or after the last
 )
 
 // coding is a content transfer encoding.
@@ -54,8 +54,8 @@ type Reader struct {
 	coding         coding
 	isText         bool
 	file           *file.File
-	inner          *Reader // set if the part is a nested mail
-	innerStarted   bool    // the nested mail has had a line
+	nested         *Reader // set if the part is a nested mail
+	nestedStarted  bool    // the nested mail has had a line
 	b64            base64Decoder
 	quoted         quotedPrintableDecoder
 	links          linkScanner
@@ -194,7 +194,7 @@ func (r *Reader) finishHeader() {
 	}
 	r.isText = mediaType == "" || hasMainType("text/")
 	if hasMainType("multipart/") && r.pushBoundary(contentType) {
-		r.state = inPreamble
+		r.state = outsideParts
 		return
 	}
 	name := r.fileName(disposition, contentType)
@@ -211,8 +211,8 @@ func (r *Reader) finishHeader() {
 		r.file = r.openFile(name)
 	}
 	if isMail && r.depth < depthMax {
-		r.innerStarted = false
-		r.inner = &Reader{mail: r.mail, opts: r.opts, depth: r.depth + 1, atLineStart: true}
+		r.nestedStarted = false
+		r.nested = &Reader{mail: r.mail, opts: r.opts, depth: r.depth + 1, atLineStart: true}
 	}
 }
 
@@ -282,35 +282,35 @@ func (r *Reader) handleDelimiter(b []byte) bool {
 	// Two more hyphens mark the last delimiter of a multipart.
 	if bytes.HasPrefix(b[len(d):], []byte("--")) {
 		r.boundaries = r.boundaries[:found]
-		r.state = inPreamble
+		r.state = outsideParts
 		return true
 	}
 	r.parts++
 	if r.parts > partsMax {
 		r.opts.Anomaly("mime_malformed_msg")
-		r.state = inPreamble
+		r.state = outsideParts
 	}
 	return true
 }
 
 // readContent decodes a line, or a piece of one, in the body of a part.
 func (r *Reader) readContent(b, lineEnding []byte, startsLine bool) {
-	if r.coding == base64 && r.inner != nil && !r.innerStarted && len(b) > 0 {
+	if r.coding == base64 && r.nested != nil && !r.nestedStarted && len(b) > 0 {
 		// RFC 2046 5.2.1 forbids base64 for a nested mail, so mail clients also open one that declares base64 but is
 		// plain text. A colon identifies a plain header line.
-		r.innerStarted = true
+		r.nestedStarted = true
 		if bytes.IndexByte(b, ':') > 0 {
 			r.coding = plain
 		}
 	}
-	out := r.buf[:0]
+	decoded := r.buf[:0]
 	var ok bool
 	switch r.coding {
 	case base64:
 		if r.lineLen > encodedLineMax {
 			r.opts.Anomaly("mime_long_enc_line")
 		}
-		out, ok = r.b64.write(out, b)
+		decoded, ok = r.b64.write(decoded, b)
 		if !ok {
 			r.opts.Anomaly("mime_invalid_base64")
 		}
@@ -318,43 +318,43 @@ func (r *Reader) readContent(b, lineEnding []byte, startsLine bool) {
 		if r.lineLen > encodedLineMax {
 			r.opts.Anomaly("mime_long_enc_line")
 		}
-		out = append(out, r.heldLineEnding...)
-		out, ok = r.quoted.write(out, b, lineEnding)
+		decoded = append(decoded, r.heldLineEnding...)
+		decoded, ok = r.quoted.write(decoded, b, lineEnding)
 		if !ok {
 			r.opts.Anomaly("mime_invalid_qp")
 		}
 		r.heldLineEnding = r.heldLineEnding[:0]
-		if len(lineEnding) > 0 && bytes.HasSuffix(out, lineEnding) { // unless it was a soft line break
+		if len(lineEnding) > 0 && bytes.HasSuffix(decoded, lineEnding) { // unless it was a soft line break
 			r.heldLineEnding = append(r.heldLineEnding, lineEnding...)
-			out = out[:len(out)-len(lineEnding)]
+			decoded = decoded[:len(decoded)-len(lineEnding)]
 		}
 	default:
 		// The file gets the previous line's ending and this line without its own, which is held back in case a
 		// delimiter follows. A nested mail or the link scanner gets this line with its ending.
-		out = append(out, r.heldLineEnding...)
-		out = append(out, b...)
-		out = append(out, lineEnding...)
+		decoded = append(decoded, r.heldLineEnding...)
+		decoded = append(decoded, b...)
+		decoded = append(decoded, lineEnding...)
 		r.heldLineEnding = append(r.heldLineEnding[:0], lineEnding...)
 		if startsLine {
 			r.readUULine(b)
 		}
 		if r.file != nil {
-			r.file.Write(out[:len(out)-len(lineEnding)])
+			r.file.Write(decoded[:len(decoded)-len(lineEnding)])
 		}
 		// A nested mail or the link scanner gets only this line, with its ending.
-		out = out[len(out)-len(lineEnding)-len(b):]
+		decoded = decoded[len(decoded)-len(lineEnding)-len(b):]
 	}
-	r.buf = out[:0]
+	r.buf = decoded[:0]
 	if r.coding == base64 || r.coding == quotedPrintable {
 		if r.file != nil {
-			r.file.Write(out)
+			r.file.Write(decoded)
 		}
 	}
 	switch {
-	case r.inner != nil:
-		r.inner.Write(out)
+	case r.nested != nil:
+		r.nested.Write(decoded)
 	case r.isText || r.file != nil:
-		r.links.write(r.mail, out)
+		r.links.write(r.mail, decoded)
 	}
 }
 
@@ -393,16 +393,16 @@ func (r *Reader) closePart() {
 			if r.file != nil {
 				r.file.Write(out)
 			}
-			if r.inner != nil {
-				r.inner.Write(out)
+			if r.nested != nil {
+				r.nested.Write(out)
 			}
 		}
 	case uuencoded, plain, quotedPrintable:
 		// Only the base64 decoder is flushed.
 	}
 	r.links.flush(r.mail)
-	if r.inner != nil {
-		r.inner.finish()
+	if r.nested != nil {
+		r.nested.finish()
 	}
 	if r.file != nil {
 		r.file.Close()
@@ -412,7 +412,7 @@ func (r *Reader) closePart() {
 	}
 	r.file = nil
 	r.uuFile = nil
-	r.inner = nil
+	r.nested = nil
 	r.heldLineEnding = r.heldLineEnding[:0]
 	r.quoted = quotedPrintableDecoder{}
 	r.coding = plain
@@ -436,7 +436,7 @@ func (r *Reader) Close() {
 	if r.mail.Over {
 		return
 	}
-	if len(r.boundaries) > 0 && r.state != inPreamble {
+	if len(r.boundaries) > 0 && r.state != outsideParts {
 		r.opts.Anomaly("mime_malformed_msg") // the last delimiter is missing
 	}
 	r.finish()
@@ -474,7 +474,7 @@ func (r *Reader) Gap(n int64) {
 	if r.uuFile != nil {
 		r.uuFile.Gap(n)
 	}
-	if r.inner != nil {
-		r.inner.Gap(n)
+	if r.nested != nil {
+		r.nested.Gap(n)
 	}
 }
