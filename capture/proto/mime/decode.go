@@ -27,6 +27,7 @@ func (d *base64Decoder) write(dst, b []byte) (out []byte, ok bool) {
 	for _, c := range b {
 		v := base64Value[c]
 		switch {
+		// c is a base64 digit. Four digits make a group, which decodes to three bytes.
 		case v < 64:
 			d.padMayFollow = false
 			d.groupBits = d.groupBits<<6 | uint32(v)
@@ -41,6 +42,7 @@ func (d *base64Decoder) write(dst, b []byte) (out []byte, ok bool) {
 			ok = ok && (d.groupLen >= 2 || d.padMayFollow)
 			d.padMayFollow = d.groupLen == 2
 			dst = d.flush(dst)
+		// White space is skipped, and any other character is invalid.
 		case c != ' ' && c != '\t' && c != '\r' && c != '\n':
 			ok = false
 		}
@@ -82,12 +84,12 @@ func (d *quotedPrintableDecoder) write(dst, b, end []byte) (out []byte, ok bool)
 			dst = append(dst, b[i])
 			continue
 		}
-		// The escape may continue in the next piece.
+		// Fewer than two characters follow the "=", so the escape may continue in the next piece.
 		if i+2 >= len(b) && end == nil {
 			d.partial = bytes.Clone(b[i:])
 			return dst, ok
 		}
-		if i+1 == len(b) { // soft line break
+		if i+1 == len(b) { // an "=" at the end is a soft line break, so the line ending is dropped
 			return dst, ok
 		}
 		if i+2 < len(b) {
@@ -105,6 +107,7 @@ func (d *quotedPrintableDecoder) write(dst, b, end []byte) (out []byte, ok bool)
 	return append(dst, end...), ok
 }
 
+// unhex returns the value of a hexadecimal digit, or 0xff if c is not one.
 func unhex(c byte) byte {
 	switch {
 	case c >= '0' && c <= '9':
@@ -143,7 +146,8 @@ func decodeUULine(dst, b []byte) (out []byte, ok bool) {
 	// The first character gives the number of decoded bytes. Each further character holds six bits.
 	decodedBytes := int(b[0]-' ') & 0x3f
 	b = b[1:]
-	// Some encoders omit trailing spaces, and none adds more than one group of four characters.
+	// The line needs enough characters for its bytes, but may end within a group, because some encoders omit trailing
+	// spaces. No encoder adds more than one extra group of four characters.
 	minChars, maxChars := (decodedBytes*8+5)/6, decodedBytes/3*4+8
 	if len(b) < minChars || len(b) > maxChars {
 		return dst, false

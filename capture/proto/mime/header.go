@@ -22,8 +22,8 @@ var vitalFields = [...]string{
 	"to", "cc", "subject", "message-id", "x-mailer",
 }
 
-// admitVital reports whether a field is accepted although the header is full. Each vital field is accepted once, so that
-// padding the header cannot hide an attachment.
+// admitVital reports whether a field is accepted although the header is full. Each vital field is accepted once, so
+// that padding the header cannot hide an attachment.
 func (h *header) admitVital(name []byte) bool {
 	name = bytes.TrimRight(name, " \t")
 	for i, vital := range vitalFields {
@@ -35,9 +35,10 @@ func (h *header) admitVital(name []byte) bool {
 	return false
 }
 
-// addLine parses one line of the block, or the first piece of a long line. It reports anomalies through the callback. A
-// name longer than fieldNameMax or a value longer than fieldValueMax is only reported. Both are truncated at the larger
-// fieldBytesMax.
+// addLine parses one line of the block, or the first piece of a long line. It reports anomalies through the callback.
+//
+// A name longer than fieldNameMax or a value longer than fieldValueMax is an anomaly, but is still kept. Names and
+// values are truncated only at fieldBytesMax, which is larger.
 func (h *header) addLine(b []byte, anomaly func(string)) {
 	h.bytes += len(b)
 	if len(b) > 0 && (b[0] == ' ' || b[0] == '\t') {

@@ -25,7 +25,7 @@ type readerState uint8
 const (
 	inHeader     readerState = iota // before the blank line of a header
 	inBody                          // in the content of a part
-	outsideParts                    // before the first delimiter or after the last
+	outsideParts                    // in a multipart, before the first delimiter or after the last; this text is ignored
 )
 
 // coding is a content transfer encoding.
@@ -61,9 +61,9 @@ type Reader struct {
 	links          linkScanner
 	uuFile         *file.File // uuencoded file within a text part
 	uuName         []byte     // name of the uuencoded file according to the part's header
-	heldLineEnding []byte     // line ending that is held back because it may belong to a delimiter
+	heldLineEnding []byte     // held back until the next line: a line ending before a delimiter is not content
 
-	atLineStart bool // the next piece begins a line
+	atLineStart bool // the next call of Line begins a new line
 	lineLen     int  // bytes of the line so far
 	partialLine []byte
 	buf         []byte
@@ -133,7 +133,7 @@ func (r *Reader) Line(b, lineEnding []byte) {
 			f := &r.head.fields[len(r.head.fields)-1]
 			f.Value = appendLimited(f.Value, b, fieldBytesMax)
 		}
-	// If the line is a delimiter, handleDelimiter has consumed it.
+	// For a delimiter line, handleDelimiter has already done all the work.
 	case startsLine && len(b) > 2 && b[0] == '-' && b[1] == '-' && r.handleDelimiter(b):
 	case r.state == inBody:
 		r.readContent(b, lineEnding, startsLine)
@@ -225,6 +225,7 @@ func (r *Reader) pushBoundary(contentType []byte) bool {
 	}
 	if len(b) > boundaryMax {
 		r.opts.Anomaly("mime_long_boundary")
+		// A long boundary is still used, up to the maximum length of a line.
 		b = b[:min(len(b), lineBytesMax)]
 	}
 	r.boundaries = append(r.boundaries, append([]byte("--"), b...))
@@ -324,13 +325,13 @@ func (r *Reader) readContent(b, lineEnding []byte, startsLine bool) {
 			r.opts.Anomaly("mime_invalid_qp")
 		}
 		r.heldLineEnding = r.heldLineEnding[:0]
-		if len(lineEnding) > 0 && bytes.HasSuffix(decoded, lineEnding) { // unless it was a soft line break
+		if len(lineEnding) > 0 && bytes.HasSuffix(decoded, lineEnding) { // hold the ending back; a soft line break has left none in the output
 			r.heldLineEnding = append(r.heldLineEnding, lineEnding...)
 			decoded = decoded[:len(decoded)-len(lineEnding)]
 		}
 	default:
-		// The file gets the previous line's ending and this line without its own, which is held back in case a
-		// delimiter follows. A nested mail or the link scanner gets this line with its ending.
+		// The content is not encoded. The file gets the previous line's ending, followed by this line without its own
+		// ending. That ending is held back, because it is not content if a delimiter follows.
 		decoded = append(decoded, r.heldLineEnding...)
 		decoded = append(decoded, b...)
 		decoded = append(decoded, lineEnding...)
@@ -431,7 +432,8 @@ func (r *Reader) finish() {
 	r.closePart()
 }
 
-// Close ends a mail that was written to its end, possibly with gaps.
+// Close ends a mail that was written to its end, possibly with gaps. It does nothing if the mail has already ended
+// (Mail.Over).
 func (r *Reader) Close() {
 	if r.mail.Over {
 		return
