@@ -121,11 +121,11 @@ type Request struct {
 
 // Maximum quantities in a request (Application Protocol 6).
 const (
-	coilsReadMax      = 2000
-	coilsWrittenMax   = 1968
-	registersReadMax  = 125
-	registersWriteMax = 123
-	registersBothMax  = 121
+	coilsReadMax               = 2000
+	coilsWriteMax              = 1968
+	registersReadMax           = 125
+	registersWriteMax          = 123
+	readWriteRegistersWriteMax = 121
 )
 
 // parse parses the part of a request after the function code. It returns the name of an anomaly, or "".
@@ -165,7 +165,7 @@ func (re *Request) parse(b []byte) string {
 		re.Read = Range{Seen: true, Address: r.BE16(), Quantity: r.BE16()}
 		re.Write = Range{Seen: true, Address: r.BE16(), Quantity: r.BE16()}
 		checkQuantity(re.Read, registersReadMax)
-		checkQuantity(re.Write, registersBothMax)
+		checkQuantity(re.Write, readWriteRegistersWriteMax)
 		valid = re.parseWriteValues(&r) && valid
 	case ReadFIFO:
 		// The request names only the address of the queue.
@@ -195,22 +195,22 @@ func (re *Request) parse(b []byte) string {
 
 // parseWriteValues parses the values of a request that writes multiple coils or registers.
 func (re *Request) parseWriteValues(r *wire.Reader) bool {
-	size := int(r.U8())
-	b := r.Bytes(size)
-	n := int(re.Write.Quantity)
+	byteCount := int(r.U8())
+	b := r.Bytes(byteCount)
+	quantity := int(re.Write.Quantity)
 	if re.Function == WriteCoils {
-		if n == 0 || n > coilsWrittenMax || size != (n+7)/8 || r.Short() {
+		if quantity == 0 || quantity > coilsWriteMax || byteCount != (quantity+7)/8 || r.Short() {
 			return false
 		}
-		for i := range n {
+		for i := range quantity {
 			re.Values = append(re.Values, uint16(b[i/8]>>(i%8)&1))
 		}
 		return true
 	}
-	if n == 0 || n > registersWriteMax || size != 2*n || r.Short() {
+	if quantity == 0 || quantity > registersWriteMax || byteCount != 2*quantity || r.Short() {
 		return false
 	}
-	for i := range n {
+	for i := range quantity {
 		re.Values = append(re.Values, uint16(b[2*i])<<8|uint16(b[2*i+1]))
 	}
 	return true

@@ -117,7 +117,7 @@ func TestWaitingIsBounded(t *testing.T) {
 	for i := range 2 * maxPendingRequests {
 		d.Feed(c, []byte{byte(i >> 8), byte(i), 0, 0, 0, 6, 1, 3, 0, 0, 0, 1})
 	}
-	if p := d.Parser.(*Parser); len(p.waiting) > maxPendingRequests || len(p.order) > maxPendingRequests {
+	if p := d.Parser.(*Parser); len(p.waiting) > maxPendingRequests || len(p.requestQueue) > maxPendingRequests {
 		t.Errorf("%d requests wait", len(p.waiting))
 	}
 	if !strings.Contains(d.JSON(), "flooded") {

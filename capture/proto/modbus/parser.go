@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	headBytes          = 7 // transaction, protocol, length, unit
+	headerBytes        = 7 // transaction, protocol, length, unit
 	messageMax         = 260
 	maxPendingRequests = 512
 	lengthCountsFrom   = 6 // the length field counts from here
@@ -25,9 +25,9 @@ type exchangeKey struct {
 
 // Parser parses one flow. It implements proto.Parser.
 type Parser struct {
-	frames  wire.Frames
-	waiting map[exchangeKey]*Transaction
-	order   []*Transaction // oldest first; answered ones are removed when they reach the front
+	frames       wire.Frames
+	waiting      map[exchangeKey]*Transaction
+	requestQueue []*Transaction // oldest first; answered ones are removed when they reach the front
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -43,7 +43,7 @@ func New(bool) proto.Parser {
 // messageSize returns the length of the message at the start of b. It returns 0 if b is too short, and -1 if the header
 // is invalid.
 func messageSize(_ flow.Direction, b []byte) int64 {
-	if len(b) < headBytes {
+	if len(b) < headerBytes {
 		return 0
 	}
 	n := int64(binary.BigEndian.Uint16(b[4:]))
@@ -58,7 +58,7 @@ func messageSize(_ flow.Direction, b []byte) int64 {
 func isMessageStart(dir flow.Direction, b []byte) bool {
 	n := messageSize(dir, b)
 	return n > 0 && n <= int64(len(b)) && binary.BigEndian.Uint16(b[2:]) == 0 &&
-		CategoryOf(b[headBytes]&^exceptionBit) == Assigned
+		CategoryOf(b[headerBytes]&^exceptionBit) == Assigned
 }
 
 // Recognise is the proto.Recogniser of Modbus. It matches one or more complete messages with a defined function.
@@ -70,43 +70,43 @@ func Recognise(p *proto.Probe) proto.Match {
 			return proto.No
 		}
 	}
-	n := messageSize(p.Dir, b)
+	firstSize := messageSize(p.Dir, b)
 	switch {
-	case n < 0:
+	case firstSize < 0:
 		return proto.No
-	case n == 0 || n > int64(len(b)):
+	case firstSize == 0 || firstSize > int64(len(b)):
 		// Wait for the rest of an incomplete message only on the Modbus port.
 		if p.Port(wellKnownPort) {
 			return proto.Maybe
 		}
 		return proto.No
 	}
-	code := b[headBytes]
+	code := b[headerBytes]
 	exceptionFromClient := p.Dir == flow.ToServer && code&exceptionBit != 0
 	if exceptionFromClient || CategoryOf(code&^exceptionBit) != Assigned {
 		return proto.No
 	}
 	// Any further messages must have valid headers too.
-	for rest := b[n:]; len(rest) > 0; {
-		m := messageSize(p.Dir, rest)
-		otherProtocolID := m > 0 && binary.BigEndian.Uint16(rest[2:]) != 0
-		if m < 0 || otherProtocolID {
+	for rest := b[firstSize:]; len(rest) > 0; {
+		nextSize := messageSize(p.Dir, rest)
+		otherProtocolID := nextSize > 0 && binary.BigEndian.Uint16(rest[2:]) != 0
+		if nextSize < 0 || otherProtocolID {
 			return proto.No
 		}
-		if m == 0 || m > int64(len(rest)) {
+		if nextSize == 0 || nextSize > int64(len(rest)) {
 			break
 		}
-		rest = rest[m:]
+		rest = rest[nextSize:]
 	}
 	var request Request
-	request.Function = b[headBytes]
+	request.Function = b[headerBytes]
 	if !p.Port(wellKnownPort) {
 		// On other ports, require a fully valid request, because an LDAP message with a long length field can look
 		// like a Modbus header.
 		if p.Dir == flow.ToClient {
 			return proto.No
 		}
-		if anomaly := request.parse(b[headBytes+1 : n]); anomaly != "" {
+		if anomaly := request.parse(b[headerBytes+1 : firstSize]); anomaly != "" {
 			return proto.No
 		}
 	}
@@ -115,19 +115,19 @@ func Recognise(p *proto.Probe) proto.Match {
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	done := 0
+	consumed := 0
 	for {
-		f, ok := p.frames.Next(dir, b[done:])
-		done += f.Taken
+		f, ok := p.frames.Next(dir, b[consumed:])
+		consumed += f.Taken
 		if !ok {
 			c.Malformed++
-			t := p.begin(c, binary.BigEndian.Uint16(b[done:]), b[done+unitOffset])
+			t := p.begin(c, binary.BigEndian.Uint16(b[consumed:]), b[consumed+unitOffset])
 			t.Anomaly("invalid_length")
 			p.finishOneSided(t, dir)
 			return len(b), proto.Fail
 		}
 		if f.Bytes == nil {
-			return done, proto.Continue
+			return consumed, proto.Continue
 		}
 		p.parseMessage(c, dir, f.Bytes)
 		// The message is complete, so ask for pattern matching of the stream up to here.
@@ -137,27 +137,27 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 // parseMessage parses one complete message.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
-	number := binary.BigEndian.Uint16(b)
+	transactionID := binary.BigEndian.Uint16(b)
 	unit := b[unitOffset]
-	code := b[headBytes]
-	body := b[headBytes+1:]
+	code := b[headerBytes]
+	body := b[headerBytes+1:]
 	if binary.BigEndian.Uint16(b[2:]) != 0 {
 		c.Malformed++
-		t := p.begin(c, number, unit)
+		t := p.begin(c, transactionID, unit)
 		t.Request.Function = code
 		t.Anomaly("invalid_protocol_id")
 		p.finishOneSided(t, dir)
 		return
 	}
 	if dir == flow.ToServer {
-		p.handleRequest(c, number, unit, code, body)
+		p.handleRequest(c, transactionID, unit, code, body)
 		return
 	}
-	p.handleResponse(c, number, unit, code, body)
+	p.handleResponse(c, transactionID, unit, code, body)
 }
 
-func (p *Parser) begin(c *proto.Context, number uint16, unit uint8) *Transaction {
-	t := &Transaction{Number: number, Unit: unit}
+func (p *Parser) begin(c *proto.Context, transactionID uint16, unit uint8) *Transaction {
+	t := &Transaction{Number: transactionID, Unit: unit}
 	c.Begin(t)
 	return t
 }
@@ -170,8 +170,8 @@ func (p *Parser) finishOneSided(t *Transaction, dir flow.Direction) {
 	t.finish(dir)
 }
 
-func (p *Parser) handleRequest(c *proto.Context, number uint16, unit, code uint8, body []byte) {
-	t := p.begin(c, number, unit)
+func (p *Parser) handleRequest(c *proto.Context, transactionID uint16, unit, code uint8, body []byte) {
+	t := p.begin(c, transactionID, unit)
 	t.RequestSeen = true
 	t.Request.Function = code
 	if code == 0 || code&exceptionBit != 0 {
@@ -186,24 +186,24 @@ func (p *Parser) handleRequest(c *proto.Context, number uint16, unit, code uint8
 		t.Anomaly(anomaly)
 	}
 	t.finish(flow.ToServer)
-	k := exchangeKey{number, unit}
+	k := exchangeKey{transactionID, unit}
 	if old := p.waiting[k]; old != nil {
 		p.stopWaiting(old)
 	}
 	// Drop answered requests from the front of the queue, and the oldest unanswered one if the queue is full.
-	for len(p.order) > 0 {
-		oldest := p.order[0]
+	for len(p.requestQueue) > 0 {
+		oldest := p.requestQueue[0]
 		if stillWaiting := !oldest.done[flow.ToClient]; stillWaiting {
-			if len(p.order) < maxPendingRequests {
+			if len(p.requestQueue) < maxPendingRequests {
 				break
 			}
 			t.Anomaly("flooded")
 		}
 		p.stopWaiting(oldest)
-		p.order = p.order[1:]
+		p.requestQueue = p.requestQueue[1:]
 	}
 	p.waiting[k] = t
-	p.order = append(p.order, t)
+	p.requestQueue = append(p.requestQueue, t)
 }
 
 // stopWaiting removes a transaction from the waiting set and completes its response side.
@@ -216,10 +216,10 @@ func (p *Parser) stopWaiting(t *Transaction) {
 	}
 }
 
-func (p *Parser) handleResponse(c *proto.Context, number uint16, unit, code uint8, body []byte) {
-	t := p.waiting[exchangeKey{number, unit}]
+func (p *Parser) handleResponse(c *proto.Context, transactionID uint16, unit, code uint8, body []byte) {
+	t := p.waiting[exchangeKey{transactionID, unit}]
 	if t == nil {
-		t = p.begin(c, number, unit)
+		t = p.begin(c, transactionID, unit)
 		t.Request.Function = code &^ exceptionBit
 		t.Anomaly("unsolicited_response")
 		t.parseResponse(code, body)
@@ -284,9 +284,9 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 	if dir == flow.ToClient {
-		for _, t := range p.order {
+		for _, t := range p.requestQueue {
 			p.stopWaiting(t)
 		}
-		p.order = nil
+		p.requestQueue = nil
 	}
 }
