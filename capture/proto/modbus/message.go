@@ -2,7 +2,7 @@ package modbus
 
 import "fengsui/capture/proto/wire"
 
-// Function codes (Application Protocol 6).
+// Function codes, from section 6 of the Modbus Application Protocol specification.
 const (
 	ReadCoils          = 1
 	ReadDiscretes      = 2
@@ -29,7 +29,8 @@ const (
 // Access is a set of bits that describes what a request reads or writes.
 type Access uint8
 
-// Access bits.
+// Access bits. Discretes, Coils, Input and Holding name the table that is accessed; the last two are the input and
+// holding registers. Single and Multiple say whether a write covers one address or several.
 const (
 	Read Access = 1 << iota
 	Write
@@ -41,7 +42,7 @@ const (
 	Multiple
 )
 
-// Category classifies a function code by how it is allocated (Application Protocol 5.1).
+// Category classifies a function code by how it is allocated (section 5.1 of the specification).
 type Category uint8
 
 // Categories are bits, so that a rule can match several.
@@ -110,7 +111,7 @@ func (r Range) Holds(address int) bool {
 	return r.Seen && address >= int(r.Address) && address < int(r.Address)+int(r.Quantity)
 }
 
-// Request holds the parsed fields of a Modbus request.
+// Request holds the parsed fields of a Modbus request. Subfunction is valid only if HasSub is set.
 type Request struct {
 	Function    uint8
 	Subfunction uint16
@@ -119,7 +120,8 @@ type Request struct {
 	Values      []uint16 // written values, starting at Write.Address; coils are 0 or 1
 }
 
-// Maximum quantities in a request (Application Protocol 6).
+// Maximum quantities in a request (section 6 of the specification). The last is the number of registers that a
+// ReadWriteRegisters request may write.
 const (
 	coilsReadMax               = 2000
 	coilsWriteMax              = 1968
@@ -148,7 +150,7 @@ func (re *Request) parse(b []byte) string {
 	case WriteCoil:
 		re.Write = Range{Seen: true, Address: r.BE16(), Quantity: 1}
 		value := r.BE16()
-		// A coil is switched on by 0xff00 and off by 0.
+		// A coil is switched on by 0xff00 and off by 0. The top bit gives the value 1 or 0.
 		valid = value == 0 || value == 0xff00
 		re.Values = []uint16{value >> 15}
 	case WriteRegister:
@@ -179,6 +181,7 @@ func (re *Request) parse(b []byte) string {
 		re.HasSub = true
 		r.Skip(r.Len())
 	case ReadFile, WriteFile:
+		// Skip the sub-requests, which follow their total length in bytes.
 		r.Skip(int(r.U8()))
 	default:
 		r.Skip(r.Len())
@@ -193,7 +196,9 @@ func (re *Request) parse(b []byte) string {
 	return ""
 }
 
-// parseWriteValues parses the values of a request that writes multiple coils or registers.
+// parseWriteValues parses the values of a request that writes multiple coils or registers, and reports whether the
+// quantity and the byte count are valid. Coils are packed eight to a byte, lowest bit first. Registers take two bytes
+// each, in big-endian order.
 func (re *Request) parseWriteValues(r *wire.Reader) bool {
 	byteCount := int(r.U8())
 	b := r.Bytes(byteCount)

@@ -9,10 +9,10 @@ import (
 )
 
 const (
-	headerBytes        = 7 // transaction, protocol, length, unit
+	headerBytes        = 7 // transaction ID (2 bytes), protocol ID (2), length (2), unit ID (1)
 	messageMax         = 260
 	maxPendingRequests = 512
-	lengthCountsFrom   = 6 // the length field counts from here
+	lengthCountsFrom   = 6 // the length field counts the bytes from this offset on
 	unitOffset         = 6
 	wellKnownPort      = 502
 )
@@ -27,7 +27,7 @@ type exchangeKey struct {
 type Parser struct {
 	frames       wire.Frames
 	waiting      map[exchangeKey]*Transaction
-	requestQueue []*Transaction // oldest first; answered ones are removed when they reach the front
+	requestQueue []*Transaction // oldest first; an answered request is removed when it reaches the front
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -47,6 +47,7 @@ func messageSize(_ flow.Direction, b []byte) int64 {
 		return 0
 	}
 	n := int64(binary.BigEndian.Uint16(b[4:]))
+	// The length must cover at least the unit ID and the function code.
 	if n < 2 || n > messageMax-lengthCountsFrom {
 		return -1
 	}
@@ -117,6 +118,8 @@ func Recognise(p *proto.Probe) proto.Match {
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	consumed := 0
 	for {
+		// ok is false if the next header has an invalid length. f.Bytes is nil if the next message is still incomplete.
+		// f.Taken is the number of bytes consumed in either case.
 		f, ok := p.frames.Next(dir, b[consumed:])
 		consumed += f.Taken
 		if !ok {
@@ -164,7 +167,8 @@ func (p *Parser) begin(c *proto.Context, transactionID uint16, unit uint8) *Tran
 
 // finishOneSided ends a transaction that has only one message.
 func (p *Parser) finishOneSided(t *Transaction, dir flow.Direction) {
-	// The transaction exists only in the direction dir.
+	// Mark the transaction as having only the direction dir, so that nothing waits for a message in the other
+	// direction.
 	t.OneSide = true
 	t.Only = dir
 	t.finish(dir)
@@ -187,6 +191,7 @@ func (p *Parser) handleRequest(c *proto.Context, transactionID uint16, unit, cod
 	}
 	t.finish(flow.ToServer)
 	k := exchangeKey{transactionID, unit}
+	// A request that reuses the key of an unanswered one replaces it.
 	if old := p.waiting[k]; old != nil {
 		p.stopWaiting(old)
 	}
@@ -253,10 +258,12 @@ func (t *Transaction) parseResponse(code uint8, body []byte) {
 	request := &t.Request
 	switch request.Function {
 	case ReadCoils, ReadDiscretes:
+		// Each coil or discrete input takes one bit, whereas each register takes two bytes.
 		t.checkByteCount(body, (int(request.Read.Quantity)+7)/8)
 	case ReadHolding, ReadInput, ReadWriteRegisters:
 		t.checkByteCount(body, 2*int(request.Read.Quantity))
 	case WriteCoil, WriteRegister, WriteCoils, WriteRegisters:
+		// The response repeats the address, followed by the value or the quantity.
 		if len(body) != 4 {
 			t.Anomaly("invalid_length")
 		} else if binary.BigEndian.Uint16(body) != request.Write.Address {
