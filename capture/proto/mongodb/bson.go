@@ -197,12 +197,12 @@ func render(dst, b []byte, limit, depth int, array bool) []byte {
 			dst = append(dst, `"***"`...)
 			continue
 		}
-		dst = e.render(dst, limit, depth)
+		dst = e.renderValue(dst, limit, depth)
 	}
 	return append(dst, closing)
 }
 
-func (e *element) render(dst []byte, limit, depth int) []byte {
+func (e *element) renderValue(dst []byte, limit, depth int) []byte {
 	switch e.kind {
 	case bsonDocument, bsonArray:
 		if depth >= depthMax {

@@ -23,9 +23,9 @@ const (
 	opMsg        = 2013
 
 	headerBytes        = 16
-	messageMax         = 64 << 10
+	keptMessageMax     = 64 << 10
 	protocolMessageMax = 48<<20 + 16<<10 // the protocol's own limit
-	flagMore           = 0x02            // OP_MSG: more messages follow, and this one gets no reply
+	flagMoreToCome     = 0x02            // OP_MSG: more messages follow, and this one gets no reply
 	flagChecksum       = 0x01
 	zlibID             = 2
 
@@ -64,13 +64,13 @@ func (h header) isPlausible() bool {
 
 // decompress unwraps OP_COMPRESSED. name is the compressor, and ok reports whether the body was recovered, which
 // requires zlib or no compression.
-func decompress(b []byte) (op uint32, body []byte, name string, ok bool) {
+func decompress(b []byte) (op uint32, body []byte, compressor string, ok bool) {
 	r := wire.NewReader(b)
 	op = r.LE32()
 	r.Skip(4) // the uncompressed size
-	kind := r.U8()
+	compressorID := r.U8()
 	const noCompressionID, snappyID, zstdID = 0, 1, 3
-	switch kind {
+	switch compressorID {
 	case noCompressionID:
 		// Short reports whether a read went past the end.
 		return op, r.Rest(), "none", !r.Short()
@@ -83,7 +83,7 @@ func decompress(b []byte) (op uint32, body []byte, name string, ok bool) {
 		if err != nil {
 			return op, nil, "zlib", false
 		}
-		body, err = io.ReadAll(io.LimitReader(z, messageMax))
+		body, err = io.ReadAll(io.LimitReader(z, keptMessageMax))
 		return op, body, "zlib", len(body) > 0 || err == nil
 	}
 	return op, nil, "unknown", false
@@ -178,7 +178,7 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 	switch op {
 	case opMsg:
 		flags := r.LE32()
-		req.noReply = flags&flagMore != 0
+		req.noReply = flags&flagMoreToCome != 0
 		for r.Len() > 0 {
 			// Only the checksum is left.
 			if flags&flagChecksum != 0 && r.Len() == 4 {
@@ -285,13 +285,13 @@ func (re *request) parseSection(r *wire.Reader, limit int) bool {
 
 // reply holds the parsed fields of a server's reply.
 type reply struct {
-	failed    bool
-	code      int64
-	errorText string
-	rows      uint64
-	hasRows   bool
-	saslDone  bool // the SASL exchange is complete
-	more      bool
+	failed      bool
+	code        int64
+	errorText   string
+	rows        uint64
+	hasRows     bool
+	saslDone    bool // the SASL exchange is complete
+	moreReplies bool
 }
 
 // parseReply parses the body of a server's message.
@@ -299,7 +299,7 @@ func parseReply(op uint32, b []byte) (result reply, ok bool) {
 	r := wire.NewReader(b)
 	switch op {
 	case opMsg:
-		result.more = r.LE32()&flagMore != 0
+		result.moreReplies = r.LE32()&flagMoreToCome != 0
 		if r.U8() != 0 {
 			return result, false
 		}

@@ -159,7 +159,7 @@ func FuzzParser(f *testing.F) {
 		d := prototest.New(New(false))
 		d.Script(b)
 		d.JSON()
-		if len(d.Parser.(*Parser).waiting) > waitingMax {
+		if len(d.Parser.(*Parser).pendingRequests) > pendingRequestsMax {
 			t.Fatal("not bounded")
 		}
 		if out := render(nil, b, 1000, 0, false); len(out) > 20000 {

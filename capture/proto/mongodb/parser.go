@@ -18,7 +18,7 @@ const (
 	Done
 )
 
-const waitingMax = 256
+const pendingRequestsMax = 256
 
 // Transaction is one command with its reply.
 type Transaction struct {
@@ -60,10 +60,10 @@ func (t *Transaction) Event(e *event.Event) {
 
 // Parser parses one flow. It implements proto.Parser.
 type Parser struct {
-	frames      wire.Frames
-	user        string                  // the authenticated user
-	pendingUser string                  // user of the SASL exchange in progress
-	waiting     map[uint32]*Transaction // requests that await a reply, by request ID
+	frames          wire.Frames
+	user            string                  // the authenticated user
+	pendingUser     string                  // user of the SASL exchange in progress
+	pendingRequests map[uint32]*Transaction // requests that await a reply, by request ID
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -71,8 +71,8 @@ var _ proto.Parser = (*Parser)(nil)
 // New returns a parser. Its argument, which reports whether the flow consists of datagrams, is ignored.
 func New(bool) proto.Parser {
 	return &Parser{
-		waiting: map[uint32]*Transaction{},
-		frames: wire.Frames{Max: messageMax, Size: messageSize, Sync: func(_ flow.Direction, b []byte) bool {
+		pendingRequests: map[uint32]*Transaction{},
+		frames: wire.Frames{Max: keptMessageMax, Size: messageSize, Sync: func(_ flow.Direction, b []byte) bool {
 			return len(b) >= headerBytes && parseHeader(b).isPlausible()
 		}},
 	}
@@ -138,23 +138,23 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame
 	h := parseHeader(f.Bytes)
 	body := f.Bytes[headerBytes:]
 	compression := ""
-	decompressed := true
+	bodyReadable := true
 	if h.op == opCompressed {
-		h.op, body, compression, decompressed = decompress(body)
+		h.op, body, compression, bodyReadable = decompress(body)
 	}
 	if dir == flow.ToServer {
-		// Cut reports whether the message was truncated to messageMax.
-		p.handleRequest(c, h, body, compression, decompressed, f.Cut())
+		// Cut reports whether the message was truncated to keptMessageMax.
+		p.handleRequest(c, h, body, compression, bodyReadable, f.Cut())
 		return
 	}
-	t := p.waiting[h.responseTo]
+	t := p.pendingRequests[h.responseTo]
 	if t == nil {
 		return
 	}
 	t.Touch(flow.ToClient)
 	result, ok := parseReply(h.op, body)
 	switch {
-	case !decompressed:
+	case !bodyReadable:
 	// The reply's outcome is unknown, but the reply does not count as malformed.
 	case !ok:
 		c.Malformed++
@@ -163,20 +163,20 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame
 		p.applyReply(t, &result)
 	}
 	// If more is set, the server will send further replies to the same request.
-	if !result.more {
-		delete(p.waiting, h.responseTo)
+	if !result.moreReplies {
+		delete(p.pendingRequests, h.responseTo)
 		p.finish(t)
 	}
 }
 
 func (p *Parser) handleRequest(
-	c *proto.Context, h header, body []byte, compression string, decompressed, truncated bool,
+	c *proto.Context, h header, body []byte, compression string, bodyReadable, truncated bool,
 ) {
 	t := &Transaction{Compressed: compression}
 	t.User = p.user
 	req, ok := parseRequest(h.op, body, database.StatementMax)
 	switch {
-	case !decompressed:
+	case !bodyReadable:
 		t.Operation = "compressed with " + compression
 	case !ok:
 		c.Malformed++
@@ -205,14 +205,14 @@ func (p *Parser) handleRequest(
 		return
 	}
 	// If the client reuses a request ID, the earlier request ends without a reply.
-	if old := p.waiting[h.id]; old != nil {
+	if old := p.pendingRequests[h.id]; old != nil {
 		p.finish(old)
-	} else if len(p.waiting) >= waitingMax {
+	} else if len(p.pendingRequests) >= pendingRequestsMax {
 		t.Anomaly("too_many_transactions")
 		p.finish(t)
 		return
 	}
-	p.waiting[h.id] = t
+	p.pendingRequests[h.id] = t
 }
 
 func (p *Parser) applyReply(t *Transaction, result *reply) {
@@ -247,9 +247,9 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 	if dir == flow.ToClient {
-		for id, t := range p.waiting {
+		for id, t := range p.pendingRequests {
 			p.finish(t)
-			delete(p.waiting, id)
+			delete(p.pendingRequests, id)
 		}
 	}
 }
