@@ -10,7 +10,8 @@ import (
 	"fengsui/capture/proto/wire"
 )
 
-// Operations.
+// These are the opcodes of the wire protocol, followed by its sizes and flags. Of a message that is longer than
+// keptMessageMax bytes, only the beginning is parsed.
 const (
 	opReply      = 1
 	opUpdate     = 2001
@@ -62,8 +63,8 @@ func (h header) isPlausible() bool {
 	return false
 }
 
-// decompress unwraps OP_COMPRESSED. name is the compressor, and ok reports whether the body was recovered, which
-// requires zlib or no compression.
+// decompress unwraps OP_COMPRESSED. It returns the original opcode and body, and the name of the compressor. ok reports
+// whether the body was recovered, which requires zlib or no compression.
 func decompress(b []byte) (op uint32, body []byte, compressor string, ok bool) {
 	r := wire.NewReader(b)
 	op = r.LE32()
@@ -100,7 +101,7 @@ type request struct {
 }
 
 // parseCommand parses a command document. Its first field names the command, and that field's value is often the
-// collection.
+// collection. parseCommand reports whether the document has at least one field.
 func (re *request) parseCommand(b []byte) bool {
 	d := newDocumentReader(b)
 	for first := true; ; first = false {
@@ -283,7 +284,8 @@ func (re *request) parseSection(r *wire.Reader, limit int) bool {
 	return !r.Short()
 }
 
-// reply holds the parsed fields of a server's reply.
+// reply holds the parsed fields of a server's reply. rows is the number of documents that were returned or affected.
+// moreReplies means that the server will send further replies to the same request.
 type reply struct {
 	failed      bool
 	code        int64
@@ -300,6 +302,7 @@ func parseReply(op uint32, b []byte) (result reply, ok bool) {
 	switch op {
 	case opMsg:
 		result.moreReplies = r.LE32()&flagMoreToCome != 0
+		// The first section must be of kind 0, which holds the reply document.
 		if r.U8() != 0 {
 			return result, false
 		}
@@ -314,6 +317,7 @@ func parseReply(op uint32, b []byte) (result reply, ok bool) {
 		}
 		result.rows = uint64(n)
 		result.hasRows = true
+		// A single document may be the result of a command, or an error.
 		if n == 1 {
 			result.parseDocument(r.Rest())
 		}

@@ -12,12 +12,13 @@ import (
 	"fengsui/capture/proto/wire"
 )
 
-// Progress of one side.
+// These are the progress values of one direction of a transaction.
 const (
 	NotStarted = iota
 	Done
 )
 
+// pendingRequestsMax limits the requests of one flow that await a reply.
 const pendingRequestsMax = 256
 
 // Transaction is one command with its reply.
@@ -138,6 +139,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame
 	h := parseHeader(f.Bytes)
 	body := f.Bytes[headerBytes:]
 	compression := ""
+	// The body is unreadable only if it is compressed and cannot be decompressed.
 	bodyReadable := true
 	if h.op == opCompressed {
 		h.op, body, compression, bodyReadable = decompress(body)
