@@ -25,7 +25,8 @@ const (
 	Auth
 )
 
-// These limit how much of a packet or a transaction is kept.
+// These limit how much of a packet or a transaction is kept. packetMax is in bytes. headerMax is the size of the
+// longest fixed header: one byte of type and flags, and four of length.
 const (
 	packetMax     = 128 << 10
 	topicsMax     = 256
@@ -73,10 +74,11 @@ type Opening struct {
 
 // Message is one packet.
 type Message struct {
-	Type    uint8
-	Flags   uint8 // low four bits of the first byte
-	Dir     flow.Direction
-	ID      uint16 // packet identifier, 0 when it has none
+	Type  uint8
+	Flags uint8 // low four bits of the first byte
+	Dir   flow.Direction
+	ID    uint16 // packet identifier, 0 when it has none
+	// Reasons holds the reason codes. SUBACK and UNSUBACK have one for each topic.
 	Reasons []uint8
 	Props   []Property
 
@@ -133,7 +135,7 @@ func (r *reader) varint() (n uint32) {
 	return 0
 }
 
-// properties reads the properties of version 5; ok is false when they are malformed.
+// properties reads the properties of MQTT 5, and appends them to list. ok is false if they are malformed.
 func (r *reader) properties(list []Property) (all []Property, ok bool) {
 	// The properties have a length prefix. Short reports whether a read went past the end.
 	b := r.Bytes(int(r.varint()))
@@ -207,6 +209,7 @@ func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8,
 	case Subscribe, Unsubscribe:
 		m.ID = r.BE16()
 		readProperties()
+		// Read topics to the end of the packet. A truncated packet may end in the middle of a topic.
 		for ok && r.Len() > 0 && !(truncated && r.Short()) {
 			topic := r.readPrefixed()
 			if m.Type == Subscribe {
@@ -224,6 +227,7 @@ func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8,
 	case Disconnect, Auth:
 		m.parseReason(&r, *version, readProperties)
 	}
+	// Reading past the end is an error only if the packet is complete.
 	return ok && (truncated || !r.Short())
 }
 

@@ -29,6 +29,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	n := packetSize(b)
+	// packetSize returns -1 for an invalid length field, and 0 for an incomplete one.
 	if n < 0 {
 		return proto.No
 	}
@@ -40,6 +41,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	for b[at]&0x80 != 0 {
 		at++
 	}
+	// The name is "MQTT", or "MQIsdp" in version 3.1. Only the first five letters of the latter are compared.
 	const comparedBytes = 7
 	rest := b[at+1:]
 	if len(rest) < comparedBytes {
@@ -81,7 +83,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser for one flow.
+// New returns a parser for one flow. It ignores its argument, which says whether the flow consists of datagrams.
 func New(bool) proto.Parser {
 	return &Parser{waiting: map[exchangeKey]*Transaction{}, frames: wire.Frames{
 		Max:  packetMax,
@@ -95,7 +97,7 @@ func New(bool) proto.Parser {
 func canResync(_ flow.Direction, b []byte) bool {
 	for range 4 {
 		n := packetSize(b)
-		// Packet type 0 and QoS 3 are invalid.
+		// Packet type 0 (the high four bits) and QoS 3 (bits 1 and 2 both set) are invalid.
 		if n <= 0 || n > int64(len(b)) || b[0]>>4 == 0 || b[0]&6 == 6 {
 			return false
 		}
@@ -133,6 +135,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 // handlePacket parses one packet and adds it to its exchange.
 func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame) {
 	b := f.Bytes
+	// The first byte holds the packet type in its high four bits, and the flags in its low four bits.
 	m := Message{Type: b[0] >> 4, Flags: b[0] & 15, Dir: dir}
 	at := 1
 	// Find the last byte of the length field, which ends the fixed header.
@@ -172,6 +175,7 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame
 		final := m.Type != Pubrec || reportsError
 		p.handleAck(c, exchangeKey{dir.Other(), Publish, m.ID}, m, final, "missing_publish")
 	case Pubrel:
+		// PUBREL travels in the same direction as its PUBLISH, and never ends the exchange.
 		p.handleAck(c, exchangeKey{dir, Publish, m.ID}, m, false, "missing_publish")
 	case Subscribe, Unsubscribe:
 		t := p.begin(c, dir, m)
@@ -188,6 +192,7 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame
 	case Unassigned:
 		p.emitSingle(c, dir, m, "unassigned_msg_type")
 	case Auth:
+		// AUTH exists only from MQTT 5 on. Version 0 means that the version is not known yet.
 		if p.version != 0 && p.version < 5 {
 			p.emitSingle(c, dir, m, "unassigned_msg_type")
 			return
