@@ -80,18 +80,18 @@ func parsePrelogin(b []byte) (version string, encryption uint8, ok bool) {
 		if at+5 > len(b) {
 			return "", 0, false
 		}
-		from := int(binary.BigEndian.Uint16(b[at+1:]))
-		n := int(binary.BigEndian.Uint16(b[at+3:]))
-		if from+n > len(b) {
+		valueOffset := int(binary.BigEndian.Uint16(b[at+1:]))
+		valueLen := int(binary.BigEndian.Uint16(b[at+3:]))
+		if valueOffset+valueLen > len(b) {
 			return "", 0, false
 		}
-		switch v := b[from : from+n]; {
-		case b[at] == 0 && n >= 4:
-			version = strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) +
-				"." + strconv.Itoa(int(binary.BigEndian.Uint16(v[2:])))
-		case b[at] == 1 && n >= 1:
+		switch value := b[valueOffset : valueOffset+valueLen]; {
+		case b[at] == 0 && valueLen >= 4:
+			version = strconv.Itoa(int(value[0])) + "." + strconv.Itoa(int(value[1])) +
+				"." + strconv.Itoa(int(binary.BigEndian.Uint16(value[2:])))
+		case b[at] == 1 && valueLen >= 1:
 			// The two low bits hold one of the encrypt constants.
-			encryption = v[0] & 3
+			encryption = value[0] & 3
 		}
 		ok = true
 	}
@@ -167,8 +167,8 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 	if r.Short() || len(procedure) > 2*textMax {
 		return "", nil, false
 	}
-	textParamsToSkip, has := statementParamIndex[procedure]
-	if !has {
+	textParamsToSkip, hasStatement := statementParamIndex[procedure]
+	if !hasStatement {
 		return procedure, nil, true
 	}
 	for r.Len() > 0 && !r.Short() {
@@ -176,31 +176,31 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 		r.Skip(2 * int(r.U8()))
 		r.Skip(1)
 		// c describes the parameter's data type.
-		c, known := readTypeInfo(&r)
+		paramType, known := readTypeInfo(&r)
 		if !known {
 			break
 		}
-		rest := r.Peek()
+		valueStart := r.Peek()
 		const isParameter = true
-		v := c.readValue(&r, isParameter)
-		if !c.isUTF16() && !c.isCodePageText() {
+		value := paramType.readValue(&r, isParameter)
+		if !paramType.isUTF16() && !paramType.isCodePageText() {
 			continue
 		}
-		if truncated := v == nil && r.Short(); truncated && len(rest) > 12 {
+		if truncated := value == nil && r.Short(); truncated && len(valueStart) > 12 {
 			// The message was truncated inside this value, so use the bytes that were kept. Skip the first 8 bytes,
 			// which include the value's length prefix. In the partial-length encoding, skip 12: the total length (8
 			// bytes) and the length of the first chunk (4 bytes).
-			v = rest[8:]
-			if c.encoding == partialLength {
-				v = rest[12:]
+			value = valueStart[8:]
+			if paramType.encoding == partialLength {
+				value = valueStart[12:]
 			}
 		}
 		textParamsToSkip--
 		if textParamsToSkip < 0 {
-			if c.isUTF16() {
-				v = utf16ToUTF8(v)
+			if paramType.isUTF16() {
+				value = utf16ToUTF8(value)
 			}
-			return procedure, v, true
+			return procedure, value, true
 		}
 	}
 	return procedure, nil, true

@@ -25,10 +25,10 @@ type Parser struct {
 	user     string
 	database string
 	// tds72 is set if the session uses TDS 7.2 or later.
-	tds72     bool
-	current   *Transaction
-	prelogin  bool // the client's last message was a pre-login
-	encrypted bool // the session stays encrypted after the handshake
+	tds72           bool
+	current         *Transaction
+	lastWasPrelogin bool // the client's last message was a pre-login
+	staysEncrypted  bool // the session stays encrypted after the handshake
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -166,7 +166,7 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) pr
 			p.current.Requested = true
 		}
 		// 0x17 is TLS application data, so the handshake is over.
-		if p.encrypted && b[0] == 0x17 {
+		if p.staysEncrypted && b[0] == 0x17 {
 			p.finish()
 			return proto.Stop
 		}
@@ -232,10 +232,10 @@ func (p *Parser) finish() {
 // handleClientMessage handles a complete message from the client.
 func (p *Parser) handleClientMessage(c *proto.Context, msg *messageBuffer) {
 	// Pre-login messages also carry the TLS handshake. Those do not begin a new login.
-	p.prelogin = msg.kind == msgPrelogin && !isTLS(msg.body)
+	p.lastWasPrelogin = msg.kind == msgPrelogin && !isTLS(msg.body)
 	switch msg.kind {
 	case msgPrelogin:
-		if p.prelogin {
+		if p.lastWasPrelogin {
 			t := p.begin(c)
 			t.Login = true
 			// The request is not complete until the login message arrives.
@@ -296,21 +296,21 @@ func (p *Parser) handleLogin(c *proto.Context, msg *messageBuffer) {
 		t.Login = true
 		t.Operation = "LOGIN"
 	}
-	l, ok := parseLogin(msg.body)
+	login, ok := parseLogin(msg.body)
 	if !ok {
 		c.Malformed++
 		t.Anomaly("malformed_request")
 	}
-	p.user = l.user
-	p.database = l.database
-	p.tds72 = l.tds72
-	t.User = l.user
-	t.Database = l.database
-	t.Host = l.host
-	t.Program = l.program
-	t.Target = l.server
+	p.user = login.user
+	p.database = login.database
+	p.tds72 = login.tds72
+	t.User = login.user
+	t.Database = login.database
+	t.Host = login.host
+	t.Program = login.program
+	t.Target = login.server
 	t.Auth = "sql"
-	if l.integrated {
+	if login.integrated {
 		t.Auth = "integrated"
 	}
 	t.Requested = true
@@ -326,11 +326,11 @@ func (p *Parser) handleServerMessage(c *proto.Context, msg *messageBuffer) {
 	t.Answering = true
 	t.Touch(flow.ToClient)
 	// This is the response to a pre-login, or a part of the TLS handshake. The login continues.
-	if t.Login && (p.prelogin || msg.kind == msgPrelogin) {
-		p.prelogin = false
+	if t.Login && (p.lastWasPrelogin || msg.kind == msgPrelogin) {
+		p.lastWasPrelogin = false
 		if version, encryption, ok := parsePrelogin(msg.body); ok && !isTLS(msg.body) {
 			t.Server = version
-			p.encrypted = encryption == encryptOn || encryption == encryptRequired
+			p.staysEncrypted = encryption == encryptOn || encryption == encryptRequired
 		}
 		return
 	}

@@ -25,10 +25,10 @@ const (
 	tokDoneProc     = 0xfe
 	tokDoneInProc   = 0xff
 
-	doneError  = 0x02
-	doneCount  = 0x10
-	environDB  = 1
-	columnsMax = 4096
+	doneError         = 0x02
+	doneCount         = 0x10
+	envChangeDatabase = 1
+	columnsMax        = 4096
 )
 
 // result holds the information parsed from a response.
@@ -198,20 +198,20 @@ func (re *result) parseSizedToken(tok uint8, b []byte) {
 	case tokLoginAck:
 		r.Skip(1)
 		// The interface byte is followed by the TDS version, the product name and the product version.
-		version := r.Bytes(4)
-		name := utf16ToUTF8(r.Bytes(2 * int(r.U8())))
-		v := r.Bytes(4)
+		tdsVersion := r.Bytes(4)
+		productName := utf16ToUTF8(r.Bytes(2 * int(r.U8())))
+		productVersion := r.Bytes(4)
 		if r.Short() {
 			return
 		}
 		re.loginAccepted = true
-		re.tds72 = version[0] >= 0x72 && version[0] < 0x80
-		re.server = string(trimNULs(name)) + " " + strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) +
-			"." + strconv.Itoa(int(binary.BigEndian.Uint16(v[2:])))
+		re.tds72 = tdsVersion[0] >= 0x72 && tdsVersion[0] < 0x80
+		re.server = string(trimNULs(productName)) + " " + strconv.Itoa(int(productVersion[0])) + "." + strconv.Itoa(int(productVersion[1])) +
+			"." + strconv.Itoa(int(binary.BigEndian.Uint16(productVersion[2:])))
 	case tokEnvironment:
-		if r.U8() == environDB {
-			if name := utf16ToUTF8(r.Bytes(2 * int(r.U8()))); !r.Short() {
-				re.database = string(name)
+		if r.U8() == envChangeDatabase {
+			if productName := utf16ToUTF8(r.Bytes(2 * int(r.U8()))); !r.Short() {
+				re.database = string(productName)
 			}
 		}
 	}
