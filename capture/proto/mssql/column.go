@@ -6,7 +6,7 @@ import (
 	"fengsui/capture/proto/wire"
 )
 
-// Data types ([MS-TDS] 2.2.5.4).
+// These are the data types ([MS-TDS] 2.2.5.4). null16, null32 and null64 are the lengths that stand for a NULL value.
 const (
 	typeImage    = 0x22
 	typeText     = 0x23
@@ -44,7 +44,7 @@ const (
 	length8                       // one-byte length prefix
 	length16                      // two-byte length prefix
 	length32                      // four-byte length prefix
-	partialLength                 // partially length-prefixed
+	partialLength                 // sent in chunks, each with its length ("partially length-prefixed")
 	textPointer                   // text pointer, time stamp, length
 )
 
@@ -55,7 +55,8 @@ type column struct {
 	size     int // bytes of a fixed-length value
 }
 
-// fixedSizes maps fixed-length types to their size in bytes. It is never modified.
+// fixedSizes maps fixed-length types to their size in bytes. In order, the types are null, tinyint, bit, smallint, int,
+// smalldatetime, real, money, datetime, float, smallmoney and bigint. The map is never modified.
 var fixedSizes = map[uint8]int{
 	0x1f: 0, 0x30: 1, 0x32: 1, 0x34: 2, 0x38: 4, 0x3a: 4, 0x3b: 4, 0x3c: 8, 0x3d: 8, 0x3e: 8, 0x7a: 4, 0x7f: 8,
 }
@@ -101,7 +102,8 @@ func readTypeInfo(r *wire.Reader) (c column, ok bool) {
 		r.Skip(4) // maximum length
 		c.encoding = length32
 	case typeXML:
-		// If there is a schema, skip the names of its database, owner and collection.
+		// If there is a schema, skip the names of its database, owner and collection. Each name is preceded by its
+		// length in UTF-16 units.
 		if r.U8() != 0 {
 			r.Skip(2 * int(r.U8()))
 			r.Skip(2 * int(r.U8()))
@@ -159,6 +161,8 @@ func (c column) readValue(r *wire.Reader, isParameter bool) []byte {
 		if all == nil {
 			all = piece
 		} else {
+			// The first chunk aliases the input. Limiting the capacity makes append copy it instead of overwriting the
+			// input.
 			all = append(all[:len(all):len(all)], piece...)
 		}
 	}

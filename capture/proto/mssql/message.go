@@ -102,7 +102,7 @@ func parsePrelogin(b []byte) (version string, encryption uint8, ok bool) {
 type login7 struct {
 	host, user, program, server, database string
 	integrated                            bool
-	tds72                                 bool // 7.2 or later
+	tds72                                 bool // the client speaks TDS 7.2 or later
 }
 
 // parseLogin parses a LOGIN7 message. Its fixed part has at least 86 bytes: the TDS version at offset 4, the flag for
@@ -132,7 +132,9 @@ func parseLogin(b []byte) (l login7, ok bool) {
 	return l, ok
 }
 
-// skipHeaders returns the data after ALL_HEADERS, and whether the headers are present.
+// skipHeaders returns the data after the ALL_HEADERS block with which a request may begin, and whether that block is
+// present. The block starts with 10 bytes: its total size (4), the size of its first header (4) and that header's type
+// (2).
 func skipHeaders(b []byte) (rest []byte, has bool) {
 	if len(b) < 10 {
 		return b, false
@@ -153,7 +155,8 @@ func skipHeaders(b []byte) (rest []byte, has bool) {
 // parseRPC parses an RPC request, and returns the procedure's name and its SQL statement, if any.
 func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 	r := wire.NewReader(b)
-	// A name length of 0xffff means that the ID of a well-known procedure follows.
+	// The procedure's name is preceded by its length in UTF-16 characters. The length null16 (0xffff) means that the ID
+	// of a well-known procedure follows instead.
 	if n := r.LE16(); n == null16 {
 		id := r.LE16()
 		procedure = procedures[id]
@@ -164,6 +167,7 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 		procedure = string(utf16ToUTF8(r.Bytes(2 * int(n))))
 	}
 	r.Skip(2) // the option flags
+	// Short reports whether a read has run past the end of the data.
 	if r.Short() || len(procedure) > 2*textMax {
 		return "", nil, false
 	}
@@ -175,7 +179,7 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 		// Skip the parameter's name and status flags.
 		r.Skip(2 * int(r.U8()))
 		r.Skip(1)
-		// c describes the parameter's data type.
+		// paramType describes the parameter's data type. Only text parameters count towards the statement's index.
 		paramType, known := readTypeInfo(&r)
 		if !known {
 			break
@@ -187,9 +191,9 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 			continue
 		}
 		if truncated := value == nil && r.Short(); truncated && len(valueStart) > 12 {
-			// The message was truncated inside this value, so use the bytes that were kept. Skip the first 8 bytes,
-			// which include the value's length prefix. In the partial-length encoding, skip 12: the total length (8
-			// bytes) and the length of the first chunk (4 bytes).
+			// The message was truncated inside this value, so use the bytes that were kept. valueStart begins with the
+			// value's length prefix, and skipping 8 bytes is enough to pass it. The partial-length encoding has a
+			// prefix of 12 bytes: the total length (8) and the length of the first chunk (4).
 			value = valueStart[8:]
 			if paramType.encoding == partialLength {
 				value = valueStart[12:]

@@ -35,11 +35,13 @@ var _ proto.Parser = (*Parser)(nil)
 
 // New returns a parser for one flow. It ignores its argument, which says whether the flow carries datagrams.
 func New(bool) proto.Parser {
+	// Assume TDS 7.2 or later until a message shows otherwise.
 	return &Parser{
 		tds72: true,
 		frames: wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
 			n := packetSize(dir, b)
-			// After a gap, resume only at a complete TDS packet that begins a message. b[6] is the packet number.
+			// After a gap, resume only at a complete TDS packet that begins a message. b[6] is the packet's number
+			// within its message, which is 0 or 1 for the first packet.
 			return n > headerBytes && n <= int64(len(b)) && !isTLS(b) && b[6] <= 1
 		}},
 	}
@@ -52,6 +54,7 @@ func packetSize(dir flow.Direction, b []byte) int64 {
 		if len(b) < 5 {
 			return 0
 		}
+		// A TLS record has a 5-byte header: the type, the version (whose first byte is 3) and the length.
 		if b[1] != 3 {
 			return -1
 		}
@@ -98,6 +101,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	onPort := p.Port(1433)
+	// The checks below need the header and the first 8 bytes of the body.
 	if len(b) < 16 {
 		if onPort {
 			return proto.Maybe
@@ -114,7 +118,8 @@ func Recognise(p *proto.Probe) proto.Match {
 			return proto.Yes
 		}
 		return proto.No
-	// The first pre-login option is the version, and its offset lies within the packet.
+	// In a pre-login, b[8] is the type of the first option, which must be 0 (the version). b[9:11] is that option's
+	// offset, which must lie within the packet.
 	case b[0] == msgPrelogin && b[8] == 0 && n <= 1024 && int(binary.BigEndian.Uint16(b[9:])) < n:
 		return proto.Yes
 	case b[0] == msgBatch, b[0] == msgRPC, b[0] == msgTransact:
@@ -135,6 +140,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	done := 0
 	for {
 		f, ok := p.frames.Next(dir, b[done:])
+		// f.Taken is the number of input bytes consumed. f.Bytes is nil until a whole packet has arrived.
 		done += f.Taken
 		if !ok {
 			c.Malformed++
@@ -195,6 +201,7 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) pr
 	if msg.incomplete {
 		return proto.Continue
 	}
+	// The message is complete, so have the rules match the raw stream up to this point.
 	c.Flush[dir] = true
 	if dir == flow.ToServer {
 		p.handleClientMessage(c, msg)
@@ -230,6 +237,9 @@ func (p *Parser) finish() {
 }
 
 // handleClientMessage handles a complete message from the client.
+//
+// Batches and RPCs begin with the ALL_HEADERS block only in TDS 7.2 and later, so its presence shows the version. A
+// transaction's Cut flag means that its statement was truncated.
 func (p *Parser) handleClientMessage(c *proto.Context, msg *messageBuffer) {
 	// Pre-login messages also carry the TLS handshake. Those do not begin a new login.
 	p.lastWasPrelogin = msg.kind == msgPrelogin && !isTLS(msg.body)
@@ -279,6 +289,7 @@ func (p *Parser) handleRPC(c *proto.Context, msg *messageBuffer, rest []byte) {
 		return
 	}
 	t.Procedure = name
+	// The call carries no SQL text, so record it as the execution of the named procedure.
 	if statement == nil {
 		t.Text = []byte(name)
 		t.SetCommand("EXECUTE", t.Text, name)

@@ -25,8 +25,10 @@ const (
 	tokDoneProc     = 0xfe
 	tokDoneInProc   = 0xff
 
-	doneError         = 0x02
-	doneCount         = 0x10
+	// Status flags of a DONE token: the statement failed, and the row count is valid.
+	doneError = 0x02
+	doneCount = 0x10
+	// envChangeDatabase is the type of ENVCHANGE token that announces a new current database.
 	envChangeDatabase = 1
 	columnsMax        = 4096
 )
@@ -86,7 +88,8 @@ func (re *result) parseTokens(b []byte) {
 			}
 			c.readValue(&r, true)
 		case tokFeatureAck:
-			// Each feature is an ID and data with a four-byte length. The ID 0xff ends the list.
+			// Each feature is an ID and data with a four-byte length. The ID 0xff ends the list. Here and below, a huge
+			// length becomes negative as an int32, which makes Skip fail.
 			for r.Len() > 0 && r.U8() != 0xff {
 				r.Skip(int(int32(r.LE32())))
 			}
@@ -151,6 +154,7 @@ func (re *result) parseFinalDone(b []byte) {
 // parseColumns parses the column definitions of a result set.
 func (re *result) parseColumns(r *wire.Reader) (list []column, ok bool) {
 	n := r.LE16()
+	// A count of 0xffff means that no column definitions are sent.
 	if n == null16 {
 		return nil, true
 	}
@@ -164,7 +168,7 @@ func (re *result) parseColumns(r *wire.Reader) (list []column, ok bool) {
 		if !known {
 			return nil, false
 		}
-		if c.encoding == textPointer { // the table's name
+		if c.encoding == textPointer { // a text or image column is followed by its table's name, which has several parts from TDS 7.2 on
 			parts := 1
 			if re.tds72 {
 				parts = int(r.U8())
@@ -205,6 +209,7 @@ func (re *result) parseSizedToken(tok uint8, b []byte) {
 			return
 		}
 		re.loginAccepted = true
+		// The first byte of the version has the major and minor version in its two halves, so 0x72 is 7.2.
 		re.tds72 = tdsVersion[0] >= 0x72 && tdsVersion[0] < 0x80
 		re.server = string(trimNULs(productName)) + " " + strconv.Itoa(int(productVersion[0])) + "." + strconv.Itoa(int(productVersion[1])) +
 			"." + strconv.Itoa(int(binary.BigEndian.Uint16(productVersion[2:])))
