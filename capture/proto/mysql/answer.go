@@ -31,19 +31,19 @@ func (p *Parser) handleServerPacket(c *proto.Context, f wire.Frame) proto.Verdic
 	switch p.phase {
 	case expectGreeting:
 		return p.handleGreeting(c, body)
-	// expectResponse is the phase that waits for the client's handshake response.
-	case expectResponse, authenticating:
+	// expectHandshakeResponse is the phase that waits for the client's handshake response.
+	case expectHandshakeResponse, authenticating:
 		return p.handleAuthResult(body)
 	}
-	if len(p.waiting) == 0 {
+	if len(p.unanswered) == 0 {
 		return proto.Continue // no command is waiting, so the command's packet was not captured
 	}
-	t := p.waiting[0]
+	t := p.unanswered[0]
 	t.Answering = true
 	finished := p.handleResponsePacket(c, t, body, f.Cut())
 	t.Touch(flow.ToClient)
 	if finished {
-		p.waiting = append(p.waiting[:0], p.waiting[1:]...)
+		p.unanswered = append(p.unanswered[:0], p.unanswered[1:]...)
 		p.finish(t)
 	}
 	return proto.Continue
@@ -69,7 +69,7 @@ func (p *Parser) handleGreeting(c *proto.Context, body []byte) proto.Verdict {
 	}
 	t.Server, t.Auth = truncateName(g.version), truncateName(g.plugin)
 	p.caps = g.caps
-	p.phase = expectResponse
+	p.phase = expectHandshakeResponse
 	return proto.Continue
 }
 
@@ -148,7 +148,7 @@ func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []b
 	t.AddRows(1)
 	if t.Command == comQuery {
 		if line, ok := formatRow(body, state.columns); ok {
-			t.addRow(line)
+			t.keepRowText(line)
 		}
 	}
 	return false
@@ -249,7 +249,7 @@ func (p *Parser) handlePrepareResponse(c *proto.Context, t *Transaction, body []
 		t.Anomaly("malformed_response")
 		return true
 	}
-	if len(p.prepared) < preparedMax {
+	if len(p.prepared) < maxPreparedStatements {
 		p.prepared[id] = t.Text
 	}
 	// The parameter definitions follow, and then the column definitions. An empty list has no EOF packet.

@@ -201,7 +201,7 @@ func FuzzParser(f *testing.F) {
 		d := prototest.New(New(false))
 		d.Script(b)
 		d.JSON()
-		if p := d.Parser.(*Parser); len(p.waiting) > waitingMax || len(p.prepared) > preparedMax {
+		if p := d.Parser.(*Parser); len(p.unanswered) > maxUnanswered || len(p.prepared) > maxPreparedStatements {
 			t.Fatal("not bounded")
 		}
 		statementText(b, true)

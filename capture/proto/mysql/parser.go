@@ -9,9 +9,9 @@ import (
 )
 
 const (
-	preparedMax  = 256
-	waitingMax   = 64
-	maxNameBytes = 512 // longer names, such as those of users, databases and tables, are truncated
+	maxPreparedStatements = 256
+	maxUnanswered         = 64
+	maxNameBytes          = 512 // longer names, such as those of users, databases and tables, are truncated
 )
 
 // phase is the protocol phase of a connection.
@@ -19,22 +19,22 @@ type phase uint8
 
 const (
 	expectGreeting phase = iota
-	expectResponse
+	expectHandshakeResponse
 	authenticating
 	commandPhase
 )
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	frames    wire.Frames
-	phase     phase
-	caps      uint32 // the server's capability flags; after the client's handshake response, those that both have
-	user      string
-	database  string
-	login     *Transaction
-	waiting   []*Transaction    // commands whose response is not complete, oldest first
-	prepared  map[uint32][]byte // text of the prepared statements, by statement ID
-	continued [2]bool           // by direction: the previous packet continues in the next one
+	frames     wire.Frames
+	phase      phase
+	caps       uint32 // the server's capability flags; after the client's handshake response, those that both have
+	user       string
+	database   string
+	login      *Transaction
+	unanswered []*Transaction    // commands whose response is not complete, oldest first
+	prepared   map[uint32][]byte // text of the prepared statements, by statement ID
+	continued  [2]bool           // by direction: the previous packet continues in the next one
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -52,7 +52,7 @@ func New(bool) proto.Parser {
 		if dir == flow.ToServer {
 			return b[3] == 0 && b[4] > 0 && b[4] <= comLast
 		}
-		return b[3] == 1 && len(p.waiting) > 0
+		return b[3] == 1 && len(p.unanswered) > 0
 	}}
 	return p
 }
@@ -67,8 +67,8 @@ func packetSize(_ flow.Direction, b []byte) int64 {
 }
 
 // matchGreeting checks whether the probe begins with a server's greeting or, on port 3306, with a refusal.
-func matchGreeting(p *proto.Probe) proto.Match {
-	b := p.Data
+func matchGreeting(probe *proto.Probe) proto.Match {
+	b := probe.Data
 	// A header is three bytes of length and a sequence number, which is 0 for the greeting.
 	notFirstPacket := len(b) > 3 && b[3] != 0
 	unknownStart := len(b) > 4 && b[4] != protocolVersion && b[4] != markerError
@@ -76,23 +76,23 @@ func matchGreeting(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	if len(b) < headerBytes+1 {
-		if p.Port(3306) {
+		if probe.Port(3306) {
 			return proto.Maybe
 		}
 		return proto.No
 	}
-	n := int(b[0]) | int(b[1])<<8 | int(b[2])<<16
+	payloadLen := int(b[0]) | int(b[1])<<8 | int(b[2])<<16
 	const minGreetingBytes, maxGreetingBytes = 8, 512
-	if n < minGreetingBytes || n > maxGreetingBytes {
+	if payloadLen < minGreetingBytes || payloadLen > maxGreetingBytes {
 		return proto.No
 	}
-	if len(b) < headerBytes+n {
+	if len(b) < headerBytes+payloadLen {
 		return proto.Maybe
 	}
-	body := b[headerBytes : headerBytes+n]
+	body := b[headerBytes : headerBytes+payloadLen]
 	if body[0] == markerError {
 		// The error codes of a server lie in this range.
-		if code := binary.LittleEndian.Uint16(body[1:]); p.Port(3306) && code >= 1000 && code < 5000 {
+		if code := binary.LittleEndian.Uint16(body[1:]); probe.Port(3306) && code >= 1000 && code < 5000 {
 			return proto.Yes
 		}
 		return proto.No
@@ -110,12 +110,12 @@ func matchGreeting(p *proto.Probe) proto.Match {
 }
 
 // Recognise implements proto.Recogniser. In this protocol the server sends first.
-func Recognise(p *proto.Probe) proto.Match {
-	m := matchGreeting(p)
-	if m == proto.Yes && p.Dir == flow.ToServer {
+func Recognise(probe *proto.Probe) proto.Match {
+	m := matchGreeting(probe)
+	if m == proto.Yes && probe.Dir == flow.ToServer {
 		return proto.Reversed
 	}
-	if m == proto.Maybe && p.Dir == flow.ToServer {
+	if m == proto.Maybe && probe.Dir == flow.ToServer {
 		return proto.No
 	}
 	return m
@@ -123,31 +123,31 @@ func Recognise(p *proto.Probe) proto.Match {
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	done := 0
+	consumed := 0
 	for {
-		f, ok := p.frames.Next(dir, b[done:])
-		done += f.Taken
+		packet, ok := p.frames.Next(dir, b[consumed:])
+		consumed += packet.Taken
 		if !ok {
 			return len(b), proto.Fail
 		}
-		if f.Bytes == nil {
-			return done, proto.Continue
+		if packet.Bytes == nil {
+			return consumed, proto.Continue
 		}
 		isContinuation := p.continued[dir]
-		p.continued[dir] = f.Size == payloadLenMax+headerBytes
+		p.continued[dir] = packet.Size == payloadLenMax+headerBytes
 		if isContinuation { // the rest of a packet of more than 16 MiB
 			continue
 		}
 		var v proto.Verdict
 		if dir == flow.ToServer {
-			v = p.handleClientPacket(c, f)
+			v = p.handleClientPacket(c, packet)
 		} else {
-			v = p.handleServerPacket(c, f)
+			v = p.handleServerPacket(c, packet)
 		}
 		// A message is complete, so ask for pattern matching of the raw stream up to here.
 		c.Flush[dir] = true
 		if v != proto.Continue {
-			return done, v
+			return consumed, v
 		}
 	}
 }
@@ -176,7 +176,7 @@ func (p *Parser) handleClientPacket(c *proto.Context, f wire.Frame) proto.Verdic
 	case expectGreeting:
 		c.Malformed++
 		return proto.Fail
-	case expectResponse:
+	case expectHandshakeResponse:
 		return p.handleHandshakeResponse(c, body)
 	case authenticating:
 		return proto.Continue // credentials, which are not parsed
@@ -267,12 +267,12 @@ func (p *Parser) handleCommand(c *proto.Context, code uint8, rest []byte) {
 		p.finish(t)
 		return
 	}
-	if len(p.waiting) >= waitingMax {
+	if len(p.unanswered) >= maxUnanswered {
 		t.Anomaly("too_many_transactions")
-		p.finish(p.waiting[0])
-		p.waiting = append(p.waiting[:0], p.waiting[1:]...)
+		p.finish(p.unanswered[0])
+		p.unanswered = append(p.unanswered[:0], p.unanswered[1:]...)
 	}
-	p.waiting = append(p.waiting, t)
+	p.unanswered = append(p.unanswered, t)
 }
 
 // Gap implements proto.Parser.
@@ -283,10 +283,10 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 	// frames.Gap reports whether the start of the next message is still known. frames.Lose makes the reader discard the
 	// server's bytes until it finds the start of a response.
 	if !p.frames.Gap(dir, rest, n) || dir == flow.ToClient {
-		for _, t := range p.waiting { // responses can no longer be matched to commands
+		for _, t := range p.unanswered { // responses can no longer be matched to commands
 			p.finish(t)
 		}
-		p.waiting = p.waiting[:0]
+		p.unanswered = p.unanswered[:0]
 		p.frames.Lose(flow.ToClient)
 	}
 	return proto.Continue
@@ -295,9 +295,9 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 	if dir == flow.ToClient {
-		for _, t := range p.waiting {
+		for _, t := range p.unanswered {
 			p.finish(t)
 		}
-		p.waiting = nil
+		p.unanswered = nil
 	}
 }

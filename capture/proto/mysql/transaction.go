@@ -61,9 +61,9 @@ func commandName(c uint8) string {
 	return "COMMAND_" + strconv.Itoa(int(c))
 }
 
-// addRow keeps a formatted result row in t.Lines for rules to match, up to rowsMax bytes in total. Each row is charged
+// keepRowText keeps a formatted result row in t.Lines for rules to match, up to rowsMax bytes in total. Each row is charged
 // 16 bytes of overhead besides its length.
-func (t *Transaction) addRow(b []byte) {
+func (t *Transaction) keepRowText(b []byte) {
 	if t.lineBytes+len(b) <= rowsMax {
 		t.Lines = append(t.Lines, b)
 		t.lineBytes += len(b) + 16
