@@ -31,7 +31,7 @@ func (p *Parser) handleServerPacket(c *proto.Context, f wire.Frame) proto.Verdic
 	switch p.phase {
 	case expectGreeting:
 		return p.handleGreeting(c, body)
-	// expectHandshakeResponse is the phase that waits for the client's handshake response.
+	// The server's packets in these two phases belong to the login.
 	case expectHandshakeResponse, authenticating:
 		return p.handleAuthResult(body)
 	}
@@ -40,6 +40,7 @@ func (p *Parser) handleServerPacket(c *proto.Context, f wire.Frame) proto.Verdic
 	}
 	t := p.unanswered[0]
 	t.Answering = true
+	// Cut reports whether the packet was too long to be kept whole.
 	finished := p.handleResponsePacket(c, t, body, f.Cut())
 	t.Touch(flow.ToClient)
 	if finished {
@@ -145,6 +146,7 @@ func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []b
 		}
 		return p.endResultSet(t, status)
 	}
+	// Any other packet is a row. Count it, and for a text query also keep its values for rules to match.
 	t.AddRows(1)
 	if t.Command == comQuery {
 		if line, ok := formatRow(body, state.columns); ok {
@@ -169,6 +171,8 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 	if p.caps&capDeprecateEOF != 0 {
 		eofPackets = 0
 	}
+	// Some commands have responses of a special form. Only comChangeUser, once it has succeeded, goes on to the general
+	// forms below.
 	switch t.Command {
 	case comStatistics:
 		t.Succeed()
@@ -190,6 +194,7 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 		}
 		p.user = t.User
 		p.database = t.Database
+	// The response to a fetch has no header, so this packet is already a row or the end of the rows.
 	case comStmtFetch:
 		state.stage = atRows
 		return p.handleResponsePacket(c, t, body, false /* truncated */)
@@ -213,6 +218,7 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 		return false // the client sends the file, then OK comes
 	}
 	r := wire.NewReader(body)
+	// The packet begins a result set, and holds its number of columns as a length-encoded integer.
 	state.columns = readLenencInt(&r)
 	const columnsMax = 4096
 	if r.Short() || state.columns == 0 || state.columns > columnsMax {

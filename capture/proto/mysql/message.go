@@ -50,7 +50,8 @@ const (
 	capDeprecateEOF     = 0x1000000
 	capZstd             = 0x4000000
 	capQueryAttributes  = 0x8000000
-	statusMoreResults   = 0x8
+	// statusMoreResults is a server status flag, not a capability: another result set follows.
+	statusMoreResults = 0x8
 )
 
 const (
@@ -58,6 +59,7 @@ const (
 	packetMax       = 64 << 10
 	payloadLenMax   = 0xffffff
 	protocolVersion = 10
+	// The first byte of a server's packet marks its type.
 	markerOK        = 0x00
 	markerMore      = 0x01
 	markerLocalFile = 0xfb
@@ -106,11 +108,14 @@ type handshakeResponse struct {
 	program  string
 }
 
+// parseHandshakeResponse parses the client's reply to the greeting. Here, r.Text reads a NUL-terminated string, and
+// r.Short reports whether a read has gone past the end of the packet.
 func parseHandshakeResponse(b []byte) (p handshakeResponse, ok bool) {
 	r := wire.NewReader(b)
 	p.caps = uint32(r.LE16())
 	if p.caps&capProtocol41 == 0 { // a client older than MySQL 4.1
-		// Skip the maximum packet size. The user name, the authentication data and the database follow.
+		// Skip the maximum packet size. The user name, the authentication data and the database follow. The
+		// authentication data is read and discarded.
 		r.Skip(3)
 		p.user = string(r.Text())
 		if p.caps&capConnectWithDB != 0 {
@@ -135,6 +140,7 @@ func parseHandshakeResponse(b []byte) (p handshakeResponse, ok bool) {
 	default:
 		r.Text()
 	}
+	// The remaining fields are optional, so the packet is valid even if they are truncated.
 	ok = !r.Short()
 	if p.caps&capConnectWithDB != 0 {
 		p.database = string(r.Text())
@@ -229,7 +235,8 @@ func formatRow(b []byte, columns uint64) (line []byte, ok bool) {
 	return line, true
 }
 
-// statementText returns the SQL text of COM_QUERY, skipping any query attributes (MySQL 8.0.23).
+// statementText returns the SQL text of COM_QUERY. If attributes is set, the text follows a block of query attributes
+// (MySQL 8.0.23), which is skipped. If that block is malformed, all of b is returned.
 func statementText(b []byte, attributes bool) []byte {
 	if !attributes {
 		return b

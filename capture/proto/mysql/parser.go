@@ -42,6 +42,7 @@ var _ proto.Parser = (*Parser)(nil)
 // New returns a parser for one flow. It ignores its argument, which says whether the flow consists of datagrams.
 func New(bool) proto.Parser {
 	p := &Parser{prepared: map[uint32][]byte{}}
+	// frames splits the byte stream into packets. It calls Sync to find the start of a packet after bytes were lost.
 	p.frames = wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
 		n := packetSize(dir, b)
 		// After a gap, resume only at the start of a command or response. b[3] is the sequence number, which is 0 for a
@@ -109,7 +110,8 @@ func matchGreeting(probe *proto.Probe) proto.Match {
 	return proto.Yes
 }
 
-// Recognise implements proto.Recogniser. In this protocol the server sends first.
+// Recognise implements proto.Recogniser. In this protocol the server sends first. A greeting that seems to come from
+// the client therefore means that the flow's two sides were mistaken for each other, which Reversed reports.
 func Recognise(probe *proto.Probe) proto.Match {
 	m := matchGreeting(probe)
 	if m == proto.Yes && probe.Dir == flow.ToServer {
@@ -125,6 +127,7 @@ func Recognise(probe *proto.Probe) proto.Match {
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	consumed := 0
 	for {
+		// Taken is the number of input bytes that Next consumed. Bytes is nil if no whole packet has arrived yet.
 		packet, ok := p.frames.Next(dir, b[consumed:])
 		consumed += packet.Taken
 		if !ok {
@@ -134,6 +137,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			return consumed, proto.Continue
 		}
 		isContinuation := p.continued[dir]
+		// A packet with the largest possible payload continues in the next packet.
 		p.continued[dir] = packet.Size == payloadLenMax+headerBytes
 		if isContinuation { // the rest of a packet of more than 16 MiB
 			continue
@@ -182,7 +186,8 @@ func (p *Parser) handleClientPacket(c *proto.Context, f wire.Frame) proto.Verdic
 		return proto.Continue // credentials, which are not parsed
 	}
 	if len(body) == 0 || f.Bytes[3] != 0 {
-		// a packet with a non-zero sequence number is not a command, but the contents of a local file
+		// A command has the sequence number (byte 3) 0. Other packets hold the contents of a local file that the client
+		// uploads.
 		return proto.Continue
 	}
 	p.handleCommand(c, body[0], body[1:])
