@@ -81,21 +81,21 @@ func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 			currentHandle = nil
 		case opRead:
 			r.skip(stateIDBytes)
-			if offset := r.u64(); len(rpc.reads) < opsMax {
-				rpc.reads = append(rpc.reads, readPosition{handle: bytes.Clone(currentHandle), offset: offset})
+			if fileOffset := r.u64(); len(rpc.reads) < opsMax {
+				rpc.reads = append(rpc.reads, readPosition{handle: bytes.Clone(currentHandle), offset: fileOffset})
 			}
 			r.skip(4) // count
 			hasFileData = true
 		case opWrite:
 			r.skip(stateIDBytes)
-			offset := r.u64()
+			fileOffset := r.u64()
 			r.skip(4) // stability
-			at, size := r.locateData()
+			dataStart, dataLen := r.locateData()
 			if !r.failed {
 				hasFileData = true
 				xfer := p.transferFor(c, rpc, flow.ToServer, currentHandle, opWrite)
 				// If the data extends beyond the buffered bytes, so do the later operations.
-				canContinue = p.writeFileData(flow.ToServer, xfer, r, offset, at, size)
+				canContinue = p.writeFileData(flow.ToServer, xfer, r, fileOffset, dataStart, dataLen)
 			}
 		case opClose:
 			r.skip(4 + stateIDBytes) // sequence number, state ID

@@ -27,7 +27,7 @@ func (t *transfer) write(b []byte) {
 
 func (t *transfer) lost(n int) { t.assembler.Lost(n) }
 
-func (t *transfer) finish() {
+func (t *transfer) finishPiece() {
 	if t.assembler.Finish() {
 		t.tx.advance(t.dir, Begun)
 	}
@@ -70,24 +70,24 @@ func (p *Parser) setName(handle, name []byte) {
 func (p *Parser) transferFor(
 	c *proto.Context, rpc *call, dir flow.Direction, handle []byte, operation uint32,
 ) *transfer {
-	for _, xfer := range p.files {
+	for _, xfer := range p.transfers {
 		if xfer.dir == dir && bytes.Equal(xfer.handle, handle) {
 			return xfer
 		}
 	}
-	if len(p.files) >= filesMax {
-		p.detachTransfer(p.files[0])
-		p.files[0].close(false)
-		p.files = append(p.files[:0], p.files[1:]...)
+	if len(p.transfers) >= filesMax {
+		p.detachTransfer(p.transfers[0])
+		p.transfers[0].close(false)
+		p.transfers = append(p.transfers[:0], p.transfers[1:]...)
 	}
 	t := p.begin(c, rpc)
 	t.Operations = []uint32{operation}
 	t.Name = p.nameOf(handle)
 	t.Handle = bytes.Clone(handle)
-	w := &transfer{tx: t, assembler: pieces.New(c.NewFile(dir, t.Name), &p.pool), dir: dir, handle: t.Handle}
-	t.files[dir] = append(t.files[dir], w.assembler.F)
-	p.files = append(p.files, w)
-	return w
+	created := &transfer{tx: t, assembler: pieces.New(c.NewFile(dir, t.Name), &p.pool), dir: dir, handle: t.Handle}
+	t.files[dir] = append(t.files[dir], created.assembler.F)
+	p.transfers = append(p.transfers, created)
+	return created
 }
 
 // detachTransfer ensures that no more data is written to a transfer that is ending.
@@ -103,11 +103,11 @@ func (p *Parser) detachTransfer(xfer *transfer) {
 
 // closeTransfer completes the transfer for a handle and direction.
 func (p *Parser) closeTransfer(handle []byte, dir flow.Direction) {
-	for i, xfer := range p.files {
+	for i, xfer := range p.transfers {
 		if xfer.dir == dir && bytes.Equal(xfer.handle, handle) {
 			p.detachTransfer(xfer)
 			xfer.close(true)
-			p.files = append(p.files[:i], p.files[i+1:]...)
+			p.transfers = append(p.transfers[:i], p.transfers[i+1:]...)
 			return
 		}
 	}
@@ -115,17 +115,17 @@ func (p *Parser) closeTransfer(handle []byte, dir flow.Direction) {
 
 // writeFileData writes the n data bytes that begin at index at in a message to the given file offset. It returns false
 // if the data extends beyond the buffered bytes; the rest is then streamed as it arrives.
-func (p *Parser) writeFileData(dir flow.Direction, xfer *transfer, r *reader, offset uint64, at, n int) bool {
-	xfer.assembler.Begin(offset, n)
-	have := min(n, len(r.b)-at)
-	xfer.write(r.b[at : at+have])
-	if have < n {
-		p.dirs[dir].fileDataLeft = n - have
+func (p *Parser) writeFileData(dir flow.Direction, xfer *transfer, r *reader, fileOffset uint64, dataStart, dataLen int) bool {
+	xfer.assembler.Begin(fileOffset, dataLen)
+	buffered := min(dataLen, len(r.b)-dataStart)
+	xfer.write(r.b[dataStart : dataStart+buffered])
+	if buffered < dataLen {
+		p.dirs[dir].fileDataLeft = dataLen - buffered
 		p.dirs[dir].transfer = xfer
 		return false
 	}
-	xfer.finish()
+	xfer.finishPiece()
 	// XDR pads data to a multiple of four bytes.
-	r.pos = min(len(r.b), at+(n+3)&^3)
+	r.pos = min(len(r.b), dataStart+(dataLen+3)&^3)
 	return true
 }

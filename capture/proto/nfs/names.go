@@ -64,19 +64,19 @@ const firstV4Operation = 3
 
 // ProcedureName returns the name of a procedure or, in version 4, of an operation.
 func ProcedureName(version, n uint32) string {
-	list := v3ProcedureNames[:]
+	names := v3ProcedureNames[:]
 	switch {
 	case version == 2:
-		list = v2ProcedureNames[:]
+		names = v2ProcedureNames[:]
 	case version >= 4:
 		if n == 0 {
 			return "null"
 		}
-		list = v4OperationNames[:]
+		names = v4OperationNames[:]
 		n -= firstV4Operation
 	}
-	if n < uint32(len(list)) {
-		return list[n]
+	if n < uint32(len(names)) {
+		return names[n]
 	}
 	return strconv.Itoa(int(n))
 }

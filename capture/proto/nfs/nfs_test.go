@@ -186,9 +186,9 @@ func TestBounds(t *testing.T) {
 		feed(d, write3(i+1000, u32(i), 5, "early"))
 	}
 	p := d.Parser.(*Parser)
-	if len(p.pending) > pendingMax || len(p.handles) > handlesMax || len(p.files) > filesMax ||
+	if len(p.pendingCalls) > pendingMax || len(p.handles) > handlesMax || len(p.transfers) > filesMax ||
 		!strings.Contains(d.JSON(), "too_many_transactions") {
-		t.Errorf("%d calls, %d handles, %d files", len(p.pending), len(p.handles), len(p.files))
+		t.Errorf("%d calls, %d handles, %d files", len(p.pendingCalls), len(p.handles), len(p.transfers))
 	}
 	d.End()
 	if p.pool.Used != 0 {
@@ -230,9 +230,9 @@ func FuzzParser(f *testing.F) {
 		d := prototest.New(New(udp))
 		d.Script(b)
 		p := d.Parser.(*Parser)
-		if len(p.pending) > pendingMax || len(p.handles) > handlesMax || len(p.files) > 0 || p.pool.Used != 0 {
-			t.Errorf("%d calls, %d handles, %d files, %d bytes held at the end", len(p.pending), len(p.handles),
-				len(p.files), p.pool.Used)
+		if len(p.pendingCalls) > pendingMax || len(p.handles) > handlesMax || len(p.transfers) > 0 || p.pool.Used != 0 {
+			t.Errorf("%d calls, %d handles, %d files, %d bytes held at the end", len(p.pendingCalls), len(p.handles),
+				len(p.transfers), p.pool.Used)
 		}
 		d.JSON()
 		Recognise(&proto.Probe{Data: b, Datagram: udp, ServerPort: 2049})

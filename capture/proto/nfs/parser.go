@@ -57,13 +57,13 @@ type readPosition struct {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	datagram bool
-	dirs     [2]directionState
-	pending  []*call
-	handles  []namedHandle
-	files    []*transfer
-	pool     pieces.Pool
-	creds    credentials
+	datagram     bool
+	dirs         [2]directionState
+	pendingCalls []*call
+	handles      []namedHandle
+	transfers    []*transfer
+	pool         pieces.Pool
+	creds        credentials
 }
 
 type credentials struct {
@@ -133,18 +133,18 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	if p.datagram {
 		markRPCFrames(c, dir == flow.ToClient, b, 0, len(b))
 		p.handleMessage(c, dir, b)
-		p.truncateData(state)
+		p.abandonFileData(state)
 		return len(b), proto.Continue
 	}
-	done := 0
-	for done < len(b) {
-		n := p.step(c, dir, b[done:])
+	consumed := 0
+	for consumed < len(b) {
+		n := p.step(c, dir, b[consumed:])
 		if n == 0 {
 			break
 		}
-		done += n
+		consumed += n
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
 // step consumes the next bytes of a direction and returns their number, or 0 if it needs more.
@@ -214,7 +214,7 @@ func (p *Parser) handleFragment(c *proto.Context, dir flow.Direction, b []byte) 
 	state.fragments = append(state.fragments, b...)
 	if !state.moreFragments {
 		p.handleMessage(c, dir, state.fragments)
-		p.truncateData(state)
+		p.abandonFileData(state)
 		state.fragments = nil
 	}
 }
@@ -223,17 +223,17 @@ func (p *Parser) handleFragment(c *proto.Context, dir flow.Direction, b []byte) 
 // the record.
 func (p *Parser) finishPiece(state *directionState) {
 	if state.transfer != nil {
-		state.transfer.finish()
+		state.transfer.finishPiece()
 	}
 	state.transfer = nil
 	state.skipLeft = state.remaining
 }
 
-// truncateData marks the outstanding file data of a message as lost, because no more of it will arrive.
-func (p *Parser) truncateData(state *directionState) {
+// abandonFileData marks the outstanding file data of a message as lost, because no more of it will arrive.
+func (p *Parser) abandonFileData(state *directionState) {
 	if state.fileDataLeft > 0 {
 		state.transfer.lost(state.fileDataLeft)
-		state.transfer.finish()
+		state.transfer.finishPiece()
 		state.fileDataLeft = 0
 		state.transfer = nil
 	}
@@ -313,7 +313,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 	state.fragments = nil
 	// If the gap extends beyond the current fragment, or the fragment's length is implausible, the framing is lost.
 	if missing > int64(state.remaining) || state.remaining > recordMax {
-		p.truncateData(state)
+		p.abandonFileData(state)
 		*state = directionState{outOfSync: true}
 		return proto.Continue
 	}
@@ -331,19 +331,19 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
-	p.truncateData(&p.dirs[dir])
-	for _, rpc := range p.pending {
+	p.abandonFileData(&p.dirs[dir])
+	for _, rpc := range p.pendingCalls {
 		if rpc.tx != nil {
 			rpc.tx.end(dir)
 		}
 	}
-	open := p.files[:0]
-	for _, xfer := range p.files {
+	stillOpen := p.transfers[:0]
+	for _, xfer := range p.transfers {
 		if xfer.dir == dir {
 			xfer.close(false)
 			continue
 		}
-		open = append(open, xfer)
+		stillOpen = append(stillOpen, xfer)
 	}
-	p.files = open
+	p.transfers = stillOpen
 }

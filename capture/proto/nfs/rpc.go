@@ -24,9 +24,9 @@ func (p *Parser) begin(c *proto.Context, rpc *call) *Transaction {
 
 // findCall returns the pending call with the given transaction ID, or nil.
 func (p *Parser) findCall(xid uint32) *call {
-	for i := len(p.pending) - 1; i >= 0; i-- {
-		if p.pending[i].xid == xid {
-			return p.pending[i]
+	for i := len(p.pendingCalls) - 1; i >= 0; i-- {
+		if p.pendingCalls[i].xid == xid {
+			return p.pendingCalls[i]
 		}
 	}
 	return nil
@@ -34,20 +34,20 @@ func (p *Parser) findCall(xid uint32) *call {
 
 // addPending stores a call until its reply arrives. At the limit, it abandons the oldest call.
 func (p *Parser) addPending(rpc *call) {
-	if len(p.pending) >= pendingMax {
-		if t := p.pending[0].tx; t != nil {
+	if len(p.pendingCalls) >= pendingMax {
+		if t := p.pendingCalls[0].tx; t != nil {
 			t.Anomaly("too_many_transactions")
 			t.end(flow.ToServer)
 			t.end(flow.ToClient)
 		}
-		p.pending = append(p.pending[:0], p.pending[1:]...)
+		p.pendingCalls = append(p.pendingCalls[:0], p.pendingCalls[1:]...)
 	}
-	p.pending = append(p.pending, rpc)
+	p.pendingCalls = append(p.pendingCalls, rpc)
 }
 
 // parseCall parses a call, starting after its message type.
 func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
-	if v, prog := r.u32(), r.u32(); r.failed || v != rpcVersion || prog != nfsProgram {
+	if protocolVersion, program := r.u32(), r.u32(); r.failed || protocolVersion != rpcVersion || program != nfsProgram {
 		return
 	}
 	rpc := &call{xid: xid, version: r.u32(), procedure: r.u32()}
@@ -65,7 +65,7 @@ func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
 		return
 	}
 	const isReply = false
-	markNFS(c, isReply, rpc.version, r, p.dirs[flow.ToServer].remaining)
+	markNFSFrames(c, isReply, rpc.version, r, p.dirs[flow.ToServer].remaining)
 	p.addPending(rpc)
 	switch {
 	// Version 4 has two procedures: NULL (0) and COMPOUND (1).
@@ -135,9 +135,9 @@ func (p *Parser) parseCallV3(c *proto.Context, rpc *call, r *reader) {
 	case v3Write:
 		offset := r.u64()
 		r.skip(8) // count, stability
-		if at, n := r.locateData(); !r.failed {
+		if dataStart, dataLen := r.locateData(); !r.failed {
 			xfer := p.transferFor(c, rpc, flow.ToServer, handle, v3Write)
-			p.writeFileData(flow.ToServer, xfer, r, offset, at, n)
+			p.writeFileData(flow.ToServer, xfer, r, offset, dataStart, dataLen)
 			return
 		}
 		// A malformed write gets an ordinary transaction below.
@@ -183,9 +183,9 @@ func (p *Parser) parseCallV2(c *proto.Context, rpc *call, r *reader) {
 		r.skip(4) // unused begin offset
 		offset := uint64(r.u32())
 		r.skip(4) // unused total count
-		if at, n := r.locateData(); !r.failed {
+		if dataStart, dataLen := r.locateData(); !r.failed {
 			xfer := p.transferFor(c, rpc, flow.ToServer, handle, v2Write)
-			p.writeFileData(flow.ToServer, xfer, r, offset, at, n)
+			p.writeFileData(flow.ToServer, xfer, r, offset, dataStart, dataLen)
 			return
 		}
 		// A malformed write gets an ordinary transaction below.
@@ -216,9 +216,9 @@ func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
 	if rpc == nil {
 		return // a reply of another RPC program, or to a call that was not seen
 	}
-	for i, pending := range p.pending {
+	for i, pending := range p.pendingCalls {
 		if pending == rpc {
-			p.pending = append(p.pending[:i], p.pending[i+1:]...)
+			p.pendingCalls = append(p.pendingCalls[:i], p.pendingCalls[i+1:]...)
 			break
 		}
 	}
@@ -240,7 +240,7 @@ func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
 	}
 	if rpc.procedure != 0 { // the NULL procedure has no results
 		const isReply = true
-		markNFS(c, isReply, rpc.version, r, p.dirs[flow.ToClient].remaining)
+		markNFSFrames(c, isReply, rpc.version, r, p.dirs[flow.ToClient].remaining)
 		status = r.u32() // the NFS status
 		switch rpc.version {
 		case 4:
@@ -289,23 +289,23 @@ func (p *Parser) parseReplyV3(c *proto.Context, rpc *call, r *reader, status uin
 // handleReadData writes the data of a read reply to its file. It returns false if parsing cannot continue after the
 // data.
 func (p *Parser) handleReadData(
-	c *proto.Context, rpc *call, r *reader, from readPosition, operation uint32, eof bool,
+	c *proto.Context, rpc *call, r *reader, position readPosition, operation uint32, eof bool,
 ) bool {
-	at, n := r.locateData()
+	dataStart, dataLen := r.locateData()
 	if r.failed {
 		return false
 	}
-	if n == 0 {
+	if dataLen == 0 {
 		if eof {
-			p.closeTransfer(from.handle, flow.ToClient)
+			p.closeTransfer(position.handle, flow.ToClient)
 		}
 		return true
 	}
-	xfer := p.transferFor(c, rpc, flow.ToClient, from.handle, operation)
-	complete := p.writeFileData(flow.ToClient, xfer, r, from.offset, at, n)
+	xfer := p.transferFor(c, rpc, flow.ToClient, position.handle, operation)
+	complete := p.writeFileData(flow.ToClient, xfer, r, position.offset, dataStart, dataLen)
 	// Close the file at its end, once every byte up to there has arrived.
-	if eof && complete && xfer.assembler.Next >= from.offset+uint64(n) {
-		p.closeTransfer(from.handle, flow.ToClient)
+	if eof && complete && xfer.assembler.Next >= position.offset+uint64(dataLen) {
+		p.closeTransfer(position.handle, flow.ToClient)
 	}
 	return complete
 }
