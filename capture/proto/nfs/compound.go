@@ -124,7 +124,8 @@ func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 	}
 }
 
-// addName records a name that an operation gives to the current file.
+// addName records the name that an operation looks up, opens or creates, so that the reply can link it to a file
+// handle.
 func (c *call) addName(name []byte) {
 	if len(c.names) < opsMax {
 		c.names = append(c.names, name)
@@ -242,7 +243,8 @@ func (r *reader) readOpenArgs() []byte {
 	return nil
 }
 
-// parseCompoundReply parses the results of a COMPOUND call. It stops at a result whose layout it does not know.
+// parseCompoundReply parses the results of a COMPOUND call, which follow its tag. It stops at a failed operation, and
+// at a result whose layout it does not know.
 func (p *Parser) parseCompoundReply(c *proto.Context, rpc *call, r *reader) {
 	r.opaque(nameMax)
 	resultCount := r.u32()
@@ -251,7 +253,8 @@ func (p *Parser) parseCompoundReply(c *proto.Context, rpc *call, r *reader) {
 	for i := uint32(0); i < resultCount && !r.failed; i++ {
 		op, status := r.u32(), r.u32()
 		switch op {
-		// Each of these operations recorded a name in the call. A later GETFH returns the handle for that name.
+		// parseCompoundCall recorded one name for each of these operations, in order. Take the next name, so that a
+		// later GETFH result can link it to the file's handle.
 		case opLookup, opOpen, opCreate:
 			if len(names) > 0 {
 				name = names[0]

@@ -11,7 +11,8 @@ import (
 // namedHandle is a file handle with its file name.
 type namedHandle struct{ handle, name []byte }
 
-// transfer is the file content that is transferred for one handle in one direction.
+// transfer is the file content that is transferred for one handle in one direction. The data of each read or write is
+// one piece, and assembler puts the pieces together in file order.
 type transfer struct {
 	tx        *Transaction
 	assembler *pieces.File
@@ -19,20 +20,25 @@ type transfer struct {
 	handle    []byte
 }
 
+// write adds bytes to the current piece. If the file has grown, the transaction is marked as begun and as having new
+// data.
 func (t *transfer) write(b []byte) {
 	if t.assembler.Write(b) {
 		t.tx.advance(t.dir, Begun)
 	}
 }
 
+// lost records that the next n bytes of the current piece are missing from the capture.
 func (t *transfer) lost(n int) { t.assembler.Lost(n) }
 
+// finishPiece ends the current piece. The file grows if queued pieces follow it directly.
 func (t *transfer) finishPiece() {
 	if t.assembler.Finish() {
 		t.tx.advance(t.dir, Begun)
 	}
 }
 
+// close ends the file and its transaction. complete is false if the end of the file was not seen.
 func (t *transfer) close(complete bool) {
 	t.assembler.Close(complete)
 	t.tx.end(t.dir)
@@ -75,6 +81,7 @@ func (p *Parser) transferFor(
 			return xfer
 		}
 	}
+	// At the limit, end the oldest transfer as incomplete.
 	if len(p.transfers) >= filesMax {
 		p.detachTransfer(p.transfers[0])
 		p.transfers[0].close(false)
@@ -90,7 +97,8 @@ func (p *Parser) transferFor(
 	return created
 }
 
-// detachTransfer ensures that no more data is written to a transfer that is ending.
+// detachTransfer ensures that no more data is written to a transfer that is ending. If a direction is streaming data to
+// that transfer, it skips the rest of its current RPC fragment instead.
 func (p *Parser) detachTransfer(xfer *transfer) {
 	for d := range p.dirs {
 		if state := &p.dirs[d]; state.transfer == xfer {
@@ -113,8 +121,9 @@ func (p *Parser) closeTransfer(handle []byte, dir flow.Direction) {
 	}
 }
 
-// writeFileData writes the n data bytes that begin at index at in a message to the given file offset. It returns false
-// if the data extends beyond the buffered bytes; the rest is then streamed as it arrives.
+// writeFileData writes one piece of a file at fileOffset. The piece has dataLen bytes, and begins at index dataStart of
+// the message in r. writeFileData returns false if the piece extends beyond the buffered bytes; the rest is then
+// streamed as it arrives.
 func (p *Parser) writeFileData(dir flow.Direction, xfer *transfer, r *reader, fileOffset uint64, dataStart, dataLen int) bool {
 	xfer.assembler.Begin(fileOffset, dataLen)
 	buffered := min(dataLen, len(r.b)-dataStart)
@@ -125,7 +134,7 @@ func (p *Parser) writeFileData(dir flow.Direction, xfer *transfer, r *reader, fi
 		return false
 	}
 	xfer.finishPiece()
-	// XDR pads data to a multiple of four bytes.
+	// Continue after the data, which XDR pads to a multiple of four bytes.
 	r.pos = min(len(r.b), dataStart+(dataLen+3)&^3)
 	return true
 }

@@ -2,7 +2,7 @@ package nfs
 
 import "strconv"
 
-// Procedures of version 3 (RFC 1813 3.3) that are read.
+// These are the procedures of version 3 (RFC 1813 3.3) whose arguments the parser reads.
 const (
 	v3Lookup  = 3
 	v3Read    = 6
@@ -81,8 +81,9 @@ func ProcedureName(version, n uint32) string {
 	return strconv.Itoa(int(n))
 }
 
-// Procedure looks up a procedure by name. It returns its number in versions 2 and 3, which rules do not distinguish,
-// and its number in version 4.
+// Procedure looks up a procedure by name. It returns one number for versions 2 and 3, because rules do not distinguish
+// them. That is the number in version 3, or in version 2 if only version 2 has the name. It also returns the number of
+// the operation in version 4. inV2or3 and inV4 report whether each number was found.
 func Procedure(name string) (v2or3, v4 uint32, inV2or3, inV4 bool) {
 	for i, s := range v3ProcedureNames {
 		if s == name {

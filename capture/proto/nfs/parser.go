@@ -34,7 +34,7 @@ type directionState struct {
 	// bytes, which holds its length and lastFragmentBit.
 	remaining     int       // bytes of the current fragment still to come
 	skipLeft      int       // how many of the remaining bytes to skip
-	fileDataLeft  int       // how many of the remaining bytes are file content that goes to the transfer field
+	fileDataLeft  int       // how many of the remaining bytes are file content, which is written to transfer
 	transfer      *transfer // the file that is being read or written by the current message
 	fragments     []byte    // earlier fragments of the record
 	moreFragments bool      // the fragment is not the record's last
@@ -131,6 +131,8 @@ func isCall(b []byte) bool {
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	state := &p.dirs[dir]
 	if p.datagram {
+		// A frame is a byte range that signatures can inspect. The 0 is the size of the record mark, which a datagram
+		// does not have.
 		markRPCFrames(c, dir == flow.ToClient, b, 0, len(b))
 		p.handleMessage(c, dir, b)
 		p.abandonFileData(state)
@@ -148,6 +150,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 }
 
 // step consumes the next bytes of a direction and returns their number, or 0 if it needs more.
+//
+// A fragment is consumed in up to four steps: its record mark, then up to bufferedMax bytes that are parsed as a
+// message, then the rest of its file content, and finally any other bytes, which are skipped.
 func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
 	state := &p.dirs[dir]
 	switch {
@@ -239,7 +244,8 @@ func (p *Parser) abandonFileData(state *directionState) {
 	}
 }
 
-// resync looks for the beginning of a record and returns how many bytes come before it.
+// resync looks for the beginning of a record. It returns the number of bytes to consume, which are normally the bytes
+// before that record.
 func (p *Parser) resync(state *directionState, dir flow.Direction, b []byte) int {
 	for at := 0; at+markBytes+minMessageBytes <= len(b); at++ {
 		m := b[at+markBytes:]
@@ -250,6 +256,7 @@ func (p *Parser) resync(state *directionState, dir flow.Direction, b []byte) int
 		isReply := dir == flow.ToClient && binary.BigEndian.Uint32(m[4:]) == rpcReply
 		if isCall(m) || (isReply && p.findCall(binary.BigEndian.Uint32(m)) != nil) {
 			state.outOfSync = false
+			// Returning 0 would mean that more bytes are needed, so consume the record mark instead.
 			if at == 0 {
 				return p.startRecord(state, b)
 			}
@@ -287,7 +294,7 @@ func (p *Parser) handleMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	}
 }
 
-// reportMalformed creates a transaction that has only the anomaly malformed_data.
+// reportMalformed creates a finished transaction that has only the direction dir and the anomaly malformed_data.
 func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 	t := &Transaction{}
 	t.OneSide = true
@@ -337,6 +344,7 @@ func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 			rpc.tx.end(dir)
 		}
 	}
+	// Close the file transfers of this direction as incomplete, and keep the others.
 	stillOpen := p.transfers[:0]
 	for _, xfer := range p.transfers {
 		if xfer.dir == dir {

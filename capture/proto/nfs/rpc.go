@@ -53,6 +53,7 @@ func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
 	rpc := &call{xid: xid, version: r.u32(), procedure: r.u32()}
 	credsStart := r.pos
 	p.parseCredentials(r)
+	// A frame is a named range of the message that detection rules can match against.
 	c.Frames.Mark("rpc.creds", r.b, credsStart, r.pos-credsStart)
 	r.skip(4)          // flavour of the verifier
 	r.opaque(credsMax) // body of the verifier
@@ -121,7 +122,11 @@ func (p *Parser) beginWithHandle(c *proto.Context, rpc *call, handle []byte) *Tr
 // readName reads and copies a file name.
 func (r *reader) readName() []byte { return bytes.Clone(r.opaque(nameMax)) }
 
-// parseCallV3 parses the arguments of a version 3 call.
+// parseCallV3 parses the arguments of a version 3 call. A handle is the server's opaque identifier of a file or
+// directory.
+//
+// Reads and writes get no transaction of their own. All reads, or all writes, of one file share the transaction of a
+// transfer (see transferFor). A read only remembers its position here, because the data comes with the reply.
 func (p *Parser) parseCallV3(c *proto.Context, rpc *call, r *reader) {
 	if rpc.procedure == 0 { // NULL takes no handle
 		p.beginWithHandle(c, rpc, nil)
@@ -166,7 +171,8 @@ func (p *Parser) parseCallV3(c *proto.Context, rpc *call, r *reader) {
 	}
 }
 
-// parseCallV2 parses the arguments of a version 2 call, whose handles have 32 octets.
+// parseCallV2 parses the arguments of a version 2 call, whose handles have 32 octets. It treats reads and writes as
+// parseCallV3 does.
 func (p *Parser) parseCallV2(c *proto.Context, rpc *call, r *reader) {
 	const handleBytes = 32
 	// NULL, ROOT and WRITECACHE take no handle.
@@ -287,7 +293,7 @@ func (p *Parser) parseReplyV3(c *proto.Context, rpc *call, r *reader, status uin
 }
 
 // handleReadData writes the data of a read reply to its file. It returns false if parsing cannot continue after the
-// data.
+// data, because the reply is malformed or the rest of the data has not arrived yet.
 func (p *Parser) handleReadData(
 	c *proto.Context, rpc *call, r *reader, position readPosition, operation uint32, eof bool,
 ) bool {
