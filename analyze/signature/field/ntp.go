@@ -36,7 +36,7 @@ func ntp() Protocol {
 			Need:  After(ntpproto.Done),
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 				t, ok := v.Tx.(*ntpproto.Transaction)
-				if !ok || i > 0 || !t.Timed() {
+				if !ok || i > 0 || !t.IsTimeMessage() {
 					return nil, false
 				}
 				return t.ReferenceID, true
@@ -45,7 +45,7 @@ func ntp() Protocol {
 		Numbers: []Number{
 			number("ntp.version", nil, func(t *ntpproto.Transaction) (uint8, bool) { return t.Version, true }),
 			number("ntp.mode", modes, func(t *ntpproto.Transaction) (uint8, bool) { return t.Mode, true }),
-			number("ntp.stratum", nil, func(t *ntpproto.Transaction) (uint8, bool) { return t.Stratum, t.Timed() }),
+			number("ntp.stratum", nil, func(t *ntpproto.Transaction) (uint8, bool) { return t.Stratum, t.IsTimeMessage() }),
 		},
 		Events: ntpproto.Anomalies,
 	}

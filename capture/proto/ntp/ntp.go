@@ -67,8 +67,8 @@ func (t *Transaction) Progress(flow.Direction) int { return Done }
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(flow.Direction) bool { return true }
 
-// Timed reports whether the message is a time message, with stratum, reference and timestamps.
-func (t *Transaction) Timed() bool { return t.Readable && t.Mode < ModeControl }
+// IsTimeMessage reports whether the message is a time message, with stratum, reference and timestamps.
+func (t *Transaction) IsTimeMessage() bool { return t.Readable && t.Mode < ModeControl }
 
 // TransmitTime returns the sender's transmit timestamp, or the zero time if it is unset. NTP time wraps in 2036, so a
 // value in the first half of the era is treated as after the wrap.
@@ -91,16 +91,16 @@ func isPlausible(b []byte) bool {
 		return false
 	}
 	version, mode := b[0]>>3&7, b[0]&7
-	need := headerBytes
+	minBytes := headerBytes
 	switch mode {
 	case ModeReserved:
 		return false
 	case ModeControl:
-		need = controlBytes
+		minBytes = controlBytes
 	case ModePrivate:
-		need = privateBytes
+		minBytes = privateBytes
 	}
-	return version >= 1 && version <= 4 && len(b) >= need
+	return version >= 1 && version <= 4 && len(b) >= minBytes
 }
 
 func (t *Transaction) parse(b []byte) bool {
@@ -136,11 +136,11 @@ func (t *Transaction) parse(b []byte) bool {
 // remainder of 4, 20 or 24 bytes (RFC 7822 7.5).
 func (t *Transaction) parseKeyID(b []byte) {
 	for len(b) > 24 {
-		n := int(binary.BigEndian.Uint16(b[2:]))
-		if n < 16 || n > len(b) {
+		extensionBytes := int(binary.BigEndian.Uint16(b[2:]))
+		if extensionBytes < 16 || extensionBytes > len(b) {
 			return
 		}
-		b = b[n:]
+		b = b[extensionBytes:]
 	}
 	if len(b) == 4 || len(b) == 20 || len(b) == 24 {
 		t.KeyID = binary.BigEndian.Uint32(b)
