@@ -8,7 +8,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// These are the association modes of RFC 5905, figure 10.
+// These are the association modes of RFC 5905, section 7.3.
 const (
 	ModeReserved = iota
 	ModeSymmetricActive
@@ -28,7 +28,7 @@ const (
 	unixEpochOffset = 2208988800 // seconds from 1900 to 1970
 )
 
-// Progress of a message.
+// These are the values of Progress. An NTP message arrives whole, so it is always Done.
 const (
 	NotStarted = iota
 	Done
@@ -44,7 +44,7 @@ type Transaction struct {
 	Version     uint8
 	Mode        uint8
 	Leap        uint8
-	Stratum     uint8  // time messages only, like the fields through KeyID
+	Stratum     uint8  // Stratum to KeyID are set only for time messages
 	Poll        int8   // log2 of seconds
 	Precision   int8   // log2 of seconds
 	ReferenceID []byte // 4 bytes
@@ -67,7 +67,8 @@ func (t *Transaction) Progress(flow.Direction) int { return Done }
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(flow.Direction) bool { return true }
 
-// IsTimeMessage reports whether the message is a time message, with stratum, reference and timestamps.
+// IsTimeMessage reports whether the message is a time message, with stratum, reference and timestamps. The other kinds
+// are control messages and private messages.
 func (t *Transaction) IsTimeMessage() bool { return t.Readable && t.Mode < ModeControl }
 
 // TransmitTime returns the sender's transmit timestamp, or the zero time if it is unset. NTP time wraps in 2036, so a
@@ -91,6 +92,7 @@ func isPlausible(b []byte) bool {
 		return false
 	}
 	version, mode := b[0]>>3&7, b[0]&7
+	// Control and private messages have shorter headers than time messages.
 	minBytes := headerBytes
 	switch mode {
 	case ModeReserved:
@@ -103,6 +105,8 @@ func isPlausible(b []byte) bool {
 	return version >= 1 && version <= 4 && len(b) >= minBytes
 }
 
+// parse fills in t from a message, and reports whether the message is valid. The first byte holds, from the top, two
+// bits of leap indicator, three bits of version and three bits of mode.
 func (t *Transaction) parse(b []byte) bool {
 	if !isPlausible(b) {
 		return false
@@ -132,8 +136,9 @@ func (t *Transaction) parse(b []byte) bool {
 	return true
 }
 
-// parseKeyID reads the key identifier from the authenticator after the extension fields. An authenticator is a
-// remainder of 4, 20 or 24 bytes (RFC 7822 7.5).
+// parseKeyID skips the extension fields, and reads the key identifier from the authenticator that follows them. A
+// remainder of 4, 20 or 24 bytes is an authenticator (RFC 7822 7.5). A longer remainder begins with an extension field,
+// which has at least 16 bytes and states its length at offset 2.
 func (t *Transaction) parseKeyID(b []byte) {
 	for len(b) > 24 {
 		extensionBytes := int(binary.BigEndian.Uint16(b[2:]))
