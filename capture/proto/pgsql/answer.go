@@ -41,7 +41,7 @@ func (p *Parser) handleServerMessage(c *proto.Context, f wire.Frame) proto.Verdi
 		p.handleAuthMessage(t, b[0], body)
 		return proto.Continue
 	}
-	if len(p.waiting) == 0 {
+	if len(p.pending) == 0 {
 		return proto.Continue // notices, or the query was lost
 	}
 	p.handleResponse(b[0], body)
@@ -50,19 +50,19 @@ func (p *Parser) handleServerMessage(c *proto.Context, f wire.Frame) proto.Verdi
 
 // handleAuthMessage handles a server message during the login: an authentication request ('R', whose code 0 is success
 // and 10 is SASL), ParameterStatus ('S'), ErrorResponse ('E') or ReadyForQuery ('Z').
-func (p *Parser) handleAuthMessage(t *Transaction, kind byte, body []byte) {
+func (p *Parser) handleAuthMessage(t *Transaction, serverType byte, body []byte) {
 	t.Answering = true
 	r := wire.NewReader(body)
-	switch kind {
+	switch serverType {
 	case 'R':
-		n := r.BE32()
-		if int(n) < len(authNames) && authNames[n] != "" {
-			t.Auth = authNames[n]
+		authCode := r.BE32()
+		if int(authCode) < len(authNames) && authNames[authCode] != "" {
+			t.Auth = authNames[authCode]
 		}
-		if n == 10 {
+		if authCode == 10 {
 			t.Auth = strings.ToLower(boundedString(r.Text()))
 		}
-		if n == 0 {
+		if authCode == 0 {
 			t.Succeed()
 			if t.Auth == "" {
 				t.Auth = "trust"
@@ -93,12 +93,12 @@ func parseErrorFields(b []byte) (code string, message []byte) {
 	r := wire.NewReader(b)
 	const maxFields = 32
 	for range maxFields {
-		kind := r.U8()
-		if kind == 0 {
+		fieldType := r.U8()
+		if fieldType == 0 {
 			break
 		}
 		value := r.Text()
-		switch kind {
+		switch fieldType {
 		case 'C':
 			code = boundedString(value)
 		case 'M':
@@ -114,10 +114,10 @@ func parseErrorFields(b []byte) (code string, message []byte) {
 // EmptyQueryResponse ('I'), PortalSuspended ('s'), FunctionCallResponse ('V'), ParseComplete ('1') or ErrorResponse
 // ('E'). A pending request has the client's message type: Query ('Q'), Parse ('P'), Execute ('E'), FunctionCall ('F')
 // or Sync ('S').
-func (p *Parser) handleResponse(kind byte, body []byte) {
-	head := p.waiting[0]
-	t := head.tx
-	if kind == 'Z' {
+func (p *Parser) handleResponse(serverType byte, body []byte) {
+	oldest := p.pending[0]
+	t := oldest.tx
+	if serverType == 'Z' {
 		p.readyForQuery()
 		return
 	}
@@ -125,7 +125,7 @@ func (p *Parser) handleResponse(kind byte, body []byte) {
 		return // only the end of the batch is outstanding
 	}
 	t.Answering = true
-	switch kind {
+	switch serverType {
 	case 'D':
 		t.DataRows++
 		return
@@ -136,11 +136,11 @@ func (p *Parser) handleResponse(kind byte, body []byte) {
 		t.applyCommandTag(cutNUL(body))
 	case 'I', 's', 'V':
 		t.Succeed()
-		if kind == 's' && t.DataRows > 0 {
+		if serverType == 's' && t.DataRows > 0 {
 			t.AddRows(t.DataRows)
 		}
 	case '1':
-		if head.kind == 'P' {
+		if oldest.kind == 'P' {
 			t.Succeed()
 		}
 	case 'E':
@@ -150,39 +150,39 @@ func (p *Parser) handleResponse(kind byte, body []byte) {
 	}
 	t.Touch(flow.ToClient)
 	// An Execute ends with its own result. The other requests stay pending until ReadyForQuery.
-	isExecute := head.kind == 'E'
-	isResult := kind == 'C' || kind == 'I' || kind == 's'
+	isExecute := oldest.kind == 'E'
+	isResult := serverType == 'C' || serverType == 'I' || serverType == 's'
 	if isExecute && isResult {
 		p.finish(t)
-		p.waiting = append(p.waiting[:0], p.waiting[1:]...)
+		p.pending = append(p.pending[:0], p.pending[1:]...)
 	}
 }
 
 // abortBatch finishes the pending requests of a batch after an error, because the server does not execute the rest of
 // it. A simple query waits for ReadyForQuery instead.
 func (p *Parser) abortBatch() {
-	t := p.waiting[0].tx
+	t := p.pending[0].tx
 	t.Touch(flow.ToClient)
 	isExecuteOrParse := func(request pendingRequest) bool { return request.kind == 'E' || request.kind == 'P' }
-	if !isExecuteOrParse(p.waiting[0]) {
+	if !isExecuteOrParse(p.pending[0]) {
 		return
 	}
-	n := 0
-	for n < len(p.waiting) && p.waiting[n].tx != nil && isExecuteOrParse(p.waiting[n]) {
-		p.finish(p.waiting[n].tx)
-		n++
+	aborted := 0
+	for aborted < len(p.pending) && p.pending[aborted].tx != nil && isExecuteOrParse(p.pending[aborted]) {
+		p.finish(p.pending[aborted].tx)
+		aborted++
 	}
-	p.waiting = append(p.waiting[:0], p.waiting[n:]...)
+	p.pending = append(p.pending[:0], p.pending[aborted:]...)
 }
 
 // readyForQuery ends a batch or a simple query.
 func (p *Parser) readyForQuery() {
-	for i, e := range p.waiting {
-		p.finish(e.tx)
-		if e.kind == 'S' || e.kind == 'Q' || e.kind == 'F' {
-			p.waiting = append(p.waiting[:0], p.waiting[i+1:]...)
+	for i, request := range p.pending {
+		p.finish(request.tx)
+		if request.kind == 'S' || request.kind == 'Q' || request.kind == 'F' {
+			p.pending = append(p.pending[:0], p.pending[i+1:]...)
 			return
 		}
 	}
-	p.waiting = p.waiting[:0]
+	p.pending = p.pending[:0]
 }

@@ -14,7 +14,7 @@ const (
 	protocolMessageMax = 1 << 30  // PostgreSQL's own limit on the length of a message
 	startupBytesMax    = 10000
 	preparedMax        = 256
-	waitingMax         = 128
+	pendingMax         = 128
 	nameMax            = 256
 
 	// These codes follow the length of a start-up message. They select protocol version 3, or request a cancellation,
@@ -33,16 +33,16 @@ type pendingRequest struct {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	frames     wire.Frames
-	user       string
-	database   string
-	encryption *Transaction // encryption request that awaits its one-byte response
-	login      *Transaction
-	waiting    []pendingRequest
-	prepared   map[string][]byte
-	portals    map[string][]byte
-	parsed     []byte // text of this batch's last Parse, until it is executed
-	hasParsed  bool
+	frames         wire.Frames
+	user           string
+	database       string
+	encryption     *Transaction // encryption request that awaits its one-byte response
+	login          *Transaction
+	pending        []pendingRequest
+	prepared       map[string][]byte
+	portals        map[string][]byte
+	unexecutedText []byte // text of this batch's last Parse, until it is executed
+	hasUnexecuted  bool
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -143,28 +143,28 @@ func Recognise(p *proto.Probe) proto.Match {
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	done := 0
+	consumed := 0
 	for {
-		f, ok := p.frames.Next(dir, b[done:])
-		done += f.Taken
+		f, ok := p.frames.Next(dir, b[consumed:])
+		consumed += f.Taken
 		if !ok {
 			c.Malformed++
 			p.reportAnomaly(c, dir, "invalid_length")
 			return len(b), proto.Fail
 		}
 		if f.Bytes == nil {
-			return done, proto.Continue
+			return consumed, proto.Continue
 		}
-		var v proto.Verdict
+		var verdict proto.Verdict
 		if dir == flow.ToServer {
-			v = p.handleClientMessage(c, f)
+			verdict = p.handleClientMessage(c, f)
 		} else {
-			v = p.handleServerMessage(c, f)
+			verdict = p.handleServerMessage(c, f)
 		}
 		// A message is complete, so the raw stream up to here can be matched against rules.
 		c.Flush[dir] = true
-		if v != proto.Continue {
-			return done, v
+		if verdict != proto.Continue {
+			return consumed, verdict
 		}
 	}
 }
@@ -231,8 +231,8 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 		if _, have := p.prepared[name]; have || len(p.prepared) < preparedMax {
 			p.prepared[name] = text
 		}
-		p.parsed = text
-		p.hasParsed = true
+		p.unexecutedText = text
+		p.hasUnexecuted = true
 	case 'B':
 		portal := boundedString(r.Text())
 		name := boundedString(r.Text())
@@ -246,8 +246,8 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 		t := p.begin(c, Execution, "")
 		t.Text = p.portals[boundedString(r.Text())]
 		t.SetStatement(t.Text)
-		p.parsed = nil
-		p.hasParsed = false
+		p.unexecutedText = nil
+		p.hasUnexecuted = false
 		p.addPending(pendingRequest{t, 'E'})
 	case 'C':
 		if kind := r.U8(); kind == 'S' {
@@ -268,13 +268,13 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 
 // handleSync ends a batch. A statement that was parsed but not executed in the batch becomes a Preparation transaction.
 func (p *Parser) handleSync(c *proto.Context) {
-	if p.hasParsed {
+	if p.hasUnexecuted {
 		t := p.begin(c, Preparation, "")
-		t.Text = p.parsed
+		t.Text = p.unexecutedText
 		t.SetStatement(t.Text)
 		t.Operation = "PREPARE"
-		p.parsed = nil
-		p.hasParsed = false
+		p.unexecutedText = nil
+		p.hasUnexecuted = false
 		p.addPending(pendingRequest{t, 'P'})
 	}
 	p.addPending(pendingRequest{nil, 'S'})
@@ -292,21 +292,21 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) proto.Ver
 
 // addPending queues a request until its response arrives.
 func (p *Parser) addPending(request pendingRequest) {
-	if len(p.waiting) >= 2*waitingMax { // twice, because each Sync takes an entry too
-		if t := p.waiting[0].tx; t != nil {
+	if len(p.pending) >= 2*pendingMax { // twice, because each Sync takes an entry too
+		if t := p.pending[0].tx; t != nil {
 			t.Anomaly("too_many_transactions")
 			p.finish(t)
 		}
-		p.waiting = append(p.waiting[:0], p.waiting[1:]...)
+		p.pending = append(p.pending[:0], p.pending[1:]...)
 	}
-	p.waiting = append(p.waiting, request)
+	p.pending = append(p.pending, request)
 }
 
 func (p *Parser) finishAll() {
-	for _, e := range p.waiting {
-		p.finish(e.tx)
+	for _, request := range p.pending {
+		p.finish(request.tx)
 	}
-	p.waiting = p.waiting[:0]
+	p.pending = p.pending[:0]
 }
 
 func boundedString(b []byte) string { return string(b[:min(len(b), nameMax)]) }

@@ -99,7 +99,7 @@ func TestExtended(t *testing.T) {
 	has(t, got[1], `"PREPARE"`, `insert into t`, `success`)
 	has(t, got[2], `"INSERT"`, `db.rows":1`, `["t"]`, `success`)
 	p := d.Parser.(*Parser)
-	if len(p.prepared) != 0 || len(p.waiting) != 0 {
+	if len(p.prepared) != 0 || len(p.pending) != 0 {
 		t.Errorf("%+v", p)
 	}
 	d = session()
@@ -177,7 +177,7 @@ func FuzzParser(f *testing.F) {
 		d := prototest.New(New(false))
 		d.Script(b)
 		d.JSON()
-		if p := d.Parser.(*Parser); len(p.waiting) > 2*waitingMax || len(p.prepared) > preparedMax ||
+		if p := d.Parser.(*Parser); len(p.pending) > 2*pendingMax || len(p.prepared) > preparedMax ||
 			len(p.portals) > preparedMax {
 			t.Fatal("not bounded")
 		}
