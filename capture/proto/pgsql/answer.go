@@ -88,7 +88,7 @@ func (p *Parser) finishLogin(login *Transaction) {
 	p.login = nil
 }
 
-// parseErrorFields returns the code and message of an ErrorResponse.
+// parseErrorFields returns the code ('C') and message ('M') fields of an ErrorResponse. A zero byte ends the fields.
 func parseErrorFields(b []byte) (code string, message []byte) {
 	r := wire.NewReader(b)
 	const maxFields = 32
@@ -110,10 +110,13 @@ func parseErrorFields(b []byte) (code string, message []byte) {
 
 // handleResponse handles one message of the response to the oldest pending request.
 //
-// kind is the server's message type: ReadyForQuery ('Z'), DataRow ('D'), CopyData ('d'), CommandComplete ('C'),
+// serverType is the server's message type: ReadyForQuery ('Z'), DataRow ('D'), CopyData ('d'), CommandComplete ('C'),
 // EmptyQueryResponse ('I'), PortalSuspended ('s'), FunctionCallResponse ('V'), ParseComplete ('1') or ErrorResponse
-// ('E'). A pending request has the client's message type: Query ('Q'), Parse ('P'), Execute ('E'), FunctionCall ('F')
-// or Sync ('S').
+// ('E').
+//
+// The kind of a pending request is the client's message type, in which the same letters have other meanings: Query
+// ('Q'), Parse ('P'), Execute ('E'), FunctionCall ('F') or Sync ('S'). A batch is a series of Parse and Execute
+// requests that ends with a Sync.
 func (p *Parser) handleResponse(serverType byte, body []byte) {
 	oldest := p.pending[0]
 	t := oldest.tx
@@ -122,7 +125,7 @@ func (p *Parser) handleResponse(serverType byte, body []byte) {
 		return
 	}
 	if t == nil {
-		return // only the end of the batch is outstanding
+		return // a Sync has no transaction, and only waits for ReadyForQuery
 	}
 	t.Answering = true
 	switch serverType {
@@ -175,7 +178,8 @@ func (p *Parser) abortBatch() {
 	p.pending = append(p.pending[:0], p.pending[aborted:]...)
 }
 
-// readyForQuery ends a batch or a simple query.
+// readyForQuery ends a batch or a simple query. It finishes the pending requests up to and including the first one that
+// ReadyForQuery answers: a Sync, a Query or a FunctionCall.
 func (p *Parser) readyForQuery() {
 	for i, request := range p.pending {
 		p.finish(request.tx)

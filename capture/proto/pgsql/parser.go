@@ -32,6 +32,9 @@ type pendingRequest struct {
 }
 
 // Parser reads one flow. It implements proto.Parser.
+//
+// prepared maps the name of each prepared statement to its SQL text. portals does the same for portals, which are
+// prepared statements with bound parameters. Each map has at most preparedMax entries.
 type Parser struct {
 	frames         wire.Frames
 	user           string
@@ -41,7 +44,7 @@ type Parser struct {
 	pending        []pendingRequest
 	prepared       map[string][]byte
 	portals        map[string][]byte
-	unexecutedText []byte // text of this batch's last Parse, until it is executed
+	unexecutedText []byte // SQL text of the last Parse since the previous Sync, until an Execute follows
 	hasUnexecuted  bool
 }
 
@@ -152,6 +155,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			p.reportAnomaly(c, dir, "invalid_length")
 			return len(b), proto.Fail
 		}
+		// The next message is not complete yet.
 		if f.Bytes == nil {
 			return consumed, proto.Continue
 		}
@@ -193,7 +197,7 @@ func (p *Parser) finish(t *Transaction) {
 	t.Touch(flow.ToClient)
 }
 
-// reportAnomaly creates a transaction for a message that cannot be parsed.
+// reportAnomaly creates a transaction for a message that cannot be parsed. The transaction has only the side dir.
 func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly string) {
 	t := &Transaction{Kind: Broken}
 	t.User = p.user
@@ -213,6 +217,7 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 	if b[0] == 0 {
 		return p.handleStartup(c, b)
 	}
+	// Skip the type byte and the 4-byte length.
 	r := wire.NewReader(b[5:])
 	switch b[0] {
 	case 'Q':
@@ -250,6 +255,7 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 		p.hasUnexecuted = false
 		p.addPending(pendingRequest{t, 'E'})
 	case 'C':
+		// Close applies to a prepared statement ('S') or to a portal.
 		if kind := r.U8(); kind == 'S' {
 			delete(p.prepared, boundedString(r.Text()))
 		} else {
@@ -290,7 +296,8 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) proto.Ver
 	return proto.Continue
 }
 
-// addPending queues a request until its response arrives.
+// addPending queues a request until its response arrives. If the queue is full, the oldest request is finished without
+// a response.
 func (p *Parser) addPending(request pendingRequest) {
 	if len(p.pending) >= 2*pendingMax { // twice, because each Sync takes an entry too
 		if t := p.pending[0].tx; t != nil {
@@ -341,6 +348,7 @@ func (p *Parser) handleStartup(c *proto.Context, b []byte) proto.Verdict {
 		p.encryption = p.begin(c, Encryption, name)
 	case code == codeCancel:
 		p.finish(p.begin(c, Cancellation, "CANCEL"))
+	// The high 16 bits are the major protocol version.
 	case code>>16 == codeVersion3>>16:
 		t := p.begin(c, Login, "LOGIN")
 		const parametersMax = 64
