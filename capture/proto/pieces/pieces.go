@@ -43,14 +43,14 @@ type piece struct {
 
 // File writes pieces to a file in order.
 type File struct {
-	F      *file.File
-	Next   uint64 // offset of the next expected byte
-	pool   *Pool
-	queue  []piece
-	queued int
+	F           *file.File
+	Next        uint64 // offset of the next expected byte
+	pool        *Pool
+	queue       []piece
+	queuedBytes int
 	// These fields describe the piece that is being received.
-	outOfOrder bool
-	overlap    uint64 // bytes still to drop from the start of the piece
+	outOfOrder  bool
+	bytesToDrop uint64 // bytes still to drop from the start of the piece
 }
 
 // New returns a File that writes to f and counts its queued bytes in pool.
@@ -65,9 +65,9 @@ func (f *File) Begin(offset uint64, n int) (note Note) {
 		offset = f.Next
 	}
 	f.outOfOrder = false
-	f.overlap = 0
+	f.bytesToDrop = 0
 	if offset < f.Next {
-		f.overlap = f.Next - offset
+		f.bytesToDrop = f.Next - offset
 		return Overlap
 	}
 	if offset == f.Next {
@@ -76,7 +76,7 @@ func (f *File) Begin(offset uint64, n int) (note Note) {
 	switch {
 	case len(f.queue) >= QueueMax:
 		note = TooMany
-	case f.queued+n > QueueBytes || f.pool.Used+n > FlowBytes:
+	case f.queuedBytes+n > QueueBytes || f.pool.Used+n > FlowBytes:
 		note = TooLarge
 	default:
 		f.outOfOrder = true
@@ -89,7 +89,7 @@ func (f *File) Begin(offset uint64, n int) (note Note) {
 		f.F.Gap(int64(offset - f.Next))
 		f.Next = offset
 	} else {
-		f.overlap = f.Next - offset
+		f.bytesToDrop = f.Next - offset
 	}
 	return note
 }
@@ -98,20 +98,20 @@ func (f *File) Begin(offset uint64, n int) (note Note) {
 func (f *File) Write(b []byte) bool {
 	if f.outOfOrder {
 		last := &f.queue[len(f.queue)-1]
-		if f.queued+len(b) <= QueueBytes && f.pool.Used+len(b) <= FlowBytes {
+		if f.queuedBytes+len(b) <= QueueBytes && f.pool.Used+len(b) <= FlowBytes {
 			// Buffer only the bytes that the file stores or hashes. at is the position that b will have in the file.
 			// Once a byte of the piece has been left out, buffer no more, so that data remains a prefix of the piece.
 			if at := f.F.Size + (last.offset - f.Next) + uint64(last.size); last.size == len(last.data) {
 				last.data = append(last.data, b[:f.F.Wants(at, len(b))]...)
 			}
 			last.size += len(b)
-			f.queued += len(b)
+			f.queuedBytes += len(b)
 			f.pool.Used += len(b)
 		}
 		return false
 	}
-	skip := min(f.overlap, uint64(len(b)))
-	f.overlap -= skip
+	skip := min(f.bytesToDrop, uint64(len(b)))
+	f.bytesToDrop -= skip
 	b = b[skip:]
 	if len(b) > 0 {
 		f.F.Write(b)
@@ -125,11 +125,11 @@ func (f *File) Lost(n int) {
 	if f.outOfOrder {
 		// A queued piece cannot have a hole. Drop the rest of it by treating all further bytes as overlap.
 		f.outOfOrder = false
-		f.overlap = 1 << 63
+		f.bytesToDrop = 1 << 63
 		return
 	}
-	skip := min(f.overlap, uint64(n))
-	f.overlap -= skip
+	skip := min(f.bytesToDrop, uint64(n))
+	f.bytesToDrop -= skip
 	n -= int(skip)
 	if n > 0 {
 		f.F.Gap(int64(n))
@@ -141,14 +141,14 @@ func (f *File) Lost(n int) {
 // file grow.
 func (f *File) Finish() bool {
 	f.outOfOrder = false
-	f.overlap = 0
+	f.bytesToDrop = 0
 	return f.flushQueue(f.Next)
 }
 
 // flushQueue writes queued pieces to the file, in order of their offsets. It writes every piece that starts before the
 // offset below, and records gaps for the bytes that are missing before such a piece. It also writes the later pieces
 // that follow without a gap.
-func (f *File) flushQueue(below uint64) (grown bool) {
+func (f *File) flushQueue(forceBefore uint64) (grown bool) {
 	for len(f.queue) > 0 {
 		first := 0
 		for i := range f.queue {
@@ -157,7 +157,7 @@ func (f *File) flushQueue(below uint64) (grown bool) {
 			}
 		}
 		p := f.queue[first]
-		if p.offset > f.Next && p.offset >= below {
+		if p.offset > f.Next && p.offset >= forceBefore {
 			break
 		}
 		if p.offset > f.Next {
@@ -165,15 +165,15 @@ func (f *File) flushQueue(below uint64) (grown bool) {
 			f.Next = p.offset
 		}
 		f.queue = append(f.queue[:first], f.queue[first+1:]...)
-		f.queued -= p.size
+		f.queuedBytes -= p.size
 		f.pool.Used -= p.size
 		// Skip the bytes that were already written, write the rest of the buffered prefix, and account for the bytes
 		// that were not buffered.
-		if duplicate := f.Next - p.offset; duplicate < uint64(p.size) {
-			handled := max(uint64(len(p.data)), duplicate)
-			f.F.Write(p.data[min(duplicate, uint64(len(p.data))):])
+		if alreadyWritten := f.Next - p.offset; alreadyWritten < uint64(p.size) {
+			handled := max(uint64(len(p.data)), alreadyWritten)
+			f.F.Write(p.data[min(alreadyWritten, uint64(len(p.data))):])
 			f.F.Skip(p.size - int(handled))
-			f.Next += uint64(p.size) - duplicate
+			f.Next += uint64(p.size) - alreadyWritten
 			grown = true
 		}
 	}

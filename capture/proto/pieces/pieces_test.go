@@ -133,8 +133,8 @@ func FuzzFile(f *testing.F) {
 				w.Write(data[n/2 : n])
 			}
 			w.Finish()
-			if len(w.queue) > QueueMax || w.queued != pool.Used || w.queued > QueueBytes {
-				t.Fatalf("%d pieces, %d bytes, pool %d", len(w.queue), w.queued, pool.Used)
+			if len(w.queue) > QueueMax || w.queuedBytes != pool.Used || w.queuedBytes > QueueBytes {
+				t.Fatalf("%d pieces, %d bytes, pool %d", len(w.queue), w.queuedBytes, pool.Used)
 			}
 		}
 		w.Close(true)
