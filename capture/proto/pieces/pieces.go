@@ -17,7 +17,7 @@ const (
 	QueueBytes = 4 << 20
 	FlowBytes  = 16 << 20
 
-	offsetMax = 1 << 40 // a larger offset is invalid, or means the end of the file
+	offsetMax = 1 << 40 // Begin ignores a larger offset and appends the piece. Such an offset is invalid or means "end of file".
 )
 
 // Note describes an anomaly of a piece.
@@ -98,6 +98,7 @@ func (f *File) Begin(offset uint64, n int) (note Note) {
 func (f *File) Write(b []byte) bool {
 	if f.outOfOrder {
 		last := &f.queue[len(f.queue)-1]
+		// Bytes that would exceed a queue limit are dropped.
 		if f.queuedBytes+len(b) <= QueueBytes && f.pool.Used+len(b) <= FlowBytes {
 			// Buffer only the bytes that the file stores or hashes. at is the position that b will have in the file.
 			// Once a byte of the piece has been left out, buffer no more, so that data remains a prefix of the piece.
@@ -123,7 +124,8 @@ func (f *File) Write(b []byte) bool {
 // Lost records that the next n bytes of the current piece are missing.
 func (f *File) Lost(n int) {
 	if f.outOfOrder {
-		// A queued piece cannot have a hole. Drop the rest of it by treating all further bytes as overlap.
+		// A queued piece cannot have a hole, so the rest of it is discarded. The drop count is set higher than any
+		// piece's length, which makes Write and Lost ignore all further bytes until the next piece begins.
 		f.outOfOrder = false
 		f.bytesToDrop = 1 << 63
 		return
@@ -145,9 +147,9 @@ func (f *File) Finish() bool {
 	return f.flushQueue(f.Next)
 }
 
-// flushQueue writes queued pieces to the file, in order of their offsets. It writes every piece that starts before the
-// offset below, and records gaps for the bytes that are missing before such a piece. It also writes the later pieces
-// that follow without a gap.
+// flushQueue writes queued pieces to the file, in order of their offsets. It writes every piece that starts before
+// forceBefore, and records a gap for any bytes that are missing in front of such a piece. It also writes the later
+// pieces that follow without a gap.
 func (f *File) flushQueue(forceBefore uint64) (grown bool) {
 	for len(f.queue) > 0 {
 		first := 0
@@ -167,8 +169,9 @@ func (f *File) flushQueue(forceBefore uint64) (grown bool) {
 		f.queue = append(f.queue[:first], f.queue[first+1:]...)
 		f.queuedBytes -= p.size
 		f.pool.Used -= p.size
-		// Skip the bytes that were already written, write the rest of the buffered prefix, and account for the bytes
-		// that were not buffered.
+		// The piece may begin with bytes that the file already has, and those are left out. The rest of the buffered
+		// prefix is written. The remaining bytes were received but not buffered, because the file does not need them.
+		// Skip adds them to the file's size without recording a gap.
 		if alreadyWritten := f.Next - p.offset; alreadyWritten < uint64(p.size) {
 			handled := max(uint64(len(p.data)), alreadyWritten)
 			f.F.Write(p.data[min(alreadyWritten, uint64(len(p.data))):])
@@ -182,7 +185,7 @@ func (f *File) flushQueue(forceBefore uint64) (grown bool) {
 
 // Close writes all queued pieces and ends the file. complete is false if the end of the file was not seen.
 func (f *File) Close(complete bool) {
-	// The offset is beyond every piece.
+	// 1 << 63 is beyond the offset of every piece, so this writes the whole queue.
 	f.flushQueue(1 << 63)
 	if complete {
 		f.F.Close()
