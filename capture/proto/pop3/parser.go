@@ -29,7 +29,7 @@ type Parser struct {
 	c           *proto.Context
 	lines       [2]line.Cutter
 	waiting     []*Transaction // commands without a complete response, oldest first
-	last        *Transaction
+	lastCommand *Transaction
 	user        []byte
 	mail        *mime.Reader // the mail in the current response
 	atLineStart bool         // the next byte of the mail begins a line
@@ -120,7 +120,7 @@ func argCountRange(command string) (minArgs, maxArgs int, ok bool) {
 
 // handleCommand handles one line from the client.
 func (p *Parser) handleCommand(l line.Line) {
-	if t := p.last; t != nil && t.sasl && !t.Complete(flow.ToClient) {
+	if t := p.lastCommand; t != nil && t.sasl && !t.Complete(flow.ToClient) {
 		p.handleSASLResponse(t, l.Text)
 		t.Touch(flow.ToServer)
 		return
@@ -172,7 +172,7 @@ func (p *Parser) handleCommand(l line.Line) {
 	// line.
 	t.progress[flow.ToServer] = Commanded
 	t.Touch(flow.ToServer)
-	p.last = t
+	p.lastCommand = t
 	if len(p.waiting) >= waitingMax {
 		t.Anomaly("too_many_transactions")
 		p.waiting[0].finish()
