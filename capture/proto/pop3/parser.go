@@ -120,6 +120,8 @@ func argCountRange(command string) (minArgs, maxArgs int, ok bool) {
 
 // handleCommand handles one line from the client.
 func (p *Parser) handleCommand(l line.Line) {
+	// During a SASL exchange, the client's lines are responses to challenges rather than commands. Touch records that
+	// the transaction has advanced, so that it is inspected again.
 	if t := p.lastCommand; t != nil && t.sasl && !t.Complete(flow.ToClient) {
 		p.handleSASLResponse(t, l.Text)
 		t.Touch(flow.ToServer)
@@ -229,6 +231,7 @@ func (p *Parser) handleResponseLine(l line.Line) proto.Verdict {
 		if string(b) == "." {
 			return p.finishResponse(t)
 		}
+		// Remove the extra dot that the server puts before a line that begins with a dot.
 		if len(b) > 1 && b[0] == '.' {
 			b = b[1:]
 		}
@@ -247,6 +250,7 @@ func (p *Parser) handleResponseLine(l line.Line) proto.Verdict {
 	case t.sasl && len(b) > 0 && b[0] == '+' && len(word) == 1: // a challenge
 		return proto.Continue
 	case len(word) > 1 && (word[0] == '+' || word[0] == '-'):
+		// The status is "OK" or "ERR", without its sign. Header is the rest of the status line.
 		t.Status = line.Fold(word[1:], 16)
 		t.Header, _ = line.Clip(rest, rfcResponseBytesMax)
 	}
@@ -274,6 +278,7 @@ func (p *Parser) finishResponse(t *Transaction) proto.Verdict {
 	p.waiting = p.waiting[:copy(p.waiting, p.waiting[1:])]
 	p.mail = nil
 	t.finish()
+	// The server has agreed to start TLS. End the remaining commands, and pass the flow to the TLS parser.
 	if string(t.Command) == "STLS" && string(t.Status) == "OK" {
 		t.STLS = true
 		for _, w := range p.waiting {
@@ -353,6 +358,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	p.c = c
 	if dir == flow.ToServer {
+		// Parse a last command that has no line end, unless it is the remainder of a truncated line.
 		if len(rest) > 0 && !p.lines[dir].Pending() {
 			p.handleCommand(line.Line{Text: rest})
 		}
