@@ -13,7 +13,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Driver feeds one parser.
+// Driver feeds one parser. Live collects the parser's transactions. Verdict is the parser's latest result, and the
+// parser gets no more data once that is not proto.Continue.
 type Driver struct {
 	Parser     proto.Parser
 	Flow       flow.Flow
@@ -113,8 +114,8 @@ func Pack(dir flow.Direction, data string) []byte {
 	return out
 }
 
-// Check runs a script on a parser and verifies the invariants of all parsers: its events can be encoded, all anomalies
-// that it raises are listed in anomalies, and all transactions are complete if it parsed to the end.
+// Check runs a script on a parser and verifies three invariants of all parsers. Its events can be encoded without a
+// panic. Every anomaly that it raises is listed in anomalies. All transactions are complete if it parsed to the end.
 func Check(t testing.TB, p proto.Parser, script []byte, anomalies []string) {
 	t.Helper()
 	d := New(p)
@@ -132,8 +133,8 @@ func Check(t testing.TB, p proto.Parser, script []byte, anomalies []string) {
 	}
 }
 
-// Recognise returns a function that checks a recogniser's result for the first bytes of one direction of a flow to the
-// given port.
+// Recognise returns a function that checks a recogniser, which identifies a protocol. The function passes data as the
+// first bytes of one direction of a flow to the given port, and expects the result want.
 func Recognise(t testing.TB, r proto.Recogniser) func(dir flow.Direction, port uint16, data string, want proto.Match) {
 	return func(dir flow.Direction, port uint16, data string, want proto.Match) {
 		t.Helper()
