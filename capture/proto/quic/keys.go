@@ -115,15 +115,15 @@ func (s *sideKeys) open(packet []byte, pnOffset, end int) ([]byte, bool) {
 	}
 	var mask [aes.BlockSize]byte
 	s.headerProtection.Encrypt(mask[:], packet[pnOffset+sampleAt:pnOffset+sampleAt+sampleBytes])
-	first := packet[0] ^ mask[0]&0x0f
-	n := int(first&3) + 1
-	header := append(make([]byte, 0, pnOffset+n), packet[:pnOffset+n]...)
-	header[0] = first
+	firstByte := packet[0] ^ mask[0]&0x0f
+	pnBytes := int(firstByte&3) + 1
+	header := append(make([]byte, 0, pnOffset+pnBytes), packet[:pnOffset+pnBytes]...)
+	header[0] = firstByte
 	nonce := s.iv
-	for i := range n {
+	for i := range pnBytes {
 		header[pnOffset+i] ^= mask[1+i]
-		nonce[12-n+i] ^= header[pnOffset+i]
+		nonce[12-pnBytes+i] ^= header[pnOffset+i]
 	}
-	plain, err := s.aead.Open(nil, nonce[:], packet[pnOffset+n:end], header)
+	plain, err := s.aead.Open(nil, nonce[:], packet[pnOffset+pnBytes:end], header)
 	return plain, err == nil
 }

@@ -295,11 +295,11 @@ func (p *Parser) parseFrames(t *Transaction, dir flow.Direction, b []byte) bool 
 				nextVarint()
 			}
 		case 6: // CRYPTO
-			at, n := nextVarint(), nextVarint()
+			offset, n := nextVarint(), nextVarint()
 			if !ok || n > uint64(len(b)) {
 				return false
 			}
-			p.handleCryptoFrame(t, dir, at, b[:n])
+			p.handleCryptoFrame(t, dir, offset, b[:n])
 			b = b[n:]
 		case 0x1c, 0x1d: // CONNECTION_CLOSE
 			nextVarint() // error code
@@ -319,16 +319,16 @@ func (p *Parser) parseFrames(t *Transaction, dir flow.Direction, b []byte) bool 
 }
 
 // handleCryptoFrame adds the data of a CRYPTO frame, and parses the hello once it is complete.
-func (p *Parser) handleCryptoFrame(t *Transaction, dir flow.Direction, at uint64, b []byte) {
+func (p *Parser) handleCryptoFrame(t *Transaction, dir flow.Direction, offset uint64, b []byte) {
 	state := &p.dirs[dir]
 	if state.done {
 		return
 	}
-	if at+uint64(len(b)) > helloMax {
+	if offset+uint64(len(b)) > helloMax {
 		t.Anomaly("crypto_frag_too_long")
 		return
 	}
-	state.add(int(at), b)
+	state.add(int(offset), b)
 	if len(state.hello) < 4 {
 		return
 	}
@@ -366,26 +366,26 @@ func (p *Parser) handleCryptoFrame(t *Transaction, dir flow.Direction, at uint64
 }
 
 // add inserts b into the hello at the given offset.
-func (s *directionState) add(at int, b []byte) {
-	if at > len(s.hello) {
+func (s *directionState) add(offset int, b []byte) {
+	if offset > len(s.hello) {
 		if len(s.fragments) < fragmentsMax && s.queuedBytes+len(b) <= helloMax {
-			s.fragments = append(s.fragments, fragment{at, append([]byte(nil), b...)})
+			s.fragments = append(s.fragments, fragment{offset, append([]byte(nil), b...)})
 			s.queuedBytes += len(b)
 		}
 		return
 	}
-	if at+len(b) > len(s.hello) {
-		s.hello = append(s.hello, b[len(s.hello)-at:]...)
+	if offset+len(b) > len(s.hello) {
+		s.hello = append(s.hello, b[len(s.hello)-offset:]...)
 	}
 	for range len(s.fragments) { // each pass may make another fragment contiguous
 		merged := false
-		for i, q := range s.fragments {
-			alreadyMerged := q.b == nil
-			if q.offset > len(s.hello) || alreadyMerged {
+		for i, frag := range s.fragments {
+			alreadyMerged := frag.b == nil
+			if frag.offset > len(s.hello) || alreadyMerged {
 				continue
 			}
-			if q.offset+len(q.b) > len(s.hello) {
-				s.hello = append(s.hello, q.b[len(s.hello)-q.offset:]...)
+			if frag.offset+len(frag.b) > len(s.hello) {
+				s.hello = append(s.hello, frag.b[len(s.hello)-frag.offset:]...)
 			}
 			s.fragments[i].b = nil
 			merged = true
