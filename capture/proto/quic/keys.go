@@ -109,16 +109,20 @@ func expandLabel(secret []byte, label string, n int) ([]byte, bool) {
 // open removes header protection and decrypts a packet (RFC 9001 5.3, 5.4). pnOffset is the offset of the packet
 // number, and end is the end of the packet. The input is not modified.
 func (s *sideKeys) open(packet []byte, pnOffset, end int) ([]byte, bool) {
+	// The mask is made by encrypting a sample of the ciphertext, which starts sampleAt bytes after pnOffset.
 	const sampleAt, sampleBytes = 4, 16
 	if pnOffset+sampleAt+sampleBytes > end || end > len(packet) {
 		return nil, false
 	}
 	var mask [aes.BlockSize]byte
 	s.headerProtection.Encrypt(mask[:], packet[pnOffset+sampleAt:pnOffset+sampleAt+sampleBytes])
+	// In a long header, the mask covers the low four bits of the first byte. The lowest two of them hold the length of
+	// the packet number, minus one.
 	firstByte := packet[0] ^ mask[0]&0x0f
 	pnBytes := int(firstByte&3) + 1
 	header := append(make([]byte, 0, pnOffset+pnBytes), packet[:pnOffset+pnBytes]...)
 	header[0] = firstByte
+	// Unmask the packet number. The nonce is the IV with the packet number XORed into its last bytes.
 	nonce := s.iv
 	for i := range pnBytes {
 		header[pnOffset+i] ^= mask[1+i]

@@ -7,12 +7,17 @@ import (
 )
 
 const (
-	packetsMax   = 16
-	helloMax     = 64 << 10
+	// packetsMax limits the QUIC packets that are parsed in one datagram.
+	packetsMax = 16
+	// helloMax limits the bytes of a hello, which is the TLS ClientHello or ServerHello in the Initial packets.
+	helloMax = 64 << 10
+	// fragmentsMax limits the parts of one hello that may arrive out of order.
 	fragmentsMax = 64
-	connIDMax    = 20
-	clientHello  = 1
-	serverHello  = 2
+	// connIDMax is the maximum length of a connection ID in bytes.
+	connIDMax = 20
+	// clientHello and serverHello are TLS handshake message types.
+	clientHello = 1
+	serverHello = 2
 )
 
 const (
@@ -30,6 +35,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	if b[0]&longHeaderBit != 0 {
 		h, ok := readHeader(b)
+		// Version 0 marks a Version Negotiation packet.
 		if !ok || h.version == 0 {
 			return proto.No
 		}
@@ -123,6 +129,8 @@ func readHeader(b []byte) (h header, ok bool) {
 	if h.version >= 0x51303434 && h.version <= 0x51303438 {
 		return readPackedLengthHeader(h.version, b)
 	}
+	// The first byte and the 4-byte version are followed by the destination and the source connection ID. Each ID is
+	// preceded by a length byte.
 	destIDLen := int(b[5])
 	if destIDLen > connIDMax || len(b) < minLongHeaderBytes+destIDLen {
 		// In Google QUIC, whose versions begin with 'Q', b[5] may hold both lengths. Assume a single ID of 8 bytes,
@@ -140,6 +148,8 @@ func readHeader(b []byte) (h header, ok bool) {
 	}
 	at += 1 + srcIDLen
 	h.pnOffset = at
+	// Version Negotiation (version 0) has no further header fields. For a version without a known Initial salt, their
+	// layout is unknown. In both cases h.kind and h.end stay 0.
 	if h.version == 0 || initialSalt(h.version) == "" {
 		return h, true
 	}
@@ -217,6 +227,8 @@ func (p *Parser) parsePacket(c *proto.Context, dir flow.Direction, b []byte) int
 		return 0
 	}
 	t := p.beginTransaction(c, dir, h.version)
+	// Only an Initial packet of a known length can be decrypted. For a packet without a length, h.end is 0, so
+	// returning it skips the rest of the datagram.
 	if h.kind != typeInitial || h.end == 0 {
 		isVersionNegotiation := h.version == 0
 		isRetry := h.end == 0 && h.kind == typeRetry
@@ -248,6 +260,8 @@ func (p *Parser) decrypt(dir flow.Direction, h header, b []byte) ([]byte, bool) 
 			return plain, true
 		}
 	}
+	// Initial keys are derived from the destination ID in a client's packet, so a server's packet cannot supply new
+	// keys.
 	if dir == flow.ToClient {
 		return nil, false
 	}
