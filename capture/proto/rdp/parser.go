@@ -28,9 +28,9 @@ const (
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	tx   *Transaction
-	pdus [2]int
-	tls  proto.Parser // set when the session switches to TLS
+	tx           *Transaction
+	dataPDUCount [2]int
+	tls          proto.Parser // set when the session switches to TLS
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -52,14 +52,14 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		return proto.No
 	}
-	n := int(binary.BigEndian.Uint16(b[2:]))
-	want := byte(x224Request)
+	packetLen := int(binary.BigEndian.Uint16(b[2:]))
+	wantCode := byte(x224Request)
 	if p.Dir == flow.ToClient {
-		want = x224Confirm
+		wantCode = x224Confirm
 	}
 	// The TPKT length must be plausible, the X.224 length byte must cover the rest of the packet, and the PDU type must
 	// suit the direction.
-	if n < tpktBytes+x224FixedBytes || n > connectPDUMax || int(b[4]) != n-tpktBytes-1 || b[5]&0xf0 != want {
+	if packetLen < tpktBytes+x224FixedBytes || packetLen > connectPDUMax || int(b[4]) != packetLen-tpktBytes-1 || b[5]&0xf0 != wantCode {
 		return proto.No
 	}
 	return proto.Yes
@@ -161,8 +161,8 @@ func (p *Parser) parsePDU(c *proto.Context, dir flow.Direction, b []byte) {
 			p.tls = tls.New(false)
 		}
 	case code == x224Data:
-		p.pdus[dir]++
-		if t.parseSettings(dir, b) || p.pdus[dir] >= pdusMax {
+		p.dataPDUCount[dir]++
+		if t.parseSettings(dir, b) || p.dataPDUCount[dir] >= pdusMax {
 			t.advance(dir, Done)
 		}
 	default:
