@@ -75,6 +75,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		c.Begin(p.tx)
 	}
 	consumed := 0
+	// Parse one TPKT packet at a time. The loop ends when parsePDU sets p.tls, because the session switches to TLS.
 	for p.tls == nil {
 		rest := b[consumed:]
 		if p.tx.Complete(dir) {
@@ -105,6 +106,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		// A message is complete, so ask for the raw stream to be matched against rules up to here.
 		c.Flush[dir] = true
 	}
+	// The session has just switched to TLS, so any remaining bytes belong to the TLS parser.
 	if consumed == len(b) {
 		return consumed, proto.Continue
 	}
@@ -126,6 +128,7 @@ func (p *Parser) parseTLS(c *proto.Context, dir flow.Direction, b []byte) (int, 
 	return n, v
 }
 
+// verdict stops the parsing once both directions are complete, unless the session continues with TLS.
 func (p *Parser) verdict() proto.Verdict {
 	if p.tx.Complete(flow.ToServer) && p.tx.Complete(flow.ToClient) && p.tls == nil {
 		return proto.Stop
@@ -158,8 +161,11 @@ func (p *Parser) parsePDU(c *proto.Context, dir flow.Direction, b []byte) {
 		case t.Selected != ProtocolRDP:
 			t.advance(flow.ToServer, Done)
 			t.advance(flow.ToClient, Done)
+			// The argument says that the flow does not consist of datagrams.
 			p.tls = tls.New(false)
 		}
+	// A direction is done once its MCS connect PDU, which holds the session's settings, has been found, or after
+	// pdusMax PDUs without it.
 	case code == x224Data:
 		p.dataPDUCount[dir]++
 		if t.parseSettings(dir, b) || p.dataPDUCount[dir] >= pdusMax {
@@ -179,6 +185,7 @@ func (t *Transaction) parseRequest(b []byte) {
 		if value, isCookie := bytes.CutPrefix(text, []byte("Cookie: mstshash=")); isCookie {
 			t.Cookie = append([]byte(nil), value[:min(len(value), cookieMax)]...)
 		} else {
+			// Any other line is a routing token for a load balancer.
 			text = bytes.TrimPrefix(text, []byte("Cookie: msts="))
 			t.Token = append([]byte(nil), text[:min(len(text), cookieMax)]...)
 		}
@@ -197,6 +204,7 @@ func (t *Transaction) parseConfirm(b []byte) {
 	}
 	switch b[0] {
 	case negResponse:
+		// The second byte holds flags for the features that the server supports.
 		t.Supports = b[1]
 		t.Selected = binary.LittleEndian.Uint32(b[4:])
 	case negFailure:
