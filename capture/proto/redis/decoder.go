@@ -8,8 +8,8 @@ import (
 // Limits on how much of a message is retained. The excess is dropped. A word is one string of a message, such as a
 // command's name or one of its arguments.
 const (
-	wordsMax = 32  // words per message
-	wordMax  = 512 // bytes per word
+	wordCountMax = 32  // words per message
+	wordBytesMax = 512 // bytes per word
 )
 
 // Limits beyond which the input counts as a protocol error.
@@ -47,9 +47,9 @@ type decoder struct {
 func (d *decoder) next(b []byte) (n int, done, ok bool) {
 	for n < len(b) {
 		if d.bulkRemaining > 0 {
-			k := min(d.bulkRemaining, int64(len(b)-n))
-			d.consumeBulk(b[n : n+int(k)])
-			n += int(k)
+			chunkBytes := min(d.bulkRemaining, int64(len(b)-n))
+			d.consumeBulk(b[n : n+int(chunkBytes)])
+			n += int(chunkBytes)
 			if d.bulkRemaining > 0 {
 				return n, false, true
 			}
@@ -81,7 +81,7 @@ func (d *decoder) consumeBulk(b []byte) {
 	contentRemaining := max(0, d.bulkRemaining-2)
 	content := b[:min(int64(len(b)), contentRemaining)]
 	d.bulkRemaining -= int64(len(b))
-	if free := wordMax - len(d.word); len(content) > free {
+	if free := wordBytesMax - len(d.word); len(content) > free {
 		content = content[:free]
 		d.wordTruncated = true
 	}
@@ -89,7 +89,7 @@ func (d *decoder) consumeBulk(b []byte) {
 }
 
 func (d *decoder) addWord(word []byte, truncated bool) {
-	if len(d.current.words) >= wordsMax {
+	if len(d.current.words) >= wordCountMax {
 		d.current.truncated = true
 		return
 	}
@@ -117,10 +117,10 @@ func (d *decoder) parseLine(line []byte) (complete, ok bool) {
 	case '+', '-', ':', ',', '#', '(', '_': // simple string, error, integer, double, boolean, big number, null
 		if isOutermost {
 			d.current.kind = kind
-			d.current.line = append([]byte(nil), rest[:min(len(rest), wordMax)]...)
+			d.current.line = append([]byte(nil), rest[:min(len(rest), wordBytesMax)]...)
 			d.current.null = kind == '_'
 		} else {
-			d.addWord(rest[:min(len(rest), wordMax)], len(rest) > wordMax)
+			d.addWord(rest[:min(len(rest), wordBytesMax)], len(rest) > wordBytesMax)
 		}
 		return d.finishElement(), true
 	case '$', '!', '=': // bulk string, bulk error, verbatim string
@@ -148,7 +148,7 @@ func (d *decoder) parseLine(line []byte) (complete, ok bool) {
 	if d.inline && isOutermost && len(line) <= inlineMax {
 		d.current.kind = 0
 		for _, w := range bytes.Fields(line) {
-			d.addWord(w[:min(len(w), wordMax)], len(w) > wordMax)
+			d.addWord(w[:min(len(w), wordBytesMax)], len(w) > wordBytesMax)
 		}
 		d.inMessage = false
 		return true, len(d.current.words) > 0
@@ -158,8 +158,8 @@ func (d *decoder) parseLine(line []byte) (complete, ok bool) {
 
 // beginAggregate starts an array ('*'), set ('~'), push ('>'), map ('%') or attribute ('|'). The counts of maps and
 // attributes are pairs, and -1 means null.
-func (d *decoder) beginAggregate(kind byte, rest []byte) (complete, ok bool) {
-	n, err := strconv.ParseInt(string(rest), 10, 64)
+func (d *decoder) beginAggregate(kind byte, countText []byte) (complete, ok bool) {
+	n, err := strconv.ParseInt(string(countText), 10, 64)
 	if err != nil || n < -1 || n > elementsMax || len(d.remaining) >= depthMax {
 		return false, false
 	}

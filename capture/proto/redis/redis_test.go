@@ -109,7 +109,7 @@ func TestLongStringsAndGaps(t *testing.T) {
 	d.Feed(ts, []byte(strings.Repeat("x", 10000)+"\r\n"+cmd("GET", "k")))
 	d.Feed(tc, []byte("+OK\r\n$5\r\nab"))
 	got := lines(d)
-	if len(got) != 2 || len(d.Live.List[0].(*Transaction).Words[2]) != wordMax {
+	if len(got) != 2 || len(d.Live.List[0].(*Transaction).Words[2]) != wordBytesMax {
 		t.Fatalf("%q", got)
 	}
 	has(t, got[0], `statement_cut":true`, `success`)
