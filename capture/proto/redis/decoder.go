@@ -21,7 +21,9 @@ const (
 	inlineMax   = 4 << 10  // bytes of an inline command
 )
 
-// message is the retained part of a command or reply: its type byte, its strings as words, and its element count.
+// message is the retained part of a command or reply in the Redis protocol (RESP). kind is the type byte of the
+// outermost value, or 0 for an inline command, which has no type byte. words holds the message's strings, with any
+// nesting flattened. null is set if the outermost value is null.
 type message struct {
 	kind      byte
 	words     [][]byte
@@ -31,7 +33,9 @@ type message struct {
 	null      bool
 }
 
-// decoder incrementally decodes the messages of one direction.
+// decoder incrementally decodes the messages of one direction. An aggregate is a value that contains other values, such
+// as an array. An attribute is a map of metadata that precedes a value, and is not itself an element of the enclosing
+// aggregate.
 type decoder struct {
 	inline        bool    // treat lines without a type byte as commands
 	remaining     []int64 // elements still expected, by nesting level
@@ -40,10 +44,11 @@ type decoder struct {
 	wordTruncated bool
 	current       message
 	inMessage     bool
-	attrDepth     int // nesting level of an open attribute, which annotates the next value; 0: none
+	attrDepth     int // 1-based nesting level of the open attribute; 0 if there is none
 }
 
-// next consumes bytes from b. done reports whether d.current is complete. ok is false on a protocol error.
+// next decodes bytes from b, and returns the number consumed in n. It leaves an incomplete line unconsumed. done
+// reports whether d.current is complete. ok is false on a protocol error.
 func (d *decoder) next(b []byte) (n int, done, ok bool) {
 	for n < len(b) {
 		if d.bulkRemaining > 0 {
@@ -76,7 +81,8 @@ func (d *decoder) next(b []byte) (n int, done, ok bool) {
 	return n, false, true
 }
 
-// consumeBulk consumes bytes of a bulk string. The last two bytes of the string are its CRLF.
+// consumeBulk consumes bytes of the current bulk string and retains them in d.word, up to wordBytesMax. The string's
+// last two bytes are its CRLF, which is not retained.
 func (d *decoder) consumeBulk(b []byte) {
 	contentRemaining := max(0, d.bulkRemaining-2)
 	content := b[:min(int64(len(b)), contentRemaining)]
@@ -101,6 +107,7 @@ func (d *decoder) addWord(word []byte, truncated bool) {
 // selects one of three groups of types: single-line values, bulk strings with a length, and aggregates with an element
 // count.
 func (d *decoder) parseLine(line []byte) (complete, ok bool) {
+	// Skip a blank line between commands.
 	if !d.inMessage && len(line) == 0 && d.inline {
 		return false, true
 	}
@@ -156,8 +163,9 @@ func (d *decoder) parseLine(line []byte) (complete, ok bool) {
 	return false, false
 }
 
-// beginAggregate starts an array ('*'), set ('~'), push ('>'), map ('%') or attribute ('|'). The counts of maps and
-// attributes are pairs, and -1 means null.
+// beginAggregate starts an array ('*'), set ('~'), push ('>'), map ('%') or attribute ('|'). countText is its declared
+// number of elements, or -1 for null. Maps and attributes declare their number of key-value pairs. The results are
+// those of parseLine.
 func (d *decoder) beginAggregate(kind byte, countText []byte) (complete, ok bool) {
 	n, err := strconv.ParseInt(string(countText), 10, 64)
 	if err != nil || n < -1 || n > elementsMax || len(d.remaining) >= depthMax {
@@ -185,7 +193,8 @@ func (d *decoder) beginAggregate(kind byte, countText []byte) (complete, ok bool
 	return false, true
 }
 
-// finishElement counts a finished value and reports whether it completes the message.
+// finishElement counts a finished value as an element of the innermost open aggregate. An aggregate that thus becomes
+// complete counts in turn as an element of its parent. finishElement reports whether the whole message is complete.
 func (d *decoder) finishElement() bool {
 	for len(d.remaining) > 0 {
 		top := len(d.remaining) - 1
@@ -194,7 +203,7 @@ func (d *decoder) finishElement() bool {
 			return false
 		}
 		d.remaining = d.remaining[:top]
-		if d.attrDepth == top+1 { // the annotated value follows
+		if d.attrDepth == top+1 { // an attribute has ended; the value that it annotates is still to come
 			d.attrDepth = 0
 			return false
 		}

@@ -11,12 +11,13 @@ import (
 	"fengsui/capture/proto/database"
 )
 
-// Progress of one side.
+// These are the values of Transaction.Progress, which says how far one direction of a transaction has been parsed.
 const (
 	NotStarted = iota
 	Done
 )
 
+// pendingMax limits the commands of one flow that await their reply.
 const pendingMax = 1024
 
 // Transaction is one command with its reply.
@@ -91,7 +92,8 @@ var multiKeyCommands = map[string]bool{
 	"SSUBSCRIBE": true,
 }
 
-// describeCommand sets the operation, statement and objects from t.Words.
+// describeCommand fills in the embedded database.Access from t.Words: the operation, the statement with its passwords
+// masked, and the keys that the command accesses. truncated says that the decoder kept only a part of the command.
 func (t *Transaction) describeCommand(truncated bool) {
 	const nameBytesMax = 64
 	name := strings.ToUpper(string(t.Words[0][:min(len(t.Words[0]), nameBytesMax)]))
@@ -114,6 +116,7 @@ func (t *Transaction) describeCommand(truncated bool) {
 	}
 	t.Text = bytes.Join(t.Words, []byte{' '})
 	t.SetCommand(operation, bytes.Join(maskSecrets(name, t.Words), []byte{' '}), keys...)
+	// Cut marks the statement as truncated. SetCommand sets it too, if the statement is too long.
 	t.Cut = t.Cut || truncated
 }
 
@@ -141,6 +144,7 @@ func maskSecrets(name string, words [][]byte) [][]byte {
 			}
 		}
 	case "CONFIG":
+		// CONFIG SET is followed by pairs of a setting and its value.
 		for i := 2; i+1 < len(words); i += 2 {
 			setting := strings.ToLower(string(words[i]))
 			if wordIs(1, "SET") && (strings.Contains(setting, "pass") || setting == "masterauth") {
@@ -148,6 +152,7 @@ func maskSecrets(name string, words [][]byte) [][]byte {
 			}
 		}
 	case "ACL":
+		// The rules begin after ACL SETUSER and the user's name.
 		for i := 3; i < len(words); i++ {
 			// These rules add or remove a password or its hash. Keep only the rule's first character.
 			if wordIs(1, "SETUSER") && len(words[i]) > 0 && strings.IndexByte("><#!", words[i][0]) >= 0 {
@@ -256,11 +261,14 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		} else {
 			p.handleReply(&d.current)
 		}
+		// The message is complete, so ask for the raw stream up to here to be matched against the rules.
 		c.Flush[dir] = true
 	}
 	return consumed, proto.Continue
 }
 
+// handleCommand begins a transaction for a command, and queues it until its reply arrives. Touch schedules one
+// direction of the transaction for inspection.
 func (p *Parser) handleCommand(c *proto.Context, msg *message) {
 	if len(msg.words) == 0 {
 		return
@@ -305,6 +313,7 @@ func (p *Parser) handleReply(msg *message) {
 		return // a pub/sub message, or a reply whose command was lost
 	}
 	t := p.pending[0]
+	// A push is not a reply, unless it confirms a SUBSCRIBE or UNSUBSCRIBE command.
 	if msg.kind == '>' && !strings.HasSuffix(t.Operation, "SUBSCRIBE") {
 		return
 	}
@@ -318,6 +327,8 @@ func (p *Parser) handleReply(msg *message) {
 	} else {
 		t.Succeed()
 	}
+	// Count the values that the command returned or affected as its rows. A bulk string is one row unless it is null.
+	// For a multi-key command such as DEL, an integer reply is taken as the count.
 	switch msg.kind {
 	case '*', '~', '%':
 		t.AddRows(uint64(msg.count))
@@ -332,6 +343,7 @@ func (p *Parser) handleReply(msg *message) {
 	if t.repliesExpected > 0 {
 		return
 	}
+	// A new user or database applies to later commands only once the server has accepted it.
 	if t.Outcome == database.Success {
 		switch t.Operation {
 		case "AUTH", "HELLO":
