@@ -50,9 +50,12 @@ type Limits struct {
 
 // Protocols returns all protocols, in the order in which detection tries them.
 //
-// ClientFirst means that the client must send first. BothSides means that the first bytes of both directions are
-// recognisable. Whole means that the protocol carries files, so its streams have no depth limit. NewExpected creates
-// the parser for a flow that another parser has announced or has switched to this protocol.
+// Recognise detects a protocol from the first bytes of a flow. ClientFirst means that the client must send first.
+// BothSides means that the first bytes of both directions are recognisable. Whole means that the protocol carries
+// files, so its streams are exempt from the limit on how many bytes are reassembled.
+//
+// New creates the parser for a detected flow. NewExpected creates the parser for a flow whose protocol is known from
+// another parser. For example, FTP announces its data connections, and HTTP may upgrade to WebSocket.
 func Protocols(l Limits) []proto.Protocol {
 	return []proto.Protocol{
 		{
