@@ -12,8 +12,8 @@ const (
 	versionBytes    = 12 // "RFB 003.008\n"
 	challengeBytes  = 16
 	serverInitBytes = 24 // ServerInit without the name
-	textMax         = 255
-	typesMax        = 32
+	maxStringBytes  = 255
+	maxOfferedTypes = 32
 )
 
 // step is the message that a side is expected to send next.
@@ -43,10 +43,10 @@ func New(bool) proto.Parser { return &Parser{} }
 
 // Recognise implements proto.Recogniser. It matches the version line, which either side may send.
 func Recognise(p *proto.Probe) proto.Match {
-	const word = "RFB "
-	n := min(len(p.Data), len(word))
+	const prefix = "RFB "
+	n := min(len(p.Data), len(prefix))
 	switch {
-	case string(p.Data[:n]) != word[:n]:
+	case string(p.Data[:n]) != prefix[:n]:
 		return proto.No
 	case len(p.Data) < versionBytes:
 		return proto.Maybe
@@ -71,11 +71,11 @@ func parseVersion(b []byte) (v Version, ok bool) {
 		}
 		return n, true
 	}
-	var good [2]bool
-	v.Major, good[0] = number(b[4:7])
-	v.Minor, good[1] = number(b[8:11])
+	var valid [2]bool
+	v.Major, valid[0] = number(b[4:7])
+	v.Minor, valid[1] = number(b[8:11])
 	v.Seen = true
-	return v, good[0] && good[1]
+	return v, valid[0] && valid[1]
 }
 
 // minorVersion returns the negotiated minor version. The client's version takes precedence.
@@ -200,7 +200,7 @@ func (p *Parser) parseSecurityOffer(c *proto.Context, b []byte) int {
 	if len(b) < 1+n {
 		return 0
 	}
-	t.Offered = append(t.Offered, b[1:1+min(n, typesMax)]...)
+	t.Offered = append(t.Offered, b[1:1+min(n, maxOfferedTypes)]...)
 	p.next[flow.ToClient] = stepWait
 	// Touch records that this side has new data, so that rules inspect it.
 	t.Touch(flow.ToClient)
@@ -273,7 +273,7 @@ func (p *Parser) parseSecurityResult(c *proto.Context, b []byte) int {
 	return 4
 }
 
-// readString parses a string with a four-byte length prefix, and returns at most its first textMax bytes. It does not
+// readString parses a string with a four-byte length prefix, and returns at most its first maxStringBytes bytes. It does not
 // wait for the rest of a longer string. n is the number of bytes consumed, or 0 if more are needed.
 func readString(b []byte) (s []byte, n int) {
 	if len(b) < 4 {
@@ -281,10 +281,10 @@ func readString(b []byte) (s []byte, n int) {
 	}
 	size := binary.BigEndian.Uint32(b)
 	have := uint32(len(b) - 4)
-	if have < min(size, textMax) {
+	if have < min(size, maxStringBytes) {
 		return nil, 0
 	}
-	s = append([]byte(nil), b[4:4+min(size, textMax)]...)
+	s = append([]byte(nil), b[4:4+min(size, maxStringBytes)]...)
 	return s, 4 + int(min(size, have))
 }
 
