@@ -26,11 +26,12 @@ const (
 	stepResult         // the server sends the result of the authentication
 	stepReason         // the server sends the reason for a failure, which ends the session
 	stepInit           // the server sends ServerInit; the client sends ClientInit
-	stepWait           // waiting for a message from the other side
+	stepWait           // this side sends nothing until a message from the other side sets its next step
 	stepDone
 )
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser reads the handshake of one RFB (VNC) flow, and implements proto.Parser. The whole handshake is one
+// transaction. next holds the expected step for each direction.
 type Parser struct {
 	tx   *Transaction
 	next [2]step
@@ -136,6 +137,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 		}
 		t.Version[dir] = v
 		p.next[dir] = stepSecurity
+		// advance records how far this side has progressed, so that rules that wait for that stage can run.
 		t.advance(dir, VersionDone)
 		return versionBytes
 	case stepSecurity:
@@ -273,8 +275,8 @@ func (p *Parser) parseSecurityResult(c *proto.Context, b []byte) int {
 	return 4
 }
 
-// readString parses a string with a four-byte length prefix, and returns at most its first maxStringBytes bytes. It does not
-// wait for the rest of a longer string. n is the number of bytes consumed, or 0 if more are needed.
+// readString parses a string with a four-byte length prefix, and returns at most its first maxStringBytes bytes. It
+// does not wait for the rest of a longer string. n is the number of bytes consumed, or 0 if more are needed.
 func readString(b []byte) (s []byte, n int) {
 	if len(b) < 4 {
 		return nil, 0
@@ -326,7 +328,8 @@ func (p *Parser) finishSide(dir flow.Direction) {
 	p.tx.advance(dir, Done)
 }
 
-// fail records an anomaly for an invalid message and stops parsing both directions.
+// fail records an anomaly for an invalid message and stops parsing both directions. It returns len(b), so that the
+// remaining bytes count as consumed.
 func (p *Parser) fail(c *proto.Context, anomaly string, b []byte) int {
 	c.Malformed++
 	p.tx.Anomaly(anomaly)
