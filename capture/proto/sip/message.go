@@ -202,7 +202,8 @@ func (m *Message) user() []byte {
 	prefix := []byte(`username="`)
 	for _, name := range [...]string{"authorization", "proxy-authorization"} {
 		value := m.Get(name)
-		// Lowering the whole value would shift the positions, since it replaces invalid bytes with longer ones.
+		// Search in place. Converting the value to lower case first would shift the offsets, because the conversion
+		// replaces each invalid byte with a longer sequence.
 		for i := 0; i+len(prefix) <= len(value); i++ {
 			if bytes.EqualFold(value[i:i+len(prefix)], prefix) {
 				user, _, _ := bytes.Cut(value[i+len(prefix):], []byte{'"'})

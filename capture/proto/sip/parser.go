@@ -12,8 +12,9 @@ import (
 type directionState struct {
 	tx            *Transaction // the message whose body is being read
 	bodyRemaining int64        // body bytes still expected
-	scanned       int          // unconsumed bytes already searched for the empty line
-	outOfSync     bool
+	scanned       int          // how many of the unconsumed bytes were already searched for the empty line that ends the headers
+	// outOfSync is set after a gap or an invalid message. Input is then skipped up to the next start line.
+	outOfSync bool
 }
 
 // Parser reads one flow. It implements proto.Parser.
@@ -68,6 +69,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			}
 			continue
 		}
+		// A new message begins at rest.
 		end := findBodyStart(rest, side.scanned)
 		if end < 0 {
 			side.scanned = len(rest)
@@ -117,6 +119,7 @@ func (p *Parser) beginMessage(c *proto.Context, dir flow.Direction, head []byte)
 	}
 	side := &p.dirs[dir]
 	side.tx, side.bodyRemaining = t, max(t.contentLength(), 0)
+	// The declared body length is capped so that it fits in an int.
 	t.markFrames(c, head, int(min(side.bodyRemaining, 1<<30)))
 	t.progress = InBody
 	t.Touch(dir)
@@ -126,7 +129,8 @@ func (p *Parser) beginMessage(c *proto.Context, dir flow.Direction, head []byte)
 	return true
 }
 
-// parseHead starts a transaction from a start line and headers. It returns nil if they are not valid SIP.
+// parseHead starts a transaction from a start line and headers. It returns nil if they are not valid SIP. Each message
+// is a transaction of its own, so the transaction has only one direction (OneSide), which is recorded in Only.
 func (p *Parser) parseHead(c *proto.Context, dir flow.Direction, head []byte) *Transaction {
 	t := &Transaction{}
 	t.OneSide = true
@@ -193,7 +197,8 @@ func (p *Parser) finish(c *proto.Context, dir flow.Direction) {
 // parseDatagram parses a UDP datagram, which holds at most one message.
 func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	b = bytes.TrimLeft(b, "\r\n")
-	// anything shorter than "jaK\x00", one form of keep-alive, is not a message
+	// Ignore keep-alives. Some clients send padding, and others the four bytes "jaK\x00". Anything that is shorter than
+	// four bytes without its padding is treated as a keep-alive.
 	if len(bytes.Trim(b, "\x00\r\n \t")) < len("jaK\x00") {
 		return
 	}
