@@ -66,7 +66,7 @@ func (p *Parser) transferFor(c *proto.Context, h *handle, dir flow.Direction, r 
 		t := p.begin(c, r)
 		t.Name = h.name
 		t.treeShare = h.share
-		t.Pipe = h.pipe
+		t.Pipe = h.isPipe
 		t.Handle = h.id
 		t.HasHandle = h.hasID
 		t.Size = h.size

@@ -128,7 +128,7 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 		t.Directory = t.Access&optionDirectory != 0
 		r.handle = p.newHandle(r, t.Name)
 		t.treeShare = r.handle.share
-		t.Pipe = r.handle.pipe
+		t.Pipe = r.handle.isPipe
 	case cmd2Close:
 		r.handle = p.requestHandle(r, hdr, body[8:24])
 		p.copyHandleInfo(t, r.handle)
@@ -163,7 +163,7 @@ func (p *Parser) copyHandleInfo(t *Transaction, h *handle) {
 		t.Name = h.name
 	}
 	t.treeShare, t.Handle, t.HasHandle = h.share, h.id, h.hasID
-	if h.pipe {
+	if h.isPipe {
 		t.Pipe = true
 	}
 }
@@ -213,9 +213,9 @@ func (p *Parser) parseWrite2(c *proto.Context, r *request, hdr *header2, b []byt
 	data := clampedSlice(b, dataOffset, n)
 	// A handle whose open was not seen may be a pipe too.
 	openNotSeen := r.handle.name == nil && r.handle.share == nil
-	if r.handle.pipe || openNotSeen {
+	if r.handle.isPipe || openNotSeen {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
-			r.handle.pipe = true
+			r.handle.isPipe = true
 			r.tx = t
 			return
 		}
@@ -246,7 +246,7 @@ func (p *Parser) parseTransceive2(c *proto.Context, r *request, hdr *header2, b 
 	if !ok || t == nil {
 		return false
 	}
-	h.pipe = true
+	h.isPipe = true
 	r.tx = t
 	return true
 }

@@ -10,9 +10,9 @@ import (
 // parseResponses1 parses the chained responses of an SMB 1 message.
 func (p *Parser) parseResponses1(c *proto.Context, hdr *header1, msg []byte) {
 	matchedRequest := false
-	complete := walkChain(msg, hdr.command, func(blk block) bool {
+	notTruncated := walkChain(msg, hdr.command, func(blk block) bool {
 		// Find the SMB 1 request, and remove it from the pending list.
-		r := p.findPending(1, hdr.id(), uint16(blk.command), false /* keep */)
+		r := p.findPending(1, hdr.matchID(), uint16(blk.command), false /* keep */)
 		if r == nil {
 			return false
 		}
@@ -32,9 +32,9 @@ func (p *Parser) parseResponses1(c *proto.Context, hdr *header1, msg []byte) {
 		p.completeResponse(r, coarseStatus1(hdr))
 		return true
 	})
-	if !complete && !matchedRequest {
+	if !notTruncated && !matchedRequest {
 		// An error response may be shorter than the corresponding success response.
-		if r := p.findPending(1, hdr.id(), uint16(hdr.command), false /* keep */); r != nil && r.tx != nil {
+		if r := p.findPending(1, hdr.matchID(), uint16(hdr.command), false /* keep */); r != nil && r.tx != nil {
 			r.tx.Status = hdr.status
 			r.tx.DOSStatus = hdr.isDOSStatus && hdr.status != 0
 			r.tx.Answered = true
@@ -49,7 +49,7 @@ func coarseStatus1(hdr *header1) uint32 {
 		statusSuccess      = 0
 		statusUnsuccessful = 0xc0000001
 	)
-	if hdr.ok() {
+	if hdr.succeeded() {
 		return statusSuccess
 	}
 	return statusUnsuccessful
@@ -75,7 +75,7 @@ func (p *Parser) parseResponse1(c *proto.Context, r *request, hdr *header1, blk 
 			t.Manager[flow.ToClient], _ = readCString(msg, at, hdr.isUnicode())
 		}
 	case cmd1TreeAndX, cmd1TreeConnect:
-		if !hdr.ok() {
+		if !hdr.succeeded() {
 			return
 		}
 		if blk.command == cmd1TreeAndX {
@@ -90,7 +90,7 @@ func (p *Parser) parseResponse1(c *proto.Context, r *request, hdr *header1, blk 
 		// SMB 1 trees are stored under session 0.
 		p.addTree(0, id, r.share, t.Pipe || t.ShareType == "PIPE")
 	case cmd1NTCreate, cmd1OpenAndX, cmd1Open, cmd1Create, cmd1CreateNew:
-		if !hdr.ok() {
+		if !hdr.succeeded() {
 			if r.handle != nil {
 				r.handle.close(false /* complete */)
 			}
@@ -104,11 +104,11 @@ func (p *Parser) parseResponse1(c *proto.Context, r *request, hdr *header1, blk 
 			r.handle.close(true /* complete */)
 		}
 	case cmd1ReadAndX, cmd1Read:
-		if hdr.ok() {
+		if hdr.succeeded() {
 			p.parseReadResponse1(c, r, hdr, blk, msg)
 		}
 	case cmd1Transaction:
-		if hdr.ok() {
+		if hdr.succeeded() {
 			p.parsePipeResponse1(c, r, blk, msg)
 		}
 	}
@@ -120,11 +120,11 @@ func (p *Parser) parseNegotiateResponse1(t *Transaction, hdr *header1, blk block
 		return
 	}
 	// The server answers with an index into the client's dialects, or 0xffff if it accepts none.
-	n := int(le.Uint16(blk.words))
-	if n < len(p.dialects) {
-		p.dialect = p.dialects[n]
+	dialectIndex := int(le.Uint16(blk.words))
+	if dialectIndex < len(p.dialects) {
+		p.dialect = p.dialects[dialectIndex]
 		t.Dialect = p.dialect
-	} else if n != 0xffff && len(p.dialects) > 0 {
+	} else if dialectIndex != 0xffff && len(p.dialects) > 0 {
 		t.Anomaly("negotiate_malformed_dialects")
 	}
 	// In the 17-word response with extended security, the bytes begin with the server's GUID.
@@ -180,22 +180,22 @@ func (p *Parser) parseOpenResponse1(r *request, blk block) {
 
 // parseReadResponse1 passes the data of a read response to its file or pipe.
 func (p *Parser) parseReadResponse1(c *proto.Context, r *request, hdr *header1, blk block, msg []byte) {
-	var dataOffset, n int
+	var dataOffset, dataLength int
 	words := blk.words
 	switch {
 	case blk.command == cmd1ReadAndX && len(words) >= 24:
 		lengthLow := int(le.Uint16(words[10:]))
 		lengthHigh := int(le.Uint16(words[14:]))
-		n = lengthHigh<<16 | lengthLow
+		dataLength = lengthHigh<<16 | lengthLow
 		dataOffset = int(le.Uint16(words[12:]))
 	case blk.command == cmd1Read && len(words) >= 2:
-		n = int(le.Uint16(words))
+		dataLength = int(le.Uint16(words))
 		dataOffset = blk.bytesOffset + 3 // after a format byte and a 2-byte length
 	}
-	if r.handle == nil || n == 0 {
+	if r.handle == nil || dataLength == 0 {
 		return
 	}
-	data := clampedSlice(msg, dataOffset, n)
+	data := clampedSlice(msg, dataOffset, dataLength)
 	if r.handle.rpc != nil {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToClient, r, data); ok && t != nil && !t.Answered {
 			t.Status = hdr.status
@@ -203,10 +203,10 @@ func (p *Parser) parseReadResponse1(c *proto.Context, r *request, hdr *header1, 
 		}
 		return
 	}
-	transfer := p.beginRead(c, r, n, hdr.status)
+	transfer := p.beginRead(c, r, dataLength, hdr.status)
 	transfer.write(data)
-	if len(data) < n {
-		transfer.markLost(n - len(data))
+	if len(data) < dataLength {
+		transfer.markLost(dataLength - len(data))
 	}
 	transfer.finishPiece()
 }

@@ -17,7 +17,7 @@ func isSuccess(status uint32) bool { return status>>30 == 0 || status == statusB
 
 // parseResponse2 parses an SMB 2 response. Field offsets in this file are those of the response structures in [MS-SMB2]
 // 2.2.
-func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, b []byte) {
+func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, message []byte) {
 	// An interim response leaves its request in the pending list. The first argument of findPending is the SMB version.
 	if hdr.status == statusPending && hdr.flags&flag2Async != 0 {
 		if r := p.findPending(2, hdr.id, hdr.command, true /* keep */); r != nil && r.tx != nil && !r.tx.Answered {
@@ -31,22 +31,22 @@ func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, b []byte) {
 		r = p.takeSMB1Negotiate() // the negotiation began with SMB 1
 	}
 	if r == nil {
-		p.parseOrphanResponse2(c, hdr, b)
+		p.parseOrphanResponse2(c, hdr, message)
 		return
 	}
-	body := b[header2Bytes:]
+	body := message[header2Bytes:]
 	t := r.tx
 	if t != nil {
 		recordResponse2(t, hdr)
 	}
 	switch hdr.command {
 	case cmd2Negotiate:
-		p.parseNegotiateResponse2(t, body, b)
+		p.parseNegotiateResponse2(t, body, message)
 	case cmd2SessionSetup:
 		if len(body) >= 8 {
 			tokenOffset := int(le.Uint16(body[4:]))
 			tokenLength := int(le.Uint16(body[6:]))
-			p.parseSecurityToken(t, clampedSlice(b, tokenOffset, tokenLength), flow.ToClient)
+			p.parseSecurityToken(t, clampedSlice(message, tokenOffset, tokenLength), flow.ToClient)
 		}
 	case cmd2TreeConnect:
 		if isSuccess(hdr.status) && len(body) >= 4 {
@@ -59,13 +59,13 @@ func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, b []byte) {
 	case cmd2Close:
 		p.parseCloseResponse2(r)
 	case cmd2Read:
-		p.parseReadResponse2(c, r, hdr, b)
+		p.parseReadResponse2(c, r, hdr, message)
 	case cmd2Ioctl:
 		if r.handle != nil && r.handle.rpc != nil && isSuccess(hdr.status) && len(body) >= 40 {
 			// The mask keeps each value a small, non-negative int on every platform.
 			outputOffset := int(le.Uint32(body[32:]) & low24Bits)
 			outputLength := int(le.Uint32(body[36:]) & low24Bits)
-			p.feedRPC(c, r.handle, flow.ToClient, r, clampedSlice(b, outputOffset, outputLength))
+			p.feedRPC(c, r.handle, flow.ToClient, r, clampedSlice(message, outputOffset, outputLength))
 		}
 	case cmd2SetInfo:
 		if t != nil && t.NewName != nil && r.handle != nil && isSuccess(hdr.status) {
@@ -108,7 +108,7 @@ func (p *Parser) completeResponse(r *request, status uint32) {
 }
 
 // parseOrphanResponse2 handles a response whose request was not seen.
-func (p *Parser) parseOrphanResponse2(c *proto.Context, hdr *header2, b []byte) {
+func (p *Parser) parseOrphanResponse2(c *proto.Context, hdr *header2, message []byte) {
 	if hdr.command != cmd2Negotiate && hdr.command != cmd2SessionSetup && hdr.command != cmd2TreeConnect {
 		return
 	}
@@ -124,14 +124,14 @@ func (p *Parser) parseOrphanResponse2(c *proto.Context, hdr *header2, b []byte) 
 	}
 	c.Begin(t)
 	if hdr.command == cmd2Negotiate {
-		p.parseNegotiateResponse2(t, b[header2Bytes:], b)
+		p.parseNegotiateResponse2(t, message[header2Bytes:], message)
 	}
 	t.progress[flow.ToServer] = Done
 	t.advance(flow.ToClient, Done)
 }
 
 // parseNegotiateResponse2 parses a negotiate response ([MS-SMB2] 2.2.4).
-func (p *Parser) parseNegotiateResponse2(t *Transaction, body, b []byte) {
+func (p *Parser) parseNegotiateResponse2(t *Transaction, body, message []byte) {
 	if len(body) < 64 {
 		return // an error response
 	}
@@ -195,14 +195,14 @@ func (p *Parser) parseCloseResponse2(r *request) {
 }
 
 // parseReadResponse2 parses a read response that is small or comes from a pipe.
-func (p *Parser) parseReadResponse2(c *proto.Context, r *request, hdr *header2, b []byte) {
-	body := b[header2Bytes:]
+func (p *Parser) parseReadResponse2(c *proto.Context, r *request, hdr *header2, message []byte) {
+	body := message[header2Bytes:]
 	if !isSuccess(hdr.status) || len(body) < 16 || r.handle == nil {
 		return
 	}
 	dataOffset := int(body[2])
-	n := int(min(le.Uint32(body[4:]), 1<<30)) // the data length, capped so that it fits a 32-bit int
-	data := clampedSlice(b, dataOffset, n)
+	dataLength := int(min(le.Uint32(body[4:]), 1<<30)) // the data length, capped so that it fits a 32-bit int
+	data := clampedSlice(message, dataOffset, dataLength)
 	if r.handle.rpc != nil {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToClient, r, data); ok && t != nil && !t.Answered {
 			t.Status = hdr.status
@@ -210,14 +210,14 @@ func (p *Parser) parseReadResponse2(c *proto.Context, r *request, hdr *header2, 
 		}
 		return
 	}
-	if n == 0 {
+	if dataLength == 0 {
 		return
 	}
-	transfer := p.beginRead(c, r, n, hdr.status)
+	transfer := p.beginRead(c, r, dataLength, hdr.status)
 	transfer.write(data)
-	if len(data) < n {
+	if len(data) < dataLength {
 		// The response declares more data than it contains. This is reported under the name for oversized reads.
-		transfer.markLost(n - len(data))
+		transfer.markLost(dataLength - len(data))
 		transfer.tx.Anomaly("negotiate_max_read_size_too_large")
 	}
 	transfer.finishPiece()

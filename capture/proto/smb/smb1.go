@@ -71,12 +71,12 @@ func readHeader1(b []byte) header1 {
 	return h
 }
 
-func (h *header1) id() uint64 { return uint64(h.process)<<16 | uint64(h.multiplexID) }
+func (h *header1) matchID() uint64 { return uint64(h.process)<<16 | uint64(h.multiplexID) }
 
 func (h *header1) isUnicode() bool { return h.flags2&flag1Unicode != 0 }
 
-// ok reports whether a response's status is a success, or carries data anyway.
-func (h *header1) ok() bool {
+// succeeded reports whether a response's status is a success, or carries data anyway.
+func (h *header1) succeeded() bool {
 	if h.isDOSStatus {
 		return h.status&0xff == dosClassSuccess || h.status == 0x00ea0001 // ERRDOS, more data
 	}
@@ -139,7 +139,7 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 			// a LOCKING_ANDX request from the server is legitimate: it breaks an opportunistic lock
 			isOplockBreak := dir == flow.ToClient && hdr.command == cmd1LockingAndX
 			if !isOplockBreak {
-				p.reportWrongDirection(c, dir, 1 /* version */, uint16(hdr.command), hdr.id())
+				p.reportWrongDirection(c, dir, 1 /* version */, uint16(hdr.command), hdr.matchID())
 			}
 		case response:
 			p.parseResponses1(c, &hdr, msg)
@@ -196,7 +196,7 @@ func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
 		r := &request{
 			version:   1,
 			command:   uint16(blk.command),
-			matchID:   hdr.id(),
+			matchID:   hdr.matchID(),
 			messageID: uint64(hdr.multiplexID),
 			session:   uint64(hdr.user),
 		}
@@ -333,8 +333,8 @@ func (p *Parser) newHandle1(r *request) {
 	r.handle = &handle{name: r.tx.Name}
 	if tr := p.findTree(0, r.tree); tr != nil {
 		r.handle.share = tr.name
-		r.handle.pipe = tr.pipe
-		r.tx.Pipe = tr.pipe
+		r.handle.isPipe = tr.isPipe
+		r.tx.Pipe = tr.isPipe
 	}
 }
 
@@ -404,9 +404,9 @@ func (p *Parser) parseWrite1(c *proto.Context, r *request, blk block, msg []byte
 	data := clampedSlice(msg, dataOffset, n)
 	// A handle whose open was not seen may be a pipe too.
 	openNotSeen := r.handle.name == nil && r.handle.share == nil
-	if r.handle.pipe || openNotSeen {
+	if r.handle.isPipe || openNotSeen {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
-			r.handle.pipe = true
+			r.handle.isPipe = true
 			r.tx = t
 			p.addPending(r)
 			return

@@ -27,9 +27,9 @@ const (
 )
 
 const (
-	header2Bytes = 64
-	write2Bytes  = header2Bytes + 48
-	read2Bytes   = header2Bytes + 16
+	header2Bytes       = 64
+	writeRequest2Bytes = header2Bytes + 48
+	readResponse2Bytes = header2Bytes + 16
 
 	flag2Response = 1
 	flag2Async    = 2
@@ -44,16 +44,16 @@ var relatedHandle = [16]byte{255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 2
 
 // header2 is the header of a message of SMB 2 ([MS-SMB2] 2.2.1).
 type header2 struct {
-	status, flags, next uint32
-	command             uint16
-	id                  uint64
-	tree                uint32
-	session             uint64
+	status, flags, nextOffset uint32
+	command                   uint16
+	id                        uint64
+	tree                      uint32
+	session                   uint64
 }
 
 func readHeader2(b []byte) header2 {
 	h := header2{
-		status: le.Uint32(b[8:]), command: le.Uint16(b[12:]), flags: le.Uint32(b[16:]), next: le.Uint32(b[20:]),
+		status: le.Uint32(b[8:]), command: le.Uint16(b[12:]), flags: le.Uint32(b[16:]), nextOffset: le.Uint32(b[20:]),
 		id: le.Uint64(b[24:]), session: le.Uint64(b[40:]),
 	}
 	if h.flags&flag2Async == 0 {
@@ -82,9 +82,9 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 	hdr := readHeader2(b)
 	size := side.left
 	// In a compound, several messages share one record, and next is the offset of the following one.
-	if hdr.next >= header2Bytes && int64(hdr.next) <= int64(side.left) {
-		size = int(hdr.next)
-	} else if hdr.next != 0 && len(b) >= min(size, maxBufferedBytes) {
+	if hdr.nextOffset >= header2Bytes && int64(hdr.nextOffset) <= int64(side.left) {
+		size = int(hdr.nextOffset)
+	} else if hdr.nextOffset != 0 && len(b) >= min(size, maxBufferedBytes) {
 		p.reportAnomaly(c, dir, "record_overflow")
 	}
 	// Mark the whole message, its header and its data as frames that rules can match on.
@@ -92,15 +92,15 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 	response := hdr.flags&flag2Response != 0
 	switch {
 	// The data of a large write or read is streamed to its file instead of being buffered.
-	case dir == flow.ToServer && !response && hdr.command == cmd2Write && size >= write2Bytes+minStreamedBytes:
-		if len(b) < write2Bytes {
+	case dir == flow.ToServer && !response && hdr.command == cmd2Write && size >= writeRequest2Bytes+minStreamedBytes:
+		if len(b) < writeRequest2Bytes {
 			return 0
 		}
 		if n := p.streamWrite(c, side, &hdr, b, size); n > 0 {
 			return n
 		}
-	case dir == flow.ToClient && response && hdr.command == cmd2Read && size >= read2Bytes+minStreamedBytes:
-		if len(b) < read2Bytes {
+	case dir == flow.ToClient && response && hdr.command == cmd2Read && size >= readResponse2Bytes+minStreamedBytes:
+		if len(b) < readResponse2Bytes {
 			return 0
 		}
 		if n := p.streamRead(c, side, &hdr, b, size); n > 0 {
@@ -155,9 +155,9 @@ func (p *Parser) reportWrongDirection(c *proto.Context, dir flow.Direction, vers
 // streamWrite starts streaming the data of a write. It returns 0 if the message must be buffered instead.
 func (p *Parser) streamWrite(c *proto.Context, side *sideState, hdr *header2, b []byte, size int) int {
 	dataOffset := int(le.Uint16(b[header2Bytes+2:])) // position of the data in the message
-	n := int64(le.Uint32(b[header2Bytes+4:]))        // length of the data
-	offset := le.Uint64(b[header2Bytes+8:])          // position of the data in the file
-	if dataOffset < write2Bytes || int64(dataOffset)+n > int64(size) {
+	dataLen := int64(le.Uint32(b[header2Bytes+4:]))  // length of the data
+	fileOffset := le.Uint64(b[header2Bytes+8:])      // position of the data in the file
+	if dataOffset < writeRequest2Bytes || int64(dataOffset)+dataLen > int64(size) {
 		return 0
 	}
 	r := p.newRequest2(hdr)
@@ -167,22 +167,22 @@ func (p *Parser) streamWrite(c *proto.Context, side *sideState, hdr *header2, b 
 		return 0
 	}
 	// Buffer a write to a pipe if the pipe carries DCE/RPC, or if the write is small enough to begin it.
-	if file.pipe && (file.rpc != nil || int(n) <= maxTokenBytes) {
+	if file.isPipe && (file.rpc != nil || int(dataLen) <= maxTokenBytes) {
 		return 0
 	}
-	transfer := p.beginWrite(c, r, file, offset, int(n))
+	transfer := p.beginWrite(c, r, file, fileOffset, int(dataLen))
 	p.addPending(r)
-	pad, tail := dataOffset-write2Bytes, size-dataOffset-int(n)
-	side.beginBulk(transfer, pad, int(n), tail)
-	side.consume(write2Bytes)
-	return write2Bytes
+	pad, tail := dataOffset-writeRequest2Bytes, size-dataOffset-int(dataLen)
+	side.beginBulk(transfer, pad, int(dataLen), tail)
+	side.consume(writeRequest2Bytes)
+	return writeRequest2Bytes
 }
 
 // streamRead starts streaming the data of a read response. It returns 0 if the message must be buffered instead.
 func (p *Parser) streamRead(c *proto.Context, side *sideState, hdr *header2, b []byte, size int) int {
-	dataOffset := int(b[header2Bytes+2])      // position of the data in the message
-	n := int64(le.Uint32(b[header2Bytes+4:])) // length of the data
-	if dataOffset < read2Bytes || int64(dataOffset)+n > int64(size) {
+	dataOffset := int(b[header2Bytes+2])            // position of the data in the message
+	dataLen := int64(le.Uint32(b[header2Bytes+4:])) // length of the data
+	if dataOffset < readResponse2Bytes || int64(dataOffset)+dataLen > int64(size) {
 		return 0
 	}
 	// Leave the request pending until it is certain that the response is streamed.
@@ -191,15 +191,15 @@ func (p *Parser) streamRead(c *proto.Context, side *sideState, hdr *header2, b [
 		return 0
 	}
 	// Buffer a read from a pipe under the same conditions as a write.
-	if r.handle.pipe && (r.handle.rpc != nil || int(n) <= maxTokenBytes) {
+	if r.handle.isPipe && (r.handle.rpc != nil || int(dataLen) <= maxTokenBytes) {
 		return 0
 	}
 	p.findPending(2, hdr.id, cmd2Read, false /* keep */) // removes the request from the pending list
-	transfer := p.beginRead(c, r, int(n), hdr.status)
-	pad, tail := dataOffset-read2Bytes, size-dataOffset-int(n)
-	side.beginBulk(transfer, pad, int(n), tail)
-	side.consume(read2Bytes)
-	return read2Bytes
+	transfer := p.beginRead(c, r, int(dataLen), hdr.status)
+	pad, tail := dataOffset-readResponse2Bytes, size-dataOffset-int(dataLen)
+	side.beginBulk(transfer, pad, int(dataLen), tail)
+	side.consume(readResponse2Bytes)
+	return readResponse2Bytes
 }
 
 // beginBulk sets up the rest of a message: pad bytes to skip, data bytes for transfer, and tail bytes to skip.

@@ -12,7 +12,7 @@ type tree struct {
 	session uint64
 	id      uint32
 	name    []byte
-	pipe    bool
+	isPipe  bool
 }
 
 // handle is an open file or pipe; one whose create has not been answered has no ID yet.
@@ -21,7 +21,7 @@ type handle struct {
 	hasID     bool // id is set
 	name      []byte
 	share     []byte
-	pipe      bool
+	isPipe    bool
 	size      uint64 // of the file when it was opened
 	rpc       *dcerpc.Association
 	transfers [2]*fileTransfer
@@ -113,13 +113,13 @@ func (r *request) abandon() {
 }
 
 // findPending finds the request of a response, and removes it from the pending list unless keep is set.
-func (p *Parser) findPending(version uint8, id uint64, command uint16, keep bool) *request {
+func (p *Parser) findPending(version uint8, id uint64, command uint16, keepPending bool) *request {
 	for i := len(p.pending) - 1; i >= 0; i-- {
 		r := p.pending[i]
 		if r.version != version || r.matchID != id || r.command != command {
 			continue
 		}
-		if !keep {
+		if !keepPending {
 			p.pending = append(p.pending[:i], p.pending[i+1:]...)
 		}
 		return r
@@ -149,7 +149,7 @@ func (p *Parser) addTree(session uint64, id uint32, name []byte, pipe bool) {
 	if len(p.trees) >= treesMax {
 		p.trees = append(p.trees[:0], p.trees[1:]...)
 	}
-	p.trees = append(p.trees, &tree{session: session, id: id, name: name, pipe: pipe})
+	p.trees = append(p.trees, &tree{session: session, id: id, name: name, isPipe: pipe})
 }
 
 // findTree returns the connected share with the given tree ID, or nil. SMB 1 passes 0 as the session.
@@ -167,16 +167,16 @@ func (p *Parser) newHandle(r *request, name []byte) *handle {
 	h := &handle{name: name}
 	if t := p.findTree(r.session, r.tree); t != nil {
 		h.share = t.name
-		h.pipe = t.pipe
+		h.isPipe = t.isPipe
 	}
 	return h
 }
 
 // registerHandle gives a handle its ID and adds it to the open handles.
 func (p *Parser) registerHandle(h *handle, id [16]byte) {
-	for i, o := range p.handles {
-		if o.id == id {
-			o.close(false /* complete */)
+	for i, other := range p.handles {
+		if other.id == id {
+			other.close(false /* complete */)
 			p.handles = append(p.handles[:i], p.handles[i+1:]...)
 			break
 		}
@@ -233,8 +233,8 @@ func (p *Parser) closeHandle(id [16]byte) {
 // removePipe discards the DCE/RPC state of a pipe.
 func (p *Parser) removePipe(h *handle) {
 	h.rpc = nil
-	for i, o := range p.pipes {
-		if o == h {
+	for i, other := range p.pipes {
+		if other == h {
 			p.pipes = append(p.pipes[:i], p.pipes[i+1:]...)
 			return
 		}
@@ -306,8 +306,8 @@ func (p *Parser) addCall(t *Transaction) {
 }
 
 func (p *Parser) removeCall(t *Transaction) {
-	for i, o := range p.calls {
-		if o == t {
+	for i, other := range p.calls {
+		if other == t {
 			p.calls = append(p.calls[:i], p.calls[i+1:]...)
 			return
 		}

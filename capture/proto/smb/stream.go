@@ -17,8 +17,8 @@ const (
 	nbssKeepAlive = 0x85
 )
 
-// transformBytes is the header of an encrypted message (MS-SMB2 2.2.41).
-const transformBytes = 52
+// transformHeaderBytes is the header of an encrypted message (MS-SMB2 2.2.41).
+const transformHeaderBytes = 52
 
 // The byte before "SMB" at the start of a message identifies its protocol.
 const (
@@ -155,7 +155,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 		c.Frames.Record("smb1.pdu", "smb1.hdr", "smb1.data", b, header1Bytes, side.left)
 		return p.parseMessage1(c, dir, b)
 	case protocolEncrypted:
-		c.Frames.Record("smb3.pdu", "smb3.hdr", "smb3.data", b, transformBytes, side.left)
+		c.Frames.Record("smb3.pdu", "smb3.hdr", "smb3.data", b, transformHeaderBytes, side.left)
 		p.reportOpaque(c, dir, true /* encrypted */)
 	case protocolCompressed:
 		p.reportOpaque(c, dir, false /* encrypted */)

@@ -35,7 +35,7 @@ func (p *Parser) parsePipeRequest1(c *proto.Context, r *request, blk block, msg 
 	dataOffset := int(le.Uint16(words[24:]))
 	data := clampedSlice(msg, dataOffset, dataLength)
 	if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
-		r.handle.pipe = true
+		r.handle.isPipe = true
 		r.tx = t
 	}
 }
