@@ -14,6 +14,7 @@ import (
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
+	// TxID counts the flow's transactions from 0, whereas the event's ID counts from 1.
 	e.Uint(event.SMBID, t.TxID+1)
 	e.Str(event.SMBDialect, t.Dialect)
 	e.Str(event.SMBCommand, CommandName(t.Version, t.Command))
@@ -27,6 +28,8 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 	t.addNegotiationFields(e)
 	t.addLoginFields(e)
+	// Share is set only by a tree connect, which opens a share. Pipe means that the share is IPC$, which holds the
+	// named pipes. Other commands report treeShare, the share in which they operate.
 	if len(t.Share) > 0 {
 		if t.Pipe {
 			e.Bytes(event.SMBNamedPipe, t.Share)
@@ -40,9 +43,11 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Bytes(event.SMBServiceRequest, t.Service[flow.ToServer])
 	e.Bytes(event.SMBServiceResponse, t.Service[flow.ToClient])
 	t.addFileFields(e)
+	// The function is the code of an ioctl or of an SMB 1 transaction.
 	if t.HasFunction {
 		e.Str(event.SMBFunction, t.functionName())
 	}
+	// call is a DCE/RPC call that was made through a named pipe.
 	if t.call != nil {
 		t.call.Event(e, pipeFields())
 	}
@@ -58,6 +63,7 @@ func (t *Transaction) addStatusFields(e *event.Event) {
 		e.Str(event.SMBStatus, StatusName(t.Status))
 		e.Str(event.SMBStatusCode, "0x"+strconv.FormatUint(uint64(t.Status), 16))
 	}
+	// statusMoreProcessing asks for the next step of an authentication, so it is not a failure.
 	isNTSuccess := isSuccess(t.Status) && !t.DOSStatus
 	if isNTSuccess || t.Status == statusMoreProcessing {
 		e.Str(event.EventOutcome, "success")
@@ -68,6 +74,7 @@ func (t *Transaction) addStatusFields(e *event.Event) {
 
 func (t *Transaction) addNegotiationFields(e *event.Event) {
 	e.Strs(event.SMBClientDialects, t.Dialects)
+	// HasClient and HasServer report whether the negotiation included the respective GUID.
 	if t.HasClient {
 		e.Str(event.SMBClientGUID, guidText(t.ClientGUID))
 	}
@@ -102,6 +109,8 @@ func (t *Transaction) addLoginFields(e *event.Event) {
 		}
 		e.Strs(event.SMBKerberosSnames, names)
 	}
+	// System and Manager hold the names of the operating system and of the LAN manager that each side announces in SMB
+	// 1.
 	e.Bytes(event.SMBRequestNativeOS, t.System[flow.ToServer])
 	e.Bytes(event.SMBRequestNativeLm, t.Manager[flow.ToServer])
 	e.Bytes(event.SMBResponseNativeOS, t.System[flow.ToClient])
@@ -151,6 +160,7 @@ func (t *Transaction) addFileFields(e *event.Event) {
 		e.Bytes(event.SMBRenameFrom, t.Name)
 		e.Bytes(event.SMBRenameTo, t.NewName)
 	}
+	// The handle is the ID of the open file. It has 16 bytes in SMB 2, and two in SMB 1.
 	if t.HasHandle {
 		if t.Version == 2 {
 			e.Str(event.SMBFuid, guidText(canonicalGUID(t.Handle[:])))
@@ -160,7 +170,8 @@ func (t *Transaction) addFileFields(e *event.Event) {
 	}
 }
 
-// functionName names the ioctl codes that are often seen ([MS-FSCC] 2.3, [MS-SMB2] 2.2.31); others are numbers.
+// functionName returns the name of a common SMB 2 ioctl code ([MS-FSCC] 2.3, [MS-SMB2] 2.2.31). It returns any other
+// function code in hexadecimal.
 func (t *Transaction) functionName() string {
 	if t.Version == 2 && t.Command == cmd2Ioctl {
 		switch t.Function {

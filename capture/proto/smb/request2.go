@@ -41,7 +41,8 @@ func (p *Parser) parseRequest2(c *proto.Context, hdr *header2, b []byte) {
 		return
 	}
 	switch hdr.command {
-	// These get no transaction. The handle of a query is remembered for the later commands of its compound.
+	// These get no transaction. A compound is a chain of commands in one message, in which a later command can refer to
+	// the handle of an earlier one. The handle of a query is remembered for that purpose.
 	case cmd2Cancel, cmd2QueryInfo:
 		if hdr.command == cmd2QueryInfo {
 			r.handle = p.requestHandle(r, hdr, body[24:40])
@@ -92,6 +93,7 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 	t, body := r.tx, b[header2Bytes:]
 	switch hdr.command {
 	case cmd2Negotiate:
+		// 2 is the SMB version.
 		p.recordNegotiation(t, 2)
 		t.ClientGUID = canonicalGUID(body[12:28])
 		t.HasClient = true
@@ -121,7 +123,7 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 		nameOffset := int(le.Uint16(body[44:]))
 		nameLength := int(le.Uint16(body[46:]))
 		t.Name = decodeUTF16(clampedSlice(b, nameOffset, nameLength))
-		// Access holds the create options.
+		// Despite its name, Access holds the request's CreateOptions field.
 		t.Access = le.Uint32(body[40:])
 		t.Disposition = le.Uint32(body[36:])
 		t.Delete = t.Access&optionDeleteOnClose != 0
@@ -136,6 +138,7 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 	case cmd2Ioctl:
 		t.Function = le.Uint32(body[4:])
 		t.HasFunction = true
+		// The ID relatedHandle stands for the handle of an earlier command in the compound, which is r.related.
 		if id := [16]byte(body[8:24]); id != relatedHandle {
 			r.handle = p.findHandle(id)
 		} else if r.related != nil {
@@ -147,7 +150,7 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 
 // recordNegotiation records a client's negotiation. A second one for the same version is an anomaly.
 func (p *Parser) recordNegotiation(t *Transaction, version uint8) {
-	// The version numbers 1 and 2 also serve as bits.
+	// negotiatedVersions is a bit set. The version numbers 1 and 2 are distinct bits, so they serve as their own masks.
 	if p.negotiatedVersions&version != 0 {
 		t.Anomaly("duplicate_negotiate")
 	}
@@ -174,7 +177,8 @@ func (p *Parser) parseCloseRequest2(r *request) {
 		return
 	}
 	if r.handle.hasID {
-		// Earlier reads may still be answered, so the download ends only with the close response.
+		// Close only the upload. Earlier reads may still be answered, so the download ends only with the close
+		// response.
 		if transfer := r.handle.transfers[flow.ToServer]; transfer != nil {
 			transfer.close(true /* complete */)
 			r.handle.transfers[flow.ToServer] = nil
@@ -200,7 +204,8 @@ func (p *Parser) parseSecurityToken(t *Transaction, b []byte, dir flow.Direction
 	}
 }
 
-// parseWrite2 parses a write that is small or goes to a pipe.
+// parseWrite2 parses a write whose message was buffered, because it is small or goes to a pipe. Larger writes to files
+// are streamed instead.
 func (p *Parser) parseWrite2(c *proto.Context, r *request, hdr *header2, b []byte) {
 	body := b[header2Bytes:]
 	dataOffset := int(le.Uint16(body[2:]))
@@ -223,13 +228,15 @@ func (p *Parser) parseWrite2(c *proto.Context, r *request, hdr *header2, b []byt
 	transfer := p.beginWrite(c, r, r.handle, offset, n)
 	transfer.write(data)
 	if len(data) < n {
+		// The message holds less data than the request announces.
 		transfer.markLost(n - len(data))
 		transfer.tx.Anomaly("negotiate_max_write_size_too_large")
 	}
 	transfer.finishPiece()
 }
 
-// parseTransceive2 parses a pipe transaction. It returns false for any other ioctl.
+// parseTransceive2 parses a pipe transaction: an ioctl that writes to a named pipe and reads the reply. If it carries a
+// DCE/RPC call, parseTransceive2 sets r.tx to the call's transaction and returns true.
 func (p *Parser) parseTransceive2(c *proto.Context, r *request, hdr *header2, b []byte) bool {
 	body := b[header2Bytes:]
 	if le.Uint32(body[4:]) != fsctlPipeTransceive {
@@ -251,7 +258,8 @@ func (p *Parser) parseTransceive2(c *proto.Context, r *request, hdr *header2, b 
 	return true
 }
 
-// parseSetInfo2 parses renames and deletions. It returns false for any other request.
+// parseSetInfo2 parses a rename or a deletion, and begins its transaction in r.tx. It returns false for any other
+// set-info request.
 func (p *Parser) parseSetInfo2(c *proto.Context, r *request, hdr *header2, b []byte) bool {
 	body := b[header2Bytes:]
 	r.handle = p.requestHandle(r, hdr, body[16:32])

@@ -7,7 +7,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// parseResponses1 parses the chained responses of an SMB 1 message.
+// parseResponses1 parses the chained responses of an SMB 1 message. In this file, the suffix or argument 1 stands for
+// SMB version 1.
 func (p *Parser) parseResponses1(c *proto.Context, hdr *header1, msg []byte) {
 	matchedRequest := false
 	notTruncated := walkChain(msg, hdr.command, func(blk block) bool {
@@ -33,7 +34,8 @@ func (p *Parser) parseResponses1(c *proto.Context, hdr *header1, msg []byte) {
 		return true
 	})
 	if !notTruncated && !matchedRequest {
-		// An error response may be shorter than the corresponding success response.
+		// The message is truncated before its first command ends. An error response may be shorter than the
+		// corresponding success response, so still complete the request with the status in the header.
 		if r := p.findPending(1, hdr.matchID(), uint16(hdr.command), false /* keep */); r != nil && r.tx != nil {
 			r.tx.Status = hdr.status
 			r.tx.DOSStatus = hdr.isDOSStatus && hdr.status != 0
@@ -55,15 +57,18 @@ func coarseStatus1(hdr *header1) uint32 {
 	return statusUnsuccessful
 }
 
-// parseResponse1 parses one response of a chain. Offsets into the parameter words are those of [MS-CIFS] 2.2.4.
+// parseResponse1 parses one response of a chain. A command's block consists of 2-byte parameter words followed by data
+// bytes. blk.words holds the words as bytes, so its length and all offsets into it count bytes. The layouts are those
+// of [MS-CIFS] 2.2.4.
 func (p *Parser) parseResponse1(c *proto.Context, r *request, hdr *header1, blk block, msg []byte) {
 	t, words := r.tx, blk.words
 	switch blk.command {
 	case cmd1Negotiate:
 		p.parseNegotiateResponse1(t, hdr, blk)
 	case cmd1SessionSetup:
-		// With extended security there are four words, and a security token precedes the names of the operating system
-		// and the LAN manager. Without it there are three words.
+		// With extended security there are four words (8 bytes), and the last is the length of a security token. The
+		// token precedes the names of the operating system (System) and the LAN manager (Manager). Without extended
+		// security there are three words (6 bytes) and no token.
 		at := blk.bytesOffset
 		if len(words) >= 8 {
 			n := int(le.Uint16(words[6:]))
@@ -82,6 +87,7 @@ func (p *Parser) parseResponse1(c *proto.Context, r *request, hdr *header1, blk 
 			t.Service[flow.ToClient], _ = readCString(msg, blk.bytesOffset, false /* wide */)
 			t.ShareType = serviceType(t.Service[flow.ToClient])
 		}
+		// The tree ID is in the header, except that the older TREE_CONNECT returns it in its second word.
 		id := uint32(hdr.tree)
 		if blk.command == cmd1TreeConnect && len(words) >= 4 {
 			id = uint32(le.Uint16(words[2:]))
@@ -98,6 +104,7 @@ func (p *Parser) parseResponse1(c *proto.Context, r *request, hdr *header1, blk 
 		}
 		p.parseOpenResponse1(r, blk)
 	case cmd1Close:
+		// A handle that has received its file ID is registered under that ID, and must be removed there too.
 		if r.handle != nil && r.handle.hasID {
 			p.closeHandle(r.handle.id)
 		} else if r.handle != nil {
@@ -127,7 +134,7 @@ func (p *Parser) parseNegotiateResponse1(t *Transaction, hdr *header1, blk block
 	} else if dialectIndex != 0xffff && len(p.dialects) > 0 {
 		t.Anomaly("negotiate_malformed_dialects")
 	}
-	// In the 17-word response with extended security, the bytes begin with the server's GUID.
+	// In the response with extended security, which has 17 words (34 bytes), the data begins with the server's GUID.
 	if len(blk.words) == 34 && len(blk.bytes) >= 16 && hdr.flags2&flag1Extended != 0 {
 		t.ServerGUID = bigEndianGUID(blk.bytes)
 		t.HasServer = true
@@ -156,6 +163,7 @@ func (p *Parser) parseOpenResponse1(r *request, blk block) {
 	}
 	switch {
 	case blk.command == cmd1NTCreate && len(words) >= 68:
+		// NT_CREATE_ANDX has the file ID at byte 5, four 8-byte times from byte 11, and the file size at byte 55.
 		t.Times = Times{
 			Created: unixTime(le.Uint64(words[11:])), Accessed: unixTime(le.Uint64(words[19:])),
 			Modified: unixTime(le.Uint64(words[27:])), Changed: unixTime(le.Uint64(words[35:])),
@@ -163,9 +171,11 @@ func (p *Parser) parseOpenResponse1(r *request, blk block) {
 		t.Size = le.Uint64(words[55:])
 		t.Handle = handleID1(words[5:])
 	case blk.command == cmd1OpenAndX && len(words) >= 16:
+		// OPEN_ANDX has the file ID at byte 4, and the file size at byte 12.
 		t.Size = uint64(le.Uint32(words[12:]))
 		t.Handle = handleID1(words[4:])
 	case blk.command != cmd1NTCreate && blk.command != cmd1OpenAndX && len(words) >= 2:
+		// The older commands begin with the file ID. Of these, only OPEN also has the file size, at byte 8.
 		t.Handle = handleID1(words)
 		if blk.command == cmd1Open && len(words) >= 12 {
 			t.Size = uint64(le.Uint32(words[8:]))
@@ -196,6 +206,7 @@ func (p *Parser) parseReadResponse1(c *proto.Context, r *request, hdr *header1, 
 		return
 	}
 	data := clampedSlice(msg, dataOffset, dataLength)
+	// The handle is a pipe that carries DCE/RPC. The first response data answers the call's transaction.
 	if r.handle.rpc != nil {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToClient, r, data); ok && t != nil && !t.Answered {
 			t.Status = hdr.status

@@ -15,8 +15,8 @@ const (
 // severity, which is 0 for success.
 func isSuccess(status uint32) bool { return status>>30 == 0 || status == statusBufferOverflow }
 
-// parseResponse2 parses an SMB 2 response. Field offsets in this file are those of the response structures in [MS-SMB2]
-// 2.2.
+// parseResponse2 parses an SMB 2 response. Throughout this file, message is the whole response including its header,
+// and body is the part after the header. Field offsets are those of the response structures in [MS-SMB2] 2.2.
 func (p *Parser) parseResponse2(c *proto.Context, hdr *header2, message []byte) {
 	// An interim response leaves its request in the pending list. The first argument of findPending is the SMB version.
 	if hdr.status == statusPending && hdr.flags&flag2Async != 0 {
@@ -88,8 +88,9 @@ func recordResponse2(t *Transaction, hdr *header2) {
 	}
 }
 
-// completeResponse ends the response side of a request's transaction. File transfers stay open, and so do pipe calls
-// unless the command failed.
+// completeResponse marks the response side of a request's transaction as done. There are two exceptions. A transaction
+// with a file transfer stays open. A transaction with a call on a named pipe stays open too, unless the command failed,
+// which ends both of its sides.
 func (p *Parser) completeResponse(r *request, status uint32) {
 	t := r.tx
 	// files holds the file transfers of the two directions, and call is the DCE/RPC call on a named pipe.
@@ -185,7 +186,8 @@ func (p *Parser) parseCreateResponse2(r *request, hdr *header2, body []byte) {
 	p.registerHandle(r.handle, t.Handle)
 }
 
-// parseCloseResponse2 ends a handle's files.
+// parseCloseResponse2 ends the file transfers of the handle that was closed. If the server had assigned the handle an
+// ID, the parser also forgets that ID.
 func (p *Parser) parseCloseResponse2(r *request) {
 	if r.handle != nil && r.handle.hasID {
 		p.closeHandle(r.handle.id)

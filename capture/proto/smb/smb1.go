@@ -5,7 +5,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Commands of SMB 1 ([MS-CIFS] 2.2.2.1).
+// Commands of SMB 1 ([MS-CIFS] 2.2.2.1). Throughout this file, a 1 in a name stands for SMB 1.
 const (
 	cmd1Open                 = 0x02
 	cmd1Create               = 0x03
@@ -71,11 +71,12 @@ func readHeader1(b []byte) header1 {
 	return h
 }
 
+// matchID returns the value by which a response is matched to its request.
 func (h *header1) matchID() uint64 { return uint64(h.process)<<16 | uint64(h.multiplexID) }
 
 func (h *header1) isUnicode() bool { return h.flags2&flag1Unicode != 0 }
 
-// succeeded reports whether a response's status is a success, or carries data anyway.
+// succeeded reports whether a response's status is a success, or an error that still comes with data.
 func (h *header1) succeeded() bool {
 	if h.isDOSStatus {
 		return h.status&0xff == dosClassSuccess || h.status == 0x00ea0001 // ERRDOS, more data
@@ -122,6 +123,7 @@ func isAndX(command uint8) bool {
 // means that more bytes are needed.
 func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) int {
 	side := &p.sides[dir]
+	// side.left is the size of the whole message. Only its first maxBufferedBytes are parsed.
 	size := side.left
 	buffered := min(size, maxBufferedBytes)
 	if len(b) < buffered {
@@ -147,8 +149,9 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 			p.parseRequests1(c, &hdr, msg)
 		}
 	}
-	// Skip the part of the message that was too long to buffer. In bulk mode, the side reads pad bytes, data bytes for
-	// a file transfer, and then tail bytes. Here the whole rest is the tail, which is discarded.
+	// The rest of the message is too long to buffer, so skip it. To do that, switch the side to bulk mode, which
+	// consumes bytes without buffering them. Bulk mode reads side.pad bytes of padding, side.data bytes of file
+	// content, and side.tail bytes that it discards. Here the whole rest is the tail.
 	if buffered < size {
 		side.left -= buffered
 		side.atFirstMessage = false
@@ -162,8 +165,8 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 	return side.consume(size)
 }
 
-// walkChain calls handleBlock for each command of a message until handleBlock returns false. It returns false if a
-// command is truncated.
+// walkChain calls handleBlock for each command of a message, until handleBlock returns false. first is the code of the
+// first command. walkChain itself returns false only if a command is truncated.
 func walkChain(msg []byte, first uint8, handleBlock func(blk block) bool) bool {
 	at, command := header1Bytes, first
 	for range chainMax {
@@ -213,6 +216,7 @@ func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
 			p.parsePipeRequest1(c, r, blk, msg)
 		case cmd1Trans2:
 			p.parseTrans2(c, r, hdr, blk, msg)
+		// These commands get no response of their own. Ignore them, and stop walking the chain.
 		case cmd1NTCancel, cmd1TransactionSecondary:
 			return false
 		case cmd1LockingAndX:
@@ -220,6 +224,7 @@ func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
 			p.addPending(r)
 		default:
 			r.tx = p.begin(c, r)
+			// For an open request, this sets r.handle to the new handle.
 			p.parseRequestFields1(r, hdr, blk, msg)
 			r.tx.advance(flow.ToServer, Done)
 			// A secondary request has no response of its own.
@@ -241,10 +246,12 @@ func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
 }
 
 // parseRequestFields1 copies the fields of an SMB 1 request into its transaction. Offsets into the parameter words are
-// those of [MS-CIFS] 2.2.4. In the older commands, a format byte precedes each string.
+// those of [MS-CIFS] 2.2.4. In the older commands, a format byte precedes each string, and the "+1" in their offsets
+// skips it.
 func (p *Parser) parseRequestFields1(r *request, hdr *header1, blk block, msg []byte) {
 	t := r.tx
-	// A tree is a connected share. SMB 1 trees are all stored under session 0.
+	// A tree is a connected share. findTree takes a session and a tree ID, and SMB 1 trees are all stored under session
+	// 0.
 	if tr := p.findTree(0, r.tree); tr != nil {
 		t.treeShare = tr.name
 	}
@@ -291,6 +298,7 @@ func (p *Parser) parseRequestFields1(r *request, hdr *header1, blk block, msg []
 			return
 		}
 		at := blk.bytesOffset
+		// n is the length of the file name in bytes.
 		n := int(le.Uint16(blk.words[5:]))
 		if hdr.isUnicode() {
 			at += at & 1 // UTF-16 strings begin at even offsets
@@ -338,9 +346,9 @@ func (p *Parser) newHandle1(r *request) {
 	}
 }
 
-// handleID1 converts an SMB 1 file ID to a 16-byte handle ID.
+// handleID1 converts the 2-byte SMB 1 file ID at the start of words to a 16-byte handle ID, the form that SMB 2 uses.
 func handleID1(words []byte) (id [16]byte) {
-	// The 2-byte file ID goes first, and the last byte is set to 1.
+	// The 1 in the last byte keeps the ID from being all zeros, even if the file ID is 0.
 	id[0], id[1], id[15] = words[0], words[1], 1
 	return id
 }
@@ -348,8 +356,9 @@ func handleID1(words []byte) (id [16]byte) {
 // parseSessionSetup1 reads both forms of a session setup ([MS-CIFS] 2.2.4.53, [MS-SMB] 2.2.4.6).
 func (p *Parser) parseSessionSetup1(t *Transaction, hdr *header1, blk block, msg []byte) {
 	var at int
+	// The size of the parameter words tells the two forms apart.
 	switch len(blk.words) {
-	case 24: // extended security
+	case 24: // with extended security, the bytes begin with a security token of n bytes
 		n := int(le.Uint16(blk.words[14:]))
 		p.parseSecurityToken(t, clampedSlice(msg, blk.bytesOffset, n), flow.ToServer)
 		at = blk.bytesOffset + n
@@ -402,7 +411,8 @@ func (p *Parser) parseWrite1(c *proto.Context, r *request, blk block, msg []byte
 		r.handle = p.findOrAddHandle(r, handleID1(words))
 	}
 	data := clampedSlice(msg, dataOffset, n)
-	// A handle whose open was not seen may be a pipe too.
+	// Try to parse the data as an RPC call if the handle is a named pipe. If the request that opened the handle was not
+	// captured, the handle may be a pipe too.
 	openNotSeen := r.handle.name == nil && r.handle.share == nil
 	if r.handle.isPipe || openNotSeen {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {

@@ -27,7 +27,8 @@ const (
 )
 
 const (
-	header2Bytes       = 64
+	header2Bytes = 64
+	// The sizes of a write request and of a read response without their file data.
 	writeRequest2Bytes = header2Bytes + 48
 	readResponse2Bytes = header2Bytes + 16
 
@@ -73,6 +74,7 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 			c.Malformed++
 			p.reportMalformed(c, dir)
 		}
+		// skip marks the remainder to be discarded, and consumeBulk discards as much of it as b holds.
 		side.skip(side.left)
 		return side.consumeBulk(b)
 	}
@@ -81,7 +83,9 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 	}
 	hdr := readHeader2(b)
 	size := side.left
-	// In a compound, several messages share one record, and next is the offset of the following one.
+	// In a compound, several messages share one record, and nextOffset is the offset of the following message. An
+	// invalid offset is ignored, so the message extends to the end of the record. The anomaly is reported only once
+	// enough of the message has arrived to parse it, rather than on every call that waits for more data.
 	if hdr.nextOffset >= header2Bytes && int64(hdr.nextOffset) <= int64(side.left) {
 		size = int(hdr.nextOffset)
 	} else if hdr.nextOffset != 0 && len(b) >= min(size, maxBufferedBytes) {
@@ -136,10 +140,13 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 
 // reportWrongDirection raises an anomaly for a message whose response flag contradicts its direction.
 func (p *Parser) reportWrongDirection(c *proto.Context, dir flow.Direction, version uint8, command uint16, id uint64) {
+	// An oplock break is exempt: the server starts that exchange, so it does not follow the usual order of request and
+	// response.
 	if version == 2 && command == cmd2OplockBreak {
 		return
 	}
 	t := &Transaction{Version: version, Command: command, MessageID: id, Dialect: p.dialect}
+	// The transaction has no counterpart in the other direction.
 	t.OneSide = true
 	t.Only = dir
 	if dir == flow.ToServer {
@@ -166,7 +173,8 @@ func (p *Parser) streamWrite(c *proto.Context, side *sideState, hdr *header2, b 
 	if file == nil {
 		return 0
 	}
-	// Buffer a write to a pipe if the pipe carries DCE/RPC, or if the write is small enough to begin it.
+	// A write to a named pipe is buffered if the pipe is known to carry DCE/RPC. It is also buffered if it is small
+	// enough to be the pipe's first DCE/RPC message.
 	if file.isPipe && (file.rpc != nil || int(dataLen) <= maxTokenBytes) {
 		return 0
 	}
@@ -202,7 +210,8 @@ func (p *Parser) streamRead(c *proto.Context, side *sideState, hdr *header2, b [
 	return readResponse2Bytes
 }
 
-// beginBulk sets up the rest of a message: pad bytes to skip, data bytes for transfer, and tail bytes to skip.
+// beginBulk switches to bulk mode, in which the rest of the current message is consumed as it arrives instead of being
+// buffered. The rest consists of pad bytes to skip, then data bytes to write to transfer, then tail bytes to skip.
 func (s *sideState) beginBulk(transfer *fileTransfer, pad, data, tail int) {
 	s.inBulk = true
 	s.pad = pad
@@ -212,7 +221,8 @@ func (s *sideState) beginBulk(transfer *fileTransfer, pad, data, tail int) {
 	s.finishPieceIfDone()
 }
 
-// beginWrite prepares a handle's file for n bytes.
+// beginWrite prepares the file transfer of a handle for a piece of n bytes at the given file offset. A piece is the
+// data of one read or write.
 func (p *Parser) beginWrite(c *proto.Context, r *request, file *handle, offset uint64, n int) *fileTransfer {
 	transfer := p.transferFor(c, file, flow.ToServer, r, offset)
 	r.tx = transfer.tx
@@ -235,7 +245,7 @@ func (p *Parser) beginRead(c *proto.Context, r *request, n int, status uint32) *
 		transfer.tx.Anomaly("read_response_too_large")
 	}
 	if transfer.file.IsEmpty() {
-		transfer.tx.progress[flow.ToServer] = Done // later requests add nothing to the first
+		transfer.tx.progress[flow.ToServer] = Done // all reads share one transaction, whose first request completes this side
 	}
 	transfer.beginPiece(r.offset, n)
 	return transfer
@@ -251,7 +261,8 @@ func (p *Parser) newRequest2(hdr *header2) *request {
 		session:   hdr.session,
 		tree:      hdr.tree,
 	}
-	// In a related request, an ID of all ones means that of the previous request.
+	// In a compound, a request with the related flag may give a tree or session ID of all ones. It then uses the ID of
+	// the last request in the compound that created or named a handle.
 	if hdr.flags&flag2Related != 0 && p.lastHandleRequest != nil {
 		r.related = p.lastHandleRequest
 		if hdr.tree == 0xffffffff {

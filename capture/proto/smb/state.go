@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/proto/pieces"
 )
 
-// tree is a connected share.
+// tree is a connected share, which SMB calls a tree.
 type tree struct {
 	session uint64
 	id      uint32
@@ -15,14 +15,15 @@ type tree struct {
 	isPipe  bool
 }
 
-// handle is an open file or pipe; one whose create has not been answered has no ID yet.
+// handle is an open file or named pipe. It has no ID until the server has answered its create request. transfers holds
+// its file transfers, indexed by direction.
 type handle struct {
 	id        [16]byte
 	hasID     bool // id is set
 	name      []byte
 	share     []byte
 	isPipe    bool
-	size      uint64 // of the file when it was opened
+	size      uint64 // the file's size when it was opened
 	rpc       *dcerpc.Association
 	transfers [2]*fileTransfer
 }
@@ -31,15 +32,15 @@ type handle struct {
 type request struct {
 	version uint8
 	command uint16
-	// matches the response to the request: the message ID, or in SMB 1 the process and multiplex IDs
+	// matchID pairs a response with its request. It is the message ID, or in SMB 1 the process and multiplex IDs.
 	matchID          uint64
 	messageID        uint64
 	session          uint64
 	tree             uint32
 	tx               *Transaction
 	handle           *handle
-	share            []byte // of a tree connect
-	offset           uint64 // of a read
+	share            []byte // for a tree connect, the name of the share
+	offset           uint64 // for a read, the offset in the file
 	length           uint32
 	related          *request // in a compound request, the earlier command whose handle this one uses
 	marksForDeletion bool
@@ -112,7 +113,8 @@ func (r *request) abandon() {
 	}
 }
 
-// findPending finds the request of a response, and removes it from the pending list unless keep is set.
+// findPending returns the request that a response belongs to, or nil. It removes the request from the pending list
+// unless keepPending is set.
 func (p *Parser) findPending(version uint8, id uint64, command uint16, keepPending bool) *request {
 	for i := len(p.pending) - 1; i >= 0; i-- {
 		r := p.pending[i]
@@ -172,7 +174,8 @@ func (p *Parser) newHandle(r *request, name []byte) *handle {
 	return h
 }
 
-// registerHandle gives a handle its ID and adds it to the open handles.
+// registerHandle gives a handle its ID and adds it to the open handles. It closes an earlier handle with the same ID,
+// and the oldest handle if the limit is reached.
 func (p *Parser) registerHandle(h *handle, id [16]byte) {
 	for i, other := range p.handles {
 		if other.id == id {
@@ -245,6 +248,7 @@ func (p *Parser) removePipe(h *handle) {
 // belong to. The boolean is false if they are not DCE/RPC.
 func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *request, b []byte) (*Transaction, bool) {
 	if h.rpc == nil {
+		// An association can begin only with client data that looks like DCE/RPC.
 		if dir == flow.ToClient || !dcerpc.Plausible(b) {
 			return nil, false
 		}
@@ -255,6 +259,7 @@ func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *req
 		}
 	}
 	var last *Transaction
+	// Feed calls this function for each call that the bytes advance. call.Owner links a call to its transaction.
 	ok := h.rpc.Feed(dir, b, func(call *dcerpc.Call, dir flow.Direction, isNewCall bool) {
 		t, _ := call.Owner.(*Transaction)
 		if isNewCall || t == nil {
@@ -277,10 +282,12 @@ func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *req
 				t.end(flow.ToServer)
 			}
 		}
+		// Once the response is complete, no more of the request can follow.
 		if dir == flow.ToClient && call.Sides[dir].Done {
 			t.end(flow.ToServer)
 			p.removeCall(t)
 		}
+		// A rejected bind also ends the request side.
 		if call.Sides[dir].Kind == dcerpc.BindNak {
 			t.end(flow.ToServer)
 		}

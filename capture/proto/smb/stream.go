@@ -17,7 +17,7 @@ const (
 	nbssKeepAlive = 0x85
 )
 
-// transformHeaderBytes is the header of an encrypted message (MS-SMB2 2.2.41).
+// transformHeaderBytes is the size of the header of an encrypted message (MS-SMB2 2.2.41).
 const transformHeaderBytes = 52
 
 // The byte before "SMB" at the start of a message identifies its protocol.
@@ -32,8 +32,9 @@ const (
 // messages.
 type sideState struct {
 	left int // bytes of the record still to come
-	// inBulk is set while file data is received: pad bytes, then data bytes for transfer (skipped if it is nil), then
-	// tail bytes. All are counted in left.
+	// inBulk is set while the rest of the record is streamed instead of parsed. That rest consists of three runs, in
+	// this order: pad bytes of padding, data bytes of file content, and tail bytes to discard. The file content is
+	// written to transfer, or skipped if transfer is nil. left includes all three counts.
 	inBulk          bool
 	pad, data, tail int
 	transfer        *fileTransfer
@@ -41,7 +42,8 @@ type sideState struct {
 	atFirstMessage  bool // the record's first message has not been consumed yet
 }
 
-// Frames lists the names of the frames that the parser marks. It is read-only.
+// Frames lists the names of the frames that the parser marks. A frame is a named range of the stream that rules can
+// inspect: a whole unit (pdu), its header or its data. Frames is read-only.
 var Frames = []string{
 	"nbss.pdu", "nbss.hdr", "nbss.data", "smb1.pdu", "smb1.hdr", "smb1.data",
 	"smb2.pdu", "smb2.hdr", "smb2.data", "smb3.pdu", "smb3.hdr", "smb3.data",
@@ -60,6 +62,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			n = p.parseMessage(c, dir, rest)
 		case side.needsResync:
 			n = side.resync(rest)
+			// resync also returns 0 if a record starts right here. Only the flag shows that more bytes are needed.
 			if n == 0 && side.needsResync {
 				return done, proto.Continue
 			}
@@ -116,6 +119,7 @@ func (s *sideState) resync(b []byte) int {
 	for at := 0; ; at++ {
 		i := bytes.Index(b[at:], []byte("SMB"))
 		if i < 0 {
+			// Keep the last bytes, which may begin a session header and protocol ID that are not complete yet.
 			return max(0, len(b)-(resyncWindow-1))
 		}
 		at += i
@@ -236,7 +240,8 @@ func (s *sideState) consumeBulk(b []byte) int {
 	return done
 }
 
-// finishPieceIfDone ends the current piece of a file once all its bytes have arrived.
+// finishPieceIfDone ends the current piece of a file once all its bytes have arrived. A piece is the file content that
+// one read or write message carries.
 func (s *sideState) finishPieceIfDone() {
 	if s.data > 0 || s.transfer == nil {
 		return
@@ -290,7 +295,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 	return proto.Continue
 }
 
-// dropRPCFragments drops the unfinished fragments of pipes in a direction.
+// dropRPCFragments drops the incomplete DCE/RPC fragments of all named pipes, in one direction.
 func (p *Parser) dropRPCFragments(dir flow.Direction) {
 	for _, h := range p.handles {
 		if h.rpc != nil {
