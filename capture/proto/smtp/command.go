@@ -10,39 +10,39 @@ import (
 )
 
 // parseCommand parses one line from the client. Afterwards, p.tx is the line's transaction.
-func (p *Parser) parseCommand(b []byte) verb {
-	word, rest := line.Word(b)
+func (p *Parser) parseCommand(commandLine []byte) verb {
+	word, rest := line.Word(commandLine)
 	// Fold converts the word to upper case, or returns nil if it is longer than the limit.
 	name := string(line.Fold(word, 16))
 	if p.mode == modeSASL {
-		if !isCommand(name, b) {
-			p.latestTx()
-			p.parseSASLResponse(b)
+		if !isCommand(name, commandLine) {
+			p.ensureTx()
+			p.parseSASLResponse(commandLine)
 			return verbOther
 		}
 		p.mode = modeCommands // the server's side is missing, or it refused
 	}
 	switch name {
 	case "QUIT":
-		p.latestTx()
+		p.ensureTx()
 		return verbQuit
 	case "RSET":
-		p.latestTx()
+		p.ensureTx()
 		if p.mail != nil {
 			p.mail.Abort()
 		}
 		p.endMail()
 		return verbOther
 	}
-	t := p.unfinishedTx()
+	t := p.ensureUnfinishedTx()
 	switch {
 	case name == "HELO" || name == "EHLO" || name == "LHLO":
 		p.parseHelo(rest)
 		return verbHelo
-	case line.HasFold(b, "MAIL FROM:"):
-		p.parseMailFrom(b[len("MAIL FROM:"):])
-	case line.HasFold(b, "RCPT TO:"):
-		p.parseRcptTo(b[len("RCPT TO:"):])
+	case line.HasFold(commandLine, "MAIL FROM:"):
+		p.parseMailFrom(commandLine[len("MAIL FROM:"):])
+	case line.HasFold(commandLine, "RCPT TO:"):
+		p.parseRcptTo(commandLine[len("RCPT TO:"):])
 	case name == "DATA":
 		if t.Mail == nil {
 			p.mode = modeDataPending
@@ -132,7 +132,7 @@ func (p *Parser) parseRcptTo(rest []byte) {
 
 // parseBDAT begins a chunk (RFC 3030).
 func (p *Parser) parseBDAT(rest []byte) verb {
-	size, more := line.Word(rest)
+	size, afterSize := line.Word(rest)
 	n, err := strconv.ParseUint(string(size), 10, 64)
 	if err != nil {
 		p.tx.Anomaly("invalid_bdat")
@@ -143,7 +143,7 @@ func (p *Parser) parseBDAT(rest []byte) verb {
 		return verbOther
 	}
 	p.startMail()
-	p.lastChunk = bytes.EqualFold(bytes.TrimSpace(more), []byte("LAST"))
+	p.lastChunk = bytes.EqualFold(bytes.TrimSpace(afterSize), []byte("LAST"))
 	p.chunkLeft = int64(n)
 	if n > 0 {
 		p.mode = modeChunk
@@ -158,12 +158,12 @@ func (p *Parser) parseBDAT(rest []byte) verb {
 
 // parseAuth begins a log-in (RFC 4954).
 func (p *Parser) parseAuth(rest []byte) {
-	mechanism, initial := line.Word(rest)
+	mechanism, initialResponse := line.Word(rest)
 	p.saslMechanism = string(line.Fold(mechanism, 32))
 	p.saslStep = 0
 	p.mode = modeSASL
-	if len(initial) > 0 {
-		p.parseSASLResponse(initial)
+	if len(initialResponse) > 0 {
+		p.parseSASLResponse(initialResponse)
 	}
 }
 
@@ -174,26 +174,26 @@ func (p *Parser) parseSASLResponse(b []byte) {
 	if p.user != nil || len(b) > credentialsMax {
 		return
 	}
-	plain, err := base64.StdEncoding.DecodeString(string(bytes.TrimSpace(b)))
+	decoded, err := base64.StdEncoding.DecodeString(string(bytes.TrimSpace(b)))
 	if err != nil {
 		return
 	}
 	var name []byte
 	switch p.saslMechanism {
 	case "PLAIN": // authorisation, user, password (RFC 4616)
-		if parts := bytes.Split(plain, []byte{0}); len(parts) == 3 {
+		if parts := bytes.Split(decoded, []byte{0}); len(parts) == 3 {
 			name = parts[1]
 		}
 	case "LOGIN": // first the user, then the password
 		if step == 0 {
-			name = plain
+			name = decoded
 		}
 	case "CRAM-MD5": // user, space, digest (RFC 2195)
-		if i := bytes.LastIndexByte(plain, ' '); i > 0 {
-			name = plain[:i]
+		if i := bytes.LastIndexByte(decoded, ' '); i > 0 {
+			name = decoded[:i]
 		}
 	case "XOAUTH2", "OAUTHBEARER": // user=…^A…
-		if _, after, ok := bytes.Cut(plain, []byte("user=")); ok {
+		if _, after, ok := bytes.Cut(decoded, []byte("user=")); ok {
 			name, _, _ = bytes.Cut(after, []byte{1})
 		}
 	}

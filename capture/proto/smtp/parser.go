@@ -61,7 +61,7 @@ type pendingCommand struct {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	c             *proto.Context // the context of the current call
+	ctx           *proto.Context // the context of the current call
 	tx            *Transaction   // the latest transaction
 	mailComplete  bool           // the mail of tx is complete
 	helo          []byte
@@ -92,48 +92,48 @@ var Frames = []string{"command_line", "response_line", "data"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	p.c = c
+	p.ctx = c
 	if dir == flow.ToServer && p.tlsAccepted {
 		return 0, p.switchToTLS(b[0])
 	}
-	done := 0
-	for done < len(b) {
+	consumed := 0
+	for consumed < len(b) {
 		n, v := 0, proto.Continue
 		switch {
 		case dir == flow.ToClient:
-			n, v = p.readReplyLine(b[done:])
+			n, v = p.readReplyLine(b[consumed:])
 		case p.mode == modeDataPending || p.mode == modeData:
-			n = p.readMailLine(b[done:])
+			n = p.readMailLine(b[consumed:])
 		case p.mode == modeChunk:
-			n = p.readChunk(b[done:])
+			n = p.readChunk(b[consumed:])
 		default:
-			n = p.readCommandLine(b[done:])
+			n = p.readCommandLine(b[consumed:])
 		}
-		done += n
+		consumed += n
 		if n == 0 || v != proto.Continue {
-			return done, v
+			return consumed, v
 		}
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
-// unfinishedTx returns the transaction to which a command belongs. It begins a new one if the last mail is complete.
-func (p *Parser) unfinishedTx() *Transaction {
+// ensureUnfinishedTx returns the transaction to which a command belongs. It begins a new one if the last mail is complete.
+func (p *Parser) ensureUnfinishedTx() *Transaction {
 	if p.tx == nil || p.mailComplete {
 		if p.tx != nil {
 			p.finishServerSide(p.tx) // does nothing while a reply to the old transaction is still awaited
 		}
 		p.tx = &Transaction{Helo: p.helo, User: p.user}
 		p.mailComplete = false
-		p.c.Begin(p.tx)
+		p.ctx.Begin(p.tx)
 	}
 	return p.tx
 }
 
-// latestTx returns the latest transaction, even if its mail is complete. It begins one only if there is none.
-func (p *Parser) latestTx() *Transaction {
+// ensureTx returns the latest transaction, even if its mail is complete. It begins one only if there is none.
+func (p *Parser) ensureTx() *Transaction {
 	if p.tx == nil {
-		return p.unfinishedTx()
+		return p.ensureUnfinishedTx()
 	}
 	return p.tx
 }
@@ -147,9 +147,9 @@ func (p *Parser) readCommandLine(b []byte) int {
 		return n
 	}
 	// Ask for the raw stream to be matched against the rules up to the end of this line.
-	p.c.Flush[flow.ToServer] = true
+	p.ctx.Flush[flow.ToServer] = true
 
-	verb := p.parseCommand(l.Text)
+	commandVerb := p.parseCommand(l.Text)
 	if l.Cut {
 		p.tx.Anomaly("truncated_line")
 	}
@@ -158,32 +158,32 @@ func (p *Parser) readCommandLine(b []byte) int {
 	}
 	// Mark the frame twice, with and without the line ending. Suricata exposes both forms, and rules are written for
 	// either.
-	p.c.Frames.Mark("command_line", b, 0, n)
-	p.c.Frames.Mark("command_line", b, 0, len(l.Text))
+	p.ctx.Frames.Mark("command_line", b, 0, n)
+	p.ctx.Frames.Mark("command_line", b, 0, len(l.Text))
 	p.tx.Touch(flow.ToServer)
 	// A client must wait for the reply to STARTTLS before it sends another command.
 	if len(p.awaitingReply) > 0 && p.awaitingReply[len(p.awaitingReply)-1].verb == verbStartTLS &&
-		verb != verbStartTLS {
+		commandVerb != verbStartTLS {
 		p.tx.Anomaly("invalid_pipelined_sequence")
 	}
 	// A SASL response is not queued: its reply belongs to the AUTH command that is already waiting.
-	isSASLResponse := p.mode == modeSASL && verb == verbOther
+	isSASLResponse := p.mode == modeSASL && commandVerb == verbOther
 	if len(p.awaitingReply) < awaitingReplyMax && !isSASLResponse {
-		p.awaitingReply = append(p.awaitingReply, pendingCommand{verb: verb, tx: p.tx})
+		p.awaitingReply = append(p.awaitingReply, pendingCommand{verb: commandVerb, tx: p.tx})
 	}
 	return n
 }
 
 // Gap implements proto.Parser.
-func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	p.c = c
+func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, gapBytes int64) proto.Verdict {
+	p.ctx = c
 	if dir == flow.ToClient {
 		// The awaited replies may have been in the gap. Stop waiting for them, and end the server's side of the earlier
 		// transactions.
 		p.repliesLost = true
-		for _, w := range p.awaitingReply {
-			if w.tx != p.tx {
-				w.tx.advance(dir, Done)
+		for _, pending := range p.awaitingReply {
+			if pending.tx != p.tx {
+				pending.tx.advance(dir, Done)
 			}
 		}
 		p.awaitingReply = p.awaitingReply[:0]
@@ -196,14 +196,14 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 	switch p.mode {
 	case modeDataPending, modeData:
 		p.writePartialLine(rest)
-		p.mail.Gap(n)
+		p.mail.Gap(gapBytes)
 		p.mode = modeData
 		p.atLineStart = true
 		p.lines[dir].Reset()
 	case modeChunk:
-		k := min(n, p.chunkLeft)
-		p.mail.Gap(k)
-		p.chunkLeft -= k
+		lostInChunk := min(gapBytes, p.chunkLeft)
+		p.mail.Gap(lostInChunk)
+		p.chunkLeft -= lostInChunk
 		if p.chunkLeft == 0 {
 			p.endChunk()
 			p.lines[dir].Lose()
@@ -216,7 +216,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 
 // End implements proto.Parser.
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
-	p.c = c
+	p.ctx = c
 	if dir == flow.ToServer {
 		if len(rest) > 0 && (p.mode == modeData || p.mode == modeDataPending) {
 			p.writePartialLine(rest)
@@ -231,8 +231,8 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 		p.mail = nil
 		return
 	}
-	for _, w := range p.awaitingReply {
-		w.tx.advance(dir, Done)
+	for _, pending := range p.awaitingReply {
+		pending.tx.advance(dir, Done)
 	}
 	p.awaitingReply = p.awaitingReply[:0]
 	if p.tx != nil {
@@ -254,7 +254,7 @@ func (p *Parser) startMail() {
 	t := p.tx
 	if t.Mail == nil {
 		p.mail = mime.NewReader(mime.Options{
-			File:    func(name []byte) *file.File { return p.c.NewFile(flow.ToServer, name) },
+			File:    func(name []byte) *file.File { return p.ctx.NewFile(flow.ToServer, name) },
 			Anomaly: t.Anomaly,
 		})
 		t.Mail = p.mail.Mail()
@@ -265,7 +265,7 @@ func (p *Parser) startMail() {
 
 // readMailLine reads a line of a mail sent with DATA, or a piece of a long one.
 func (p *Parser) readMailLine(b []byte) int {
-	p.c.Frames.Open("data", b, 0)
+	p.ctx.Frames.Open("data", b, 0)
 	if p.mode == modeDataPending {
 		p.mode = modeData
 		// The server's replies are visible, so the client has sent the mail without waiting for 354.
@@ -274,25 +274,25 @@ func (p *Parser) readMailLine(b []byte) int {
 		}
 		p.startMail()
 	}
-	i := bytes.IndexByte(b[:min(len(b), mailPieceMax)], '\n')
-	if i < 0 {
+	newline := bytes.IndexByte(b[:min(len(b), mailPieceMax)], '\n')
+	if newline < 0 {
 		if len(b) < mailPieceMax {
 			return 0
 		}
 		p.writeMailLine(b[:mailPieceMax], nil)
 		return mailPieceMax
 	}
-	n := i
-	if n > 0 && b[n-1] == '\r' {
-		n--
+	textLen := newline
+	if textLen > 0 && b[textLen-1] == '\r' {
+		textLen--
 	}
-	if p.atLineStart && n == terminatorBytes && b[0] == '.' {
-		p.c.Frames.Close("data", b, i+1)
+	if p.atLineStart && textLen == terminatorBytes && b[0] == '.' {
+		p.ctx.Frames.Close("data", b, newline+1)
 		p.endData()
-		return i + 1
+		return newline + 1
 	}
-	p.writeMailLine(b[:n], b[n:i+1])
-	return i + 1
+	p.writeMailLine(b[:textLen], b[textLen:newline+1])
+	return newline + 1
 }
 
 // writeMailLine passes a line to the mail reader, with dot-stuffing removed (RFC 5321 4.5.2). end is the line ending,
@@ -340,12 +340,12 @@ func (p *Parser) endData() {
 // readChunk reads bytes of a BDAT chunk.
 func (p *Parser) readChunk(b []byte) int {
 	n := int(min(int64(len(b)), p.chunkLeft))
-	p.c.Frames.Open("data", b, 0)
+	p.ctx.Frames.Open("data", b, 0)
 	p.mail.Write(b[:n])
 	p.chunkLeft -= int64(n)
 	p.updateMailProgress()
 	if p.chunkLeft == 0 {
-		p.c.Frames.Close("data", b, n)
+		p.ctx.Frames.Close("data", b, n)
 		p.endChunk()
 	}
 	return n
@@ -354,7 +354,7 @@ func (p *Parser) readChunk(b []byte) int {
 // endChunk ends a chunk, and the mail when it was the last.
 func (p *Parser) endChunk() {
 	p.mode = modeCommands
-	p.c.Flush[flow.ToServer] = true
+	p.ctx.Flush[flow.ToServer] = true
 	if p.lastChunk {
 		p.mail.Close()
 		p.endMail()

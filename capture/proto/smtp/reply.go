@@ -14,9 +14,9 @@ func (p *Parser) readReplyLine(b []byte) (int, proto.Verdict) {
 		return n, proto.Continue
 	}
 	// Flush requests pattern matching of the raw stream up to here.
-	p.c.Flush[flow.ToClient] = true
+	p.ctx.Flush[flow.ToClient] = true
 	t := p.replyTx()
-	p.c.Frames.Mark("response_line", b, 0, n)
+	p.ctx.Frames.Mark("response_line", b, 0, n)
 	if len(l.Text) > rfcMaxLineBytes {
 		t.Anomaly("max_reply_line_len_exceeded")
 	}
@@ -24,14 +24,14 @@ func (p *Parser) readReplyLine(b []byte) (int, proto.Verdict) {
 		t.Anomaly("truncated_line")
 	}
 	t.Touch(flow.ToClient)
-	code, last, ok := parseReplyCode(l.Text)
+	code, isLastLine, ok := parseReplyCode(l.Text)
 	if !ok {
 		t.Anomaly("invalid_reply")
-		p.c.Malformed++
+		p.ctx.Malformed++
 		return n, proto.Continue
 	}
-	p.inMultilineReply = !last
-	if !last {
+	p.inMultilineReply = !isLastLine
+	if !isLastLine {
 		return n, proto.Continue
 	}
 	if !p.greetingSeen {
@@ -60,11 +60,11 @@ func (p *Parser) replyTx() *Transaction {
 	if len(p.awaitingReply) > 0 && p.greetingSeen {
 		return p.awaitingReply[0].tx
 	}
-	return p.latestTx()
+	return p.ensureTx()
 }
 
 // parseReplyCode reads a reply's code and whether its line is the last one.
-func parseReplyCode(b []byte) (code int, last, ok bool) {
+func parseReplyCode(b []byte) (code int, isLastLine, ok bool) {
 	if len(b) < replyDigits {
 		return 0, false, false
 	}
@@ -85,7 +85,7 @@ func (p *Parser) handleReply(code int) proto.Verdict {
 	if len(p.awaitingReply) == 0 {
 		// Two replies are expected without a pending command: a closing notice and an AUTH challenge.
 		if !p.repliesLost && code != codeClosing && code != codeAuthChallenge {
-			p.latestTx().Anomaly("unable_to_match_reply_with_request")
+			p.ensureTx().Anomaly("unable_to_match_reply_with_request")
 		}
 		return proto.Continue
 	}
@@ -157,15 +157,15 @@ func (p *Parser) acceptStartTLS(t *Transaction) {
 }
 
 // switchToTLS checks the client's first byte after STARTTLS was accepted. Protocol detection restarts in any case.
-func (p *Parser) switchToTLS(first byte) proto.Verdict {
+func (p *Parser) switchToTLS(firstByte byte) proto.Verdict {
 	p.tlsAccepted = false
 	// A TLS record begins with tlsHandshake, and an SSL 2 record with a byte of at least sslHello.
-	if first != tlsHandshake && first < sslHello {
-		t := p.unfinishedTx()
+	if firstByte != tlsHandshake && firstByte < sslHello {
+		t := p.ensureUnfinishedTx()
 		t.Anomaly("failed_protocol_change")
 		t.Touch(flow.ToServer)
 	}
-	p.c.Flush = [2]bool{true, true}
-	p.c.Next = flow.AppTLS
+	p.ctx.Flush = [2]bool{true, true}
+	p.ctx.Next = flow.AppTLS
 	return proto.Restart
 }
