@@ -9,18 +9,24 @@ import (
 	"fengsui/capture/proto/line"
 )
 
-// parseCommand parses one line from the client. Afterwards, p.tx is the line's transaction.
+// parseCommand parses one line from the client. It returns the verb, which tells the parser how to interpret the
+// server's reply. verbOther stands for all lines whose reply needs no special handling.
+//
+// Afterwards, p.tx is the line's transaction. QUIT, RSET and SASL responses belong to the latest transaction, even if
+// its mail is complete, so ensureTx begins one only if there is none. For other commands, ensureUnfinishedTx also
+// begins a new transaction after a complete mail.
 func (p *Parser) parseCommand(commandLine []byte) verb {
 	word, rest := line.Word(commandLine)
 	// Fold converts the word to upper case, or returns nil if it is longer than the limit.
 	name := string(line.Fold(word, 16))
+	// After AUTH, the client's lines are responses to the server's SASL challenges.
 	if p.mode == modeSASL {
 		if !isCommand(name, commandLine) {
 			p.ensureTx()
 			p.parseSASLResponse(commandLine)
 			return verbOther
 		}
-		p.mode = modeCommands // the server's side is missing, or it refused
+		p.mode = modeCommands // the login has ended unnoticed: its reply was not captured, or was a refusal
 	}
 	switch name {
 	case "QUIT":
@@ -45,6 +51,7 @@ func (p *Parser) parseCommand(commandLine []byte) verb {
 		p.parseRcptTo(commandLine[len("RCPT TO:"):])
 	case name == "DATA":
 		if t.Mail == nil {
+			// A mail follows, unless the server refuses the command.
 			p.mode = modeDataPending
 			p.atLineStart = true
 			t.advance(flow.ToServer, InHeader)
@@ -130,7 +137,7 @@ func (p *Parser) parseRcptTo(rest []byte) {
 	t.advance(flow.ToServer, Envelope)
 }
 
-// parseBDAT begins a chunk (RFC 3030).
+// parseBDAT parses "BDAT size [LAST]", which announces a chunk of a mail (RFC 3030).
 func (p *Parser) parseBDAT(rest []byte) verb {
 	size, afterSize := line.Word(rest)
 	n, err := strconv.ParseUint(string(size), 10, 64)
@@ -180,7 +187,7 @@ func (p *Parser) parseSASLResponse(b []byte) {
 	}
 	var name []byte
 	switch p.saslMechanism {
-	case "PLAIN": // authorisation, user, password (RFC 4616)
+	case "PLAIN": // authorisation identity, user and password, separated by NUL bytes (RFC 4616)
 		if parts := bytes.Split(decoded, []byte{0}); len(parts) == 3 {
 			name = parts[1]
 		}
@@ -192,7 +199,7 @@ func (p *Parser) parseSASLResponse(b []byte) {
 		if i := bytes.LastIndexByte(decoded, ' '); i > 0 {
 			name = decoded[:i]
 		}
-	case "XOAUTH2", "OAUTHBEARER": // user=…^A…
+	case "XOAUTH2", "OAUTHBEARER": // fields that each end with the byte 0x01; one of them is user=NAME
 		if _, after, ok := bytes.Cut(decoded, []byte("user=")); ok {
 			name, _, _ = bytes.Cut(after, []byte{1})
 		}

@@ -59,7 +59,8 @@ type pendingCommand struct {
 	tx   *Transaction
 }
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser reads one flow. It implements proto.Parser. A transaction covers one mail, and has one side for each
+// direction. Its method advance moves a side to a later stage, and Touch marks a side for another inspection.
 type Parser struct {
 	ctx           *proto.Context // the context of the current call
 	tx            *Transaction   // the latest transaction
@@ -174,7 +175,8 @@ func (p *Parser) readCommandLine(b []byte) int {
 	return n
 }
 
-// Gap implements proto.Parser.
+// Gap implements proto.Parser. rest is the unconsumed data before the gap. In this method, Lose makes the line cutter
+// skip to the next line ending, because the start of that line is missing. Reset only clears the cutter's state.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, gapBytes int64) proto.Verdict {
 	p.ctx = c
 	if dir == flow.ToClient {
@@ -263,7 +265,8 @@ func (p *Parser) startMail() {
 	t.advance(flow.ToServer, InHeader)
 }
 
-// readMailLine reads a line of a mail sent with DATA, or a piece of a long one.
+// readMailLine reads a line of a mail sent with DATA, or a piece of a long one. It returns the number of bytes
+// consumed, or 0 if it needs more data. The frame "data" spans the whole mail, for rules to match against.
 func (p *Parser) readMailLine(b []byte) int {
 	p.ctx.Frames.Open("data", b, 0)
 	if p.mode == modeDataPending {

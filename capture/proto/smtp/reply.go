@@ -5,7 +5,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// readReplyLine reads a line of the server.
+// readReplyLine parses one line from the server. It returns the number of bytes consumed, which is 0 if the line is
+// incomplete.
 func (p *Parser) readReplyLine(b []byte) (int, proto.Verdict) {
 	l, n := p.lines[flow.ToClient].Next(b, lineBytesMax)
 	// A line that exceeds the limit arrives truncated, with Cut set. Its remainder arrives with Rest set, and is
@@ -16,6 +17,7 @@ func (p *Parser) readReplyLine(b []byte) (int, proto.Verdict) {
 	// Flush requests pattern matching of the raw stream up to here.
 	p.ctx.Flush[flow.ToClient] = true
 	t := p.replyTx()
+	// Declare the line as a frame, a named range of the stream that rules can inspect.
 	p.ctx.Frames.Mark("response_line", b, 0, n)
 	if len(l.Text) > rfcMaxLineBytes {
 		t.Anomaly("max_reply_line_len_exceeded")
@@ -23,6 +25,7 @@ func (p *Parser) readReplyLine(b []byte) (int, proto.Verdict) {
 	if l.Cut {
 		t.Anomaly("truncated_line")
 	}
+	// Touch marks the server's side as changed, so that it is inspected again.
 	t.Touch(flow.ToClient)
 	code, isLastLine, ok := parseReplyCode(l.Text)
 	if !ok {
@@ -83,7 +86,8 @@ func parseReplyCode(b []byte) (code int, isLastLine, ok bool) {
 // handleReply applies a complete reply to the oldest pending command.
 func (p *Parser) handleReply(code int) proto.Verdict {
 	if len(p.awaitingReply) == 0 {
-		// Two replies are expected without a pending command: a closing notice and an AUTH challenge.
+		// Two replies are normal without a pending command: a closing notice and an AUTH challenge. Any other reply is
+		// an anomaly, unless lost server bytes have made matching impossible.
 		if !p.repliesLost && code != codeClosing && code != codeAuthChallenge {
 			p.ensureTx().Anomaly("unable_to_match_reply_with_request")
 		}
@@ -108,6 +112,7 @@ func (p *Parser) handleReply(code int) proto.Verdict {
 			return proto.Continue
 		}
 		cmd.tx.Anomaly("tls_rejected")
+	// This is the reply to DATA. In modeDataPending, the client has sent DATA but no mail yet.
 	case verbDataStart:
 		switch {
 		case code == codeStartMail && p.mode == modeDataPending:
@@ -119,14 +124,17 @@ func (p *Parser) handleReply(code int) proto.Verdict {
 				p.mode = modeCommands
 			}
 		}
+	// This is the reply to the end of a mail: the final dot after DATA, or the last BDAT chunk.
 	case verbDataEnd, verbBDATLast:
 		cmd.tx.Code = code
 		cmd.tx.advance(flow.ToClient, Done)
 	case verbBDAT:
 		cmd.tx.Code = code
+	// The replies to these commands need no further handling.
 	case verbOther, verbHelo, verbAuth, verbQuit:
 	}
-	// The client adds no more commands to an earlier transaction, or to one whose mail is complete.
+	// p.tx is the client's current transaction. The client adds no more commands to an earlier transaction, or to one
+	// whose mail is complete.
 	if cmd.tx != p.tx || p.mailComplete {
 		p.finishServerSide(cmd.tx)
 	}
@@ -166,6 +174,7 @@ func (p *Parser) switchToTLS(firstByte byte) proto.Verdict {
 		t.Touch(flow.ToServer)
 	}
 	p.ctx.Flush = [2]bool{true, true}
+	// Next is the protocol with which the flow continues after the restart.
 	p.ctx.Next = flow.AppTLS
 	return proto.Restart
 }
