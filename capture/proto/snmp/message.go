@@ -24,27 +24,27 @@ const (
 )
 
 const (
-	versionOne   = 0 // on the wire
-	versionTwoC  = 1
-	versionThree = 3
-	modelUSM     = 3
-	flagPrivacy  = 2
-	bindingsMax  = 64
-	valueMax     = 256
-	nameMax      = 256
+	versionOne    = 0 // on the wire
+	versionTwoC   = 1
+	versionThree  = 3
+	modelUSM      = 3
+	flagPrivacy   = 2
+	bindingsMax   = 64
+	valueBytesMax = 256
+	nameBytesMax  = 256
 )
 
 // Value types of RFC 2578.
 const (
-	typeIPAddress = 0x40
-	typeCounter32 = 0x41
-	typeGauge32   = 0x42
-	typeTimeTicks = 0x43
-	typeOpaque    = 0x44
-	typeCounter64 = 0x46
-	noSuchObject  = 0x80
-	noSuchInst    = 0x81
-	endOfView     = 0x82
+	typeIPAddress  = 0x40
+	typeCounter32  = 0x41
+	typeGauge32    = 0x42
+	typeTimeTicks  = 0x43
+	typeOpaque     = 0x44
+	typeCounter64  = 0x46
+	noSuchObject   = 0x80
+	noSuchInstance = 0x81
+	endOfView      = 0x82
 )
 
 // Binding is one variable with its value as text.
@@ -102,7 +102,7 @@ func (m *Message) parse(b []byte) bool {
 		return false
 	}
 	// Keep returns a copy that is truncated to the limit.
-	m.Community, _ = wire.Keep(c.Body, nameMax)
+	m.Community, _ = wire.Keep(c.Body, nameBytesMax)
 	return m.parsePDU(&r)
 }
 
@@ -149,13 +149,13 @@ func (m *Message) parseV3(r *ber.Reader) bool {
 		return false
 	}
 	if len(m.EngineID) == 0 {
-		m.EngineID, _ = wire.Keep(engine.Body, nameMax)
+		m.EngineID, _ = wire.Keep(engine.Body, nameBytesMax)
 	}
 	name, err := in.Expect(ber.OctetString)
 	if err != nil {
 		return false
 	}
-	m.Context, _ = wire.Keep(name.Body, nameMax)
+	m.Context, _ = wire.Keep(name.Body, nameBytesMax)
 	return m.parsePDU(&in)
 }
 
@@ -171,7 +171,7 @@ func (m *Message) parseUSM(b []byte) bool {
 	if err != nil {
 		return false
 	}
-	m.EngineID, _ = wire.Keep(engine.Body, nameMax)
+	m.EngineID, _ = wire.Keep(engine.Body, nameBytesMax)
 	for range 2 { // boots and time
 		if _, err := in.Expect(ber.Integer); err != nil {
 			return false
@@ -181,7 +181,7 @@ func (m *Message) parseUSM(b []byte) bool {
 	if err != nil {
 		return false
 	}
-	m.User, _ = wire.Keep(user.Body, nameMax)
+	m.User, _ = wire.Keep(user.Body, nameBytesMax)
 	return true
 }
 
@@ -277,7 +277,7 @@ func formatValue(e *ber.Element) string {
 	case ber.OID:
 		return e.OID()
 	case ber.OctetString:
-		b := e.Body[:min(len(e.Body), valueMax)]
+		b := e.Body[:min(len(e.Body), valueBytesMax)]
 		for _, c := range b {
 			isControl := c < ' ' || c == 0x7f
 			if isControl && c != '\t' && c != '\r' && c != '\n' {
@@ -290,12 +290,12 @@ func formatValue(e *ber.Element) string {
 		return a.String()
 	case noSuchObject:
 		return "noSuchObject"
-	case noSuchInst:
+	case noSuchInstance:
 		return "noSuchInstance"
 	case endOfView:
 		return "endOfMibView"
 	case ber.Null:
 		return ""
 	}
-	return hex.EncodeToString(e.Body[:min(len(e.Body), valueMax)])
+	return hex.EncodeToString(e.Body[:min(len(e.Body), valueBytesMax)])
 }

@@ -141,7 +141,7 @@ func hasCommunityAndPDU(r ber.Reader) bool {
 }
 
 // Parser reads one flow. It implements proto.Parser.
-type Parser struct{ version uint8 }
+type Parser struct{ firstVersion uint8 }
 
 var _ proto.Parser = (*Parser)(nil)
 
@@ -162,9 +162,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	if t.Version == 3 && t.Model != 0 && t.Model != modelUSM {
 		t.Anomaly("unknown_security_model")
 	}
-	if p.version == 0 {
-		p.version = t.Version
-	} else if t.Version != 0 && t.Version != p.version {
+	if p.firstVersion == 0 {
+		p.firstVersion = t.Version
+	} else if t.Version != 0 && t.Version != p.firstVersion {
 		t.Anomaly("version_mismatch")
 	}
 	c.Begin(t)
