@@ -24,7 +24,7 @@ const (
 )
 
 const (
-	versionOne    = 0 // on the wire
+	versionOne    = 0 // version numbers as they are encoded on the wire
 	versionTwoC   = 1
 	versionThree  = 3
 	modelUSM      = 3
@@ -50,7 +50,8 @@ const (
 // Binding is one variable with its value as text.
 type Binding struct{ OID, Value string }
 
-// Message is a parsed SNMP datagram.
+// Message is a parsed SNMP datagram. ErrorAt is the error-index of a response, which numbers the binding that caused
+// the error.
 type Message struct {
 	Version   uint8  // 1, 2 (2c), 3
 	Community []byte // versions 1 and 2c
@@ -68,7 +69,7 @@ type Message struct {
 	TrapOID   string
 	TrapFrom  netip.Addr
 	Bindings  []Binding
-	Cut       bool // there were more bindings
+	Cut       bool // Bindings was truncated to bindingsMax
 }
 
 // parseHeader parses the outer sequence and the version. ok is false if b is not an SNMP message.
@@ -135,6 +136,7 @@ func (m *Message) parseV3(r *ber.Reader) bool {
 	if m.Model == modelUSM && !m.parseUSM(security.Body) {
 		return false
 	}
+	// An encrypted PDU is an octet string. It cannot be parsed, so the message is valid if the PDU is present at all.
 	if m.Encrypted || r.Peek() == ber.OctetString {
 		m.Encrypted = true
 		return r.More()
@@ -172,7 +174,7 @@ func (m *Message) parseUSM(b []byte) bool {
 		return false
 	}
 	m.EngineID, _ = wire.Keep(engine.Body, nameBytesMax)
-	for range 2 { // boots and time
+	for range 2 { // skip the engine's boot count and time
 		if _, err := in.Expect(ber.Integer); err != nil {
 			return false
 		}
@@ -203,7 +205,8 @@ func (m *Message) parsePDU(r *ber.Reader) bool {
 			return false
 		}
 		n, _ := x.Int()
-		// GetBulk has non-repeaters and max-repetitions in place of the error fields
+		// Always keep the request ID. In GetBulk, the two error fields hold non-repeaters and max-repetitions instead,
+		// and are ignored.
 		if i == 0 || m.PDU != GetBulkRequest {
 			*p = n
 		}
@@ -228,7 +231,7 @@ func (m *Message) parseTrapV1(r *ber.Reader) bool {
 		return false
 	}
 	m.TrapType, _ = generic.Int()
-	for range 2 { // specific trap and time
+	for range 2 { // skip the specific trap number and the time stamp
 		if _, err := r.Next(); err != nil {
 			return false
 		}

@@ -10,7 +10,7 @@ import (
 	"fengsui/capture/proto/ber"
 )
 
-// Progress of a message.
+// These are the values of Progress. An SNMP message arrives whole, so it is always Done.
 const (
 	NotStarted = iota
 	Done
@@ -56,7 +56,7 @@ var trapNames = [...]string{
 	"coldStart", "warmStart", "linkDown", "linkUp", "authenticationFailure", "egpNeighborLoss", "enterpriseSpecific",
 }
 
-// nameOf returns the name of a number, the number itself when it has none.
+// nameOf returns list[n], or n in decimal if the list has no such element.
 func nameOf(list []string, n int64) string {
 	if n >= 0 && n < int64(len(list)) {
 		return list[n]
@@ -67,6 +67,7 @@ func nameOf(list []string, n int64) string {
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
+	// Version is 1, 2 (for 2c) or 3. It is 0 if not even the version could be parsed.
 	if t.Version == 0 {
 		return
 	}
@@ -112,7 +113,7 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-// Recognise is the proto.Recogniser.
+// Recognise implements proto.Recogniser. It reports whether a datagram begins like an SNMP message.
 func Recognise(p *proto.Probe) proto.Match {
 	if !p.Datagram || len(p.Data) == 0 || p.Data[0] != ber.Sequence {
 		return proto.No
@@ -137,10 +138,12 @@ func hasCommunityAndPDU(r ber.Reader) bool {
 	if _, err := r.Next(); err != nil {
 		return false
 	}
+	// A PDU's tag is the context-specific tag whose number is the PDU type.
 	return r.Peek() >= ber.Explicit(0) && r.Peek() < ber.Explicit(pduCount)
 }
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser reads one flow. It implements proto.Parser. firstVersion is the first SNMP version that was seen in the flow,
+// or 0 until then.
 type Parser struct{ firstVersion uint8 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -159,6 +162,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		c.Malformed++
 		t.Anomaly("malformed_data")
 	}
+	// Only the user-based security model (USM) is known. Model is 0 if it was not parsed.
 	if t.Version == 3 && t.Model != 0 && t.Model != modelUSM {
 		t.Anomaly("unknown_security_model")
 	}
