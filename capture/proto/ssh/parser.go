@@ -31,7 +31,7 @@ type directionState struct {
 	preambleLines int  // lines before the identification
 	preambleBytes int  // bytes of them
 	identified    bool // the identification was read
-	skip          int  // remaining bytes of a skipped packet
+	bytesToSkip   int  // remaining bytes of a skipped packet
 	done          bool // parsing has stopped: encrypted, out of sync or closed
 }
 
@@ -48,12 +48,12 @@ func New(bool) proto.Parser { return &Parser{} }
 
 // Recognise is the proto.Recogniser of SSH: the identification, from either side.
 func Recognise(p *proto.Probe) proto.Match {
-	const word = "SSH-"
-	n := min(len(p.Data), len(word))
+	const prefix = "SSH-"
+	n := min(len(p.Data), len(prefix))
 	switch {
-	case string(p.Data[:n]) != word[:n]:
+	case string(p.Data[:n]) != prefix[:n]:
 		return proto.No
-	case n < len(word):
+	case n < len(prefix):
 		return proto.Maybe
 	}
 	return proto.Yes
@@ -74,9 +74,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		switch {
 		case side.done:
 			return len(b), proto.Continue
-		case side.skip > 0:
-			n := min(side.skip, len(b)-consumed)
-			side.skip -= n
+		case side.bytesToSkip > 0:
+			n := min(side.bytesToSkip, len(b)-consumed)
+			side.bytesToSkip -= n
 			consumed += n
 			continue
 		}
@@ -147,20 +147,20 @@ func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int 
 	if len(b) < packetHeaderBytes {
 		return 0
 	}
-	n := binary.BigEndian.Uint32(b)
-	padding, kind := int(b[4]), b[5]
+	packetLength := binary.BigEndian.Uint32(b)
+	padding, messageNumber := int(b[4]), b[5]
 	// The length covers the byte with the padding length, the payload and the padding.
-	if n < 2 || n > packetBytesMax || uint32(padding)+1 > n {
+	if packetLength < 2 || packetLength > packetBytesMax || uint32(padding)+1 > packetLength {
 		t.Anomaly("invalid_record")
 		c.Malformed++
 		p.endSide(dir)
 		return 0
 	}
-	size := 4 + int(n)
+	size := 4 + int(packetLength)
 	// Mark the whole packet, its header and its data as frames, which rules can inspect by these names.
 	c.Frames.Record("record.pdu", "record.hdr", "record.data", b, packetHeaderBytes, size)
 	switch {
-	case kind == msgNewKeys:
+	case messageNumber == msgNewKeys:
 		if len(b) < size {
 			return 0
 		}
@@ -168,17 +168,17 @@ func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int 
 		p.endSide(dir)
 		return size
 	case size > kexBytesMax:
-		if kind == msgKexInit && !t.Offer[dir].Seen {
+		if messageNumber == msgKexInit && !t.Offer[dir].Seen {
 			t.Anomaly("long_kex_record")
 			t.advance(dir, KexDone)
 		}
-		side.skip = size
+		side.bytesToSkip = size
 		return p.consumeSkipped(dir, b)
 	case len(b) < size:
 		return 0
 	// Only a side's first KEXINIT message, its offer of algorithms, is parsed. For any other packet, Touch only marks
 	// the side for inspection.
-	case kind != msgKexInit || t.Offer[dir].Seen:
+	case messageNumber != msgKexInit || t.Offer[dir].Seen:
 		t.Touch(dir)
 		return size
 	}
@@ -194,8 +194,8 @@ func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int 
 // consumeSkipped consumes the available bytes of a skipped packet.
 func (p *Parser) consumeSkipped(dir flow.Direction, b []byte) int {
 	side := &p.dirs[dir]
-	n := min(side.skip, len(b))
-	side.skip -= n
+	n := min(side.bytesToSkip, len(b))
+	side.bytesToSkip -= n
 	return n
 }
 
@@ -212,17 +212,17 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 	side := &p.dirs[dir]
 	// If the gap begins inside a packet whose header has arrived and whose content is not needed, parsing can resume
 	// after that packet.
-	if side.identified && side.skip == 0 && len(rest) >= packetHeaderBytes {
-		if kind := rest[5]; kind != msgKexInit && kind != msgNewKeys {
+	if side.identified && side.bytesToSkip == 0 && len(rest) >= packetHeaderBytes {
+		if messageNumber := rest[5]; messageNumber != msgKexInit && messageNumber != msgNewKeys {
 			size := 4 + int(min(binary.BigEndian.Uint32(rest), packetBytesMax)) // with the length field itself
-			side.skip = max(0, size-len(rest))
+			side.bytesToSkip = max(0, size-len(rest))
 		}
 	}
-	if int64(side.skip) >= n {
-		side.skip -= int(n)
+	if int64(side.bytesToSkip) >= n {
+		side.bytesToSkip -= int(n)
 		return proto.Continue
 	}
-	side.skip = 0
+	side.bytesToSkip = 0
 	p.endSide(dir)
 	if p.dirs[0].done && p.dirs[1].done {
 		return proto.Sealed
