@@ -25,7 +25,8 @@ const (
 	cookieBytes       = 16
 )
 
-// directionState is the parser's state for one direction.
+// directionState is the parser's state for one direction, also called a side. A side begins with its identification
+// line ("SSH-2.0-..."), also called the banner, and continues with binary packets.
 type directionState struct {
 	lines         line.Cutter
 	preambleLines int  // lines before the identification
@@ -100,7 +101,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return consumed, proto.Continue
 }
 
-// readIdentification reads the identification line, or a line before it.
+// readIdentification reads the identification line, or a line before it. Only a server may send such earlier lines. It
+// returns the number of bytes consumed; zero means that more bytes are needed.
 func (p *Parser) readIdentification(c *proto.Context, dir flow.Direction, b []byte) int {
 	side, t := &p.dirs[dir], p.tx
 	l, n := side.lines.Next(b, bannerBytesMax)
@@ -137,10 +139,11 @@ func (p *Parser) readIdentification(c *proto.Context, dir flow.Direction, b []by
 	return n
 }
 
-// readPacket reads one binary packet (RFC 4253 6); zero means that more bytes are needed.
+// readPacket reads one binary packet (RFC 4253 6). It returns the number of bytes consumed. Zero means that more bytes
+// are needed, or that the packet is invalid and has ended the side.
 func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int {
 	side, t := &p.dirs[dir], p.tx
-	if side.lines.Pending() { // the end of an identification that was too long
+	if side.lines.Pending() { // discard the remainder of an identification line that was too long
 		_, length := side.lines.Next(b, bannerBytesMax)
 		return length
 	}
@@ -160,6 +163,7 @@ func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int 
 	// Mark the whole packet, its header and its data as frames, which rules can inspect by these names.
 	c.Frames.Record("record.pdu", "record.hdr", "record.data", b, packetHeaderBytes, size)
 	switch {
+	// Everything that this side sends after NEWKEYS is encrypted.
 	case messageNumber == msgNewKeys:
 		if len(b) < size {
 			return 0
@@ -182,6 +186,7 @@ func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int 
 		t.Touch(dir)
 		return size
 	}
+	// This is the side's first KEXINIT. Its payload lies between the header and the padding.
 	if size-padding < packetHeaderBytes || !t.Offer[dir].parse(b[packetHeaderBytes:size-padding], int(dir)) {
 		t.Anomaly("invalid_record")
 		c.Malformed++
@@ -218,6 +223,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 			side.bytesToSkip = max(0, size-len(rest))
 		}
 	}
+	// Parsing continues only if the whole gap lies within bytes that are skipped anyway.
 	if int64(side.bytesToSkip) >= n {
 		side.bytesToSkip -= int(n)
 		return proto.Continue
@@ -234,7 +240,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, rest []byte) {
 	side := &p.dirs[dir]
 	if p.tx != nil && !side.identified && !side.done && len(rest) > 4 && string(rest[:4]) == "SSH-" {
-		if !p.tx.Ident[dir].parse(rest) { // without its line end
+		if !p.tx.Ident[dir].parse(rest) { // the stream ended before the identification's line break
 			p.tx.Anomaly("invalid_banner")
 		}
 		p.tx.advance(dir, BannerDone)
@@ -242,7 +248,7 @@ func (p *Parser) End(_ *proto.Context, dir flow.Direction, rest []byte) {
 	p.endSide(dir)
 }
 
-// advance moves a side forward and marks it for inspection.
+// advance raises a side's progress to the given stage, such as BannerDone, and marks the side for inspection.
 func (t *Transaction) advance(dir flow.Direction, to int) {
 	t.progress[dir] = max(t.progress[dir], to)
 	t.Touch(dir)
