@@ -17,9 +17,9 @@ const (
 	optEncrypt  = 38
 	optEnviron  = 39
 
-	subMax     = 1024
-	environMax = 16
-	valueMax   = 256
+	subnegotiationBytesMax = 1024
+	variablesMax           = 16
+	valueMax               = 256
 
 	encryptStart = 3
 )
@@ -39,7 +39,7 @@ const (
 type commandFilter struct {
 	state decodeState
 	sub   []byte
-	// onSubnegotiation is called for each subnegotiation, and onTooLong for one that exceeds subMax.
+	// onSubnegotiation is called for each subnegotiation, and onTooLong for one that exceeds subnegotiationBytesMax.
 	onSubnegotiation func(option byte, b []byte)
 	onTooLong        func()
 }
@@ -95,7 +95,7 @@ func (f *commandFilter) appendText(dst, b []byte) []byte {
 
 // add adds a byte to the subnegotiation.
 func (f *commandFilter) add(c byte) {
-	if len(f.sub) < subMax {
+	if len(f.sub) < subnegotiationBytesMax {
 		f.sub = append(f.sub, c)
 		return
 	}
@@ -114,27 +114,27 @@ func parseEnviron(b []byte) []Variable {
 		return nil
 	}
 	var list []Variable
-	var to *[]byte // the name or value that is being read
+	var field *[]byte // the name or value that is being read
 	b = b[1:]
 	for i := 0; i < len(b); i++ {
 		switch c := b[i]; c {
 		case codeVAR, codeUSERVAR:
-			if len(list) == environMax {
+			if len(list) == variablesMax {
 				return list
 			}
 			list = append(list, Variable{})
-			to = &list[len(list)-1].Name
+			field = &list[len(list)-1].Name
 		case codeVALUE:
 			if len(list) > 0 {
-				to = &list[len(list)-1].Value
+				field = &list[len(list)-1].Value
 			}
 		default:
 			if c == codeESC && i+1 < len(b) { // the next byte is literal
 				i++
 				c = b[i]
 			}
-			if to != nil && len(*to) < valueMax {
-				*to = append(*to, c)
+			if field != nil && len(*field) < valueMax {
+				*field = append(*field, c)
 			}
 		}
 	}

@@ -16,23 +16,23 @@ const (
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	c         *proto.Context
-	filters   [2]commandFilter
-	buf       []byte
-	tx        *Transaction // the transaction that receives output
-	typed     []byte       // the line so far
-	truncated bool
-	prompt    []byte // the server's line when typing began
-	typing    bool
+	ctx           *proto.Context
+	filters       [2]commandFilter
+	text          []byte
+	tx            *Transaction // the transaction that receives output
+	typed         []byte       // the line so far
+	lineTruncated bool
+	prompt        []byte // the server's line when typing began
+	typing        bool
 	// escape is the state within an escape sequence from the client, such as a cursor key sends.
-	escape     int
-	serverLine []byte // the server's unfinished line
-	afterCR    bool   // the client's last byte was CR
-	user       []byte
-	terminal   []byte
-	environ    []Variable
-	tooLong    bool
-	encrypted  bool
+	escape                int
+	serverLine            []byte // the server's unfinished line
+	afterCR               bool   // the client's last byte was CR
+	user                  []byte
+	terminal              []byte
+	environ               []Variable
+	subnegotiationTooLong bool
+	encrypted             bool
 }
 
 // These are the values of Parser.escape. The bytes of an escape sequence are not part of the typed line.
@@ -48,7 +48,7 @@ var _ proto.Parser = (*Parser)(nil)
 func New(bool) proto.Parser {
 	p := &Parser{}
 	for dir := range p.filters {
-		p.filters[dir].onTooLong = func() { p.tooLong = true }
+		p.filters[dir].onTooLong = func() { p.subnegotiationTooLong = true }
 	}
 	p.filters[flow.ToClient].onSubnegotiation = func(option byte, b []byte) {
 		if option == optEncrypt && len(b) > 0 && b[0] == encryptStart {
@@ -75,7 +75,7 @@ func New(bool) proto.Parser {
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	// A negotiation is IAC with WILL, WONT, DO or DONT and a plausible option number, or the start of a subnegotiation.
-	negotiates := func(b []byte) bool {
+	isNegotiation := func(b []byte) bool {
 		const maxPlausibleOption = 50
 		if len(b) < 3 || b[0] != iac {
 			return false
@@ -89,13 +89,13 @@ func Recognise(p *proto.Probe) proto.Match {
 		switch {
 		case len(b) < negotiationBytes:
 			return proto.Maybe
-		case !negotiates(b):
+		case !isNegotiation(b):
 			return proto.No
 		case p.Port(23):
 			return proto.Yes
 		case len(b) < 2*negotiationBytes:
 			return proto.Maybe // wait for the second negotiation
-		case b[1] != sb && negotiates(b[negotiationBytes:]):
+		case b[1] != sb && isNegotiation(b[negotiationBytes:]):
 			return proto.Yes
 		}
 		return proto.No
@@ -124,21 +124,21 @@ var Frames = []string{"pdu", "ctl", "data"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	p.c = c
+	p.ctx = c
 	if c.Frames == nil {
-		p.buf = p.filters[dir].appendText(p.buf[:0], b)
+		p.text = p.filters[dir].appendText(p.text[:0], b)
 	} else {
-		p.buf = p.filters[dir].appendFramedText(c.Frames, p.buf[:0], b)
+		p.text = p.filters[dir].appendFramedText(c.Frames, p.text[:0], b)
 	}
 	if dir == flow.ToClient {
-		p.handleOutput(p.buf)
+		p.handleOutput(p.text)
 	} else {
-		for _, k := range p.buf {
+		for _, k := range p.text {
 			p.handleKey(k)
 		}
 	}
-	if p.tooLong {
-		p.tooLong = false
+	if p.subnegotiationTooLong {
+		p.subnegotiationTooLong = false
 		c.Malformed++
 		p.currentTx().Anomaly("subnegotiation_too_long")
 		p.tx.Touch(dir)
@@ -178,7 +178,7 @@ func (p *Parser) currentTx() *Transaction {
 	if p.tx == nil {
 		p.tx = &Transaction{Kind: Banner}
 		p.tx.progress[flow.ToServer] = Done
-		p.c.Begin(p.tx)
+		p.ctx.Begin(p.tx)
 	}
 	return p.tx
 }
@@ -242,7 +242,7 @@ func (p *Parser) handleKey(k byte) {
 		if len(p.typed) < lineBytesMax {
 			p.typed = append(p.typed, k)
 		} else {
-			p.truncated = true
+			p.lineTruncated = true
 		}
 	}
 }
@@ -252,12 +252,12 @@ func (p *Parser) finishLine() {
 	if !p.typing {
 		p.prompt = append(p.prompt[:0], p.serverLine...)
 	}
-	t := &Transaction{Kind: kindOf(p.prompt), Terminal: p.terminal, Environ: p.environ, Cut: p.truncated}
+	t := &Transaction{Kind: kindOf(p.prompt), Terminal: p.terminal, Environ: p.environ, Cut: p.lineTruncated}
 	t.Line, _ = line.Clip(p.typed, lineBytesMax)
 	t.Prompt, _ = line.Clip(p.prompt, promptBytesMax)
 	p.typed = p.typed[:0]
 	p.typing = false
-	p.truncated = false
+	p.lineTruncated = false
 	p.serverLine = p.serverLine[:0]
 	if t.Kind == User {
 		p.user = t.Line
@@ -265,8 +265,8 @@ func (p *Parser) finishLine() {
 	t.User = p.user
 	p.finishOutput()
 	p.tx = t
-	p.c.Begin(t)
-	p.c.Flush[flow.ToServer] = true
+	p.ctx.Begin(t)
+	p.ctx.Flush[flow.ToServer] = true
 	t.advance(flow.ToServer, Done)
 }
 
@@ -299,7 +299,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) pr
 	p.filters[dir].state = inText
 	if dir == flow.ToServer {
 		p.escape = escapeNone
-		p.truncated = true
+		p.lineTruncated = true
 	} else {
 		p.serverLine = p.serverLine[:0]
 	}
@@ -308,7 +308,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) pr
 
 // End implements proto.Parser.
 func (p *Parser) End(c *proto.Context, dir flow.Direction, _ []byte) {
-	p.c = c
+	p.ctx = c
 	if dir == flow.ToServer {
 		if len(p.typed) > 0 {
 			p.finishLine()
