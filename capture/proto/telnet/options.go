@@ -141,7 +141,8 @@ func parseEnviron(b []byte) []Variable {
 	return list
 }
 
-// parseTerminalType parses an IS message of RFC 1091.
+// parseTerminalType returns the terminal's name from an IS message of RFC 1091, whose first byte is 0. It returns nil
+// for any other message.
 func parseTerminalType(b []byte) []byte {
 	if len(b) < 2 || b[0] != 0 {
 		return nil

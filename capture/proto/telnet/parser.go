@@ -15,6 +15,9 @@ const (
 )
 
 // Parser reads one flow. It implements proto.Parser.
+//
+// Each line that the user types becomes a transaction, together with the server's output in reply. The output before
+// the first line forms a banner transaction. filters, one per direction, strip the Telnet commands and leave the text.
 type Parser struct {
 	ctx           *proto.Context
 	filters       [2]commandFilter
@@ -44,7 +47,7 @@ const (
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser. Its argument, which says whether the flow consists of datagrams, is ignored.
 func New(bool) proto.Parser {
 	p := &Parser{}
 	for dir := range p.filters {
@@ -119,7 +122,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.Maybe
 }
 
-// Frames lists the names of the frames that the parser marks. It is read-only.
+// Frames lists the names of the frames that the parser marks. A frame is a named range of the stream that rules can
+// inspect. "ctl" is a Telnet command, "data" is a line of text, and "pdu" is either. The list is read-only.
 var Frames = []string{"pdu", "ctl", "data"}
 
 // Data implements proto.Parser.
@@ -143,6 +147,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.currentTx().Anomaly("subnegotiation_too_long")
 		p.tx.Touch(dir)
 	}
+	// Once the session is encrypted, nothing more can be parsed.
 	if p.encrypted {
 		p.finishOutput()
 		return len(b), proto.Stop
@@ -158,13 +163,16 @@ func (f *commandFilter) appendFramedText(frames *proto.Framer, dst, b []byte) []
 		if f.state != inText || c == iac {
 			name = "ctl"
 		}
+		// A command begins, which ends any open frame of text.
 		if f.state == inText && c == iac {
 			frames.Close("pdu", b, i)
 			frames.Close("data", b, i)
 		}
+		// Every byte belongs to a "pdu" frame and to a frame of its own sort.
 		frames.Open("pdu", b, i)
 		frames.Open(name, b, i)
 		dst = f.appendText(dst, b[i:i+1])
+		// Close both frames if this byte has completed a command or a line.
 		if f.state == inText && (name == "ctl" || c == '\n') {
 			frames.Close("pdu", b, i+1)
 			frames.Close(name, b, i+1)
@@ -227,9 +235,10 @@ func (p *Parser) handleKey(k byte) {
 		}
 	case k == 0x1b: // ESC
 		p.escape = escapeAfterESC
-	case followsCR && (k == '\n' || k == 0): // belongs to the CR
+	case followsCR && (k == '\n' || k == 0): // ignore the second byte of CR LF or CR NUL
 	case k == '\r' || k == '\n':
 		p.finishLine()
+	// DEL and backspace erase the last byte.
 	case k == 0x7f || k == '\b':
 		p.typed = p.typed[:max(len(p.typed)-1, 0)]
 	case k == 0x15 || k == 0x03: // ^U and ^C discard the line.
@@ -247,7 +256,8 @@ func (p *Parser) handleKey(k byte) {
 	}
 }
 
-// finishLine ends a line.
+// finishLine turns the typed line into a new transaction, which also receives the output that follows. The output of
+// the previous transaction ends here.
 func (p *Parser) finishLine() {
 	if !p.typing {
 		p.prompt = append(p.prompt[:0], p.serverLine...)
@@ -266,6 +276,7 @@ func (p *Parser) finishLine() {
 	p.finishOutput()
 	p.tx = t
 	p.ctx.Begin(t)
+	// Have the client's stream inspected now that a line is complete.
 	p.ctx.Flush[flow.ToServer] = true
 	t.advance(flow.ToServer, Done)
 }
