@@ -29,8 +29,8 @@ const (
 )
 
 const (
-	textMax    = 512
-	optionsMax = 16
+	maxTextBytes = 512
+	optionsMax   = 16
 )
 
 // Option is one option of a request.
@@ -117,7 +117,7 @@ func (t *Transaction) parseRequest(b []byte) bool {
 		}
 		t.Options = append(t.Options, Option{bytes.Clone(name), bytes.Clone(value)})
 	}
-	t.File, _ = wire.Keep(file, textMax)
+	t.File, _ = wire.Keep(file, maxTextBytes)
 	t.Mode = bytes.ToLower(mode)
 	return true
 }
@@ -127,7 +127,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	// Accept a datagram of plausible size that is a valid read or write request. If it travels toward the supposed
 	// client, the flow's direction is reversed.
 	const minRequestBytes = 9 // the opcode, a one-letter file name and the mode "mail", with their NULs
-	if !p.Datagram || len(p.Data) < minRequestBytes || len(p.Data) > 2*textMax {
+	if !p.Datagram || len(p.Data) < minRequestBytes || len(p.Data) > 2*maxTextBytes {
 		return proto.No
 	}
 	if op := binary.BigEndian.Uint16(p.Data); op != OpRead && op != OpWrite {
@@ -188,7 +188,7 @@ func (p *Parser) handleTransferPacket(dir flow.Direction, op uint16, b []byte) {
 	case OpError:
 		r := wire.NewReader(b[2:])
 		t.Failed, t.ErrorCode = true, r.BE16()
-		t.ErrorMessage, _ = wire.Keep(bytes.TrimRight(r.Rest(), "\x00"), textMax)
+		t.ErrorMessage, _ = wire.Keep(bytes.TrimRight(r.Rest(), "\x00"), maxTextBytes)
 		p.finish()
 	}
 	t.Touch(dir)
