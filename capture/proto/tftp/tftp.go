@@ -24,7 +24,7 @@ const (
 // Progress of one side.
 const (
 	NotStarted = iota
-	Begun      // of the server's side: it has answered
+	Begun      // only for the server's side: it has sent a reply
 	Done
 )
 
@@ -95,10 +95,12 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-// parseRequest parses a request, and reports whether it is valid up to its last byte.
+// parseRequest parses a read or write request, and reports whether it is valid. Options after the first optionsMax are
+// neither checked nor kept.
 func (t *Transaction) parseRequest(b []byte) bool {
 	r := wire.NewReader(b)
 	t.Op = r.BE16()
+	// Text reads a NUL-terminated string. Short reports whether a read went past the end of the packet.
 	file, mode := r.Text(), r.Text()
 	isRequest := t.Op == OpRead || t.Op == OpWrite
 	if !isRequest || r.Short() || len(file) == 0 {
@@ -117,6 +119,7 @@ func (t *Transaction) parseRequest(b []byte) bool {
 		}
 		t.Options = append(t.Options, Option{bytes.Clone(name), bytes.Clone(value)})
 	}
+	// Keep returns a copy of at most maxTextBytes bytes.
 	t.File, _ = wire.Keep(file, maxTextBytes)
 	t.Mode = bytes.ToLower(mode)
 	return true
@@ -148,7 +151,7 @@ type Parser struct{ current *Transaction }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser for one flow. The argument says whether the flow consists of datagrams, and is ignored.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Data implements proto.Parser.
@@ -167,6 +170,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.finish()
 		c.Begin(t)
 		p.current = t
+		// Touch records that a side has advanced, so that the transaction is inspected.
 		t.Touch(flow.ToServer)
 	case OpData, OpAck, OpError, OpOptions:
 		p.handleTransferPacket(dir, op, b)
