@@ -49,22 +49,22 @@ func cutElement(b []byte) (e element, rest []byte, ok bool) {
 	if len(b) < 2 || b[0]&0x1f == 0x1f {
 		return e, nil, false
 	}
-	n, at := int(b[1]), 2
-	if n >= 0x80 {
-		size := n & 0x7f
-		if size == 0 || size > 4 || len(b) < 2+size {
+	length, bodyStart := int(b[1]), 2
+	if length >= 0x80 {
+		lengthBytes := length & 0x7f
+		if lengthBytes == 0 || lengthBytes > 4 || len(b) < 2+lengthBytes {
 			return e, nil, false
 		}
-		n = 0
-		for _, c := range b[2 : 2+size] {
-			n = n<<8 | int(c)
+		length = 0
+		for _, c := range b[2 : 2+lengthBytes] {
+			length = length<<8 | int(c)
 		}
-		at = 2 + size
+		bodyStart = 2 + lengthBytes
 	}
-	if n < 0 || n > len(b)-at {
+	if length < 0 || length > len(b)-bodyStart {
 		return e, nil, false
 	}
-	return element{tag: b[0], body: b[at : at+n]}, b[at+n:], true
+	return element{tag: b[0], body: b[bodyStart : bodyStart+length]}, b[bodyStart+length:], true
 }
 
 // DER tags.
@@ -84,15 +84,15 @@ const (
 func (c *Certificate) parse() {
 	sum := sha1.Sum(c.DER)
 	c.Fingerprint = colonHex(sum[:], false /* upper */)
-	var e element
-	b, ok := c.DER, true
+	var current element
+	unread, ok := c.DER, true
 	// readNext reads the next element of b into e.
 	readNext := func() bool {
-		if len(b) == 0 {
+		if len(unread) == 0 {
 			c.anomalies = append(c.anomalies, "certificate_missing_element", "invalid_certificate")
 			return false
 		}
-		e, b, ok = cutElement(b)
+		current, unread, ok = cutElement(unread)
 		if !ok {
 			c.anomalies = append(c.anomalies, "certificate_invalid_length", "invalid_certificate")
 		}
@@ -102,51 +102,51 @@ func (c *Certificate) parse() {
 	// same.
 	readSequence := func() bool {
 		ok := readNext()
-		c.expect(!ok || e.tag == tagSequence, "certificate_invalid_der")
+		c.expect(!ok || current.tag == tagSequence, "certificate_invalid_der")
 		return ok
 	}
 	if !readNext() {
 		return
 	}
-	if e.tag != tagSequence {
+	if current.tag != tagSequence {
 		c.anomalies = append(c.anomalies, "certificate_unknown_element", "certificate_invalid_der")
 		return
 	}
-	b = e.body // enter the Certificate
+	unread = current.body // enter the Certificate
 	if !readNext() {
 		return
 	}
-	b = e.body // enter the TBSCertificate
+	unread = current.body // enter the TBSCertificate
 	if !readNext() {
 		return
 	}
-	if e.tag == tagVersion {
-		version, _, _ := cutElement(e.body)
+	if current.tag == tagVersion {
+		version, _, _ := cutElement(current.body)
 		c.expect(version.tag == tagInteger, "certificate_invalid_version")
 		if !readNext() {
 			return
 		}
 	}
-	if e.tag != tagInteger {
+	if current.tag != tagInteger {
 		c.anomalies = append(c.anomalies, "certificate_unknown_element", "certificate_invalid_serial")
 		return
 	}
 	// The serial number is written in upper case, unlike the fingerprint.
-	c.Serial = colonHex(e.body, true)
+	c.Serial = colonHex(current.body, true)
 	if !readSequence() {
 		return
 	}
-	if id, _, ok := cutElement(e.body); ok && id.tag == tagOID {
+	if id, _, ok := cutElement(current.body); ok && id.tag == tagOID {
 		c.Signature = formatOID(id.body)
 	}
 	if !readSequence() {
 		return
 	}
-	c.Issuer = distinguishedName(e.body)
+	c.Issuer = distinguishedName(current.body)
 	if !readSequence() {
 		return
 	}
-	if from, rest, ok := cutElement(e.body); ok {
+	if from, rest, ok := cutElement(current.body); ok {
 		c.NotBefore = derTime(from)
 		if to, _, ok := cutElement(rest); ok {
 			c.NotAfter = derTime(to)
@@ -156,15 +156,15 @@ func (c *Certificate) parse() {
 	if !readSequence() {
 		return
 	}
-	c.Subject = distinguishedName(e.body)
+	c.Subject = distinguishedName(current.body)
 	if !readSequence() {
 		return
 	}
 	// The curve is named in the algorithm identifier, at the start of the public key.
-	c.SM2 = bytes.Contains(e.body[:min(len(e.body), 32)], []byte(oidSM2Curve))
-	for len(b) > 0 && readNext() {
-		if e.tag == tagExtensions {
-			c.parseExtensions(e.body)
+	c.SM2 = bytes.Contains(current.body[:min(len(current.body), 32)], []byte(oidSM2Curve))
+	for len(unread) > 0 && readNext() {
+		if current.tag == tagExtensions {
+			c.parseExtensions(current.body)
 		}
 	}
 }
@@ -201,19 +201,19 @@ func (c *Certificate) parseExtensions(b []byte) {
 			continue
 		}
 		for len(rest) > 0 {
-			var v element
-			v, rest, ok = cutElement(rest)
+			var field element
+			field, rest, ok = cutElement(rest)
 			if !ok {
 				return
 			}
 			// The extension's value is an OCTET STRING. Skip the optional critical flag before it.
-			if v.tag != tagOctetString {
+			if field.tag != tagOctetString {
 				continue
 			}
 			if isAltNames {
-				c.parseAltNames(v.body)
+				c.parseAltNames(field.body)
 			} else {
-				c.parseKeyUsage(v.body)
+				c.parseKeyUsage(field.body)
 			}
 		}
 	}
@@ -263,7 +263,7 @@ func distinguishedName(b []byte) string {
 			break
 		}
 		b = rest
-		for attrs, first := set.body, true; len(attrs) > 0; first = false {
+		for attrs, firstInSet := set.body, true; len(attrs) > 0; firstInSet = false {
 			var attr element
 			attr, attrs, ok = cutElement(attrs)
 			if !ok {
@@ -275,7 +275,7 @@ func distinguishedName(b []byte) string {
 			}
 			v, _, _ := cutElement(value)
 			if s.Len() > 0 {
-				if first {
+				if firstInSet {
 					s.WriteString(", ")
 				} else {
 					s.WriteString(" + ")

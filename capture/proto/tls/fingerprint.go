@@ -11,7 +11,7 @@ import (
 // isGREASE reports whether v is one of the reserved values that clients insert (RFC 8701).
 func isGREASE(v uint16) bool { return v&0x0f0f == 0x0a0a && v>>8 == v&0xff }
 
-func joinDecimal(dst []byte, list []uint16) []byte {
+func appendDecimalList(dst []byte, list []uint16) []byte {
 	first := true
 	for _, v := range list {
 		if isGREASE(v) {
@@ -38,11 +38,11 @@ func (h *ClientHello) fingerprint() {
 	b := make([]byte, 0, 512)
 	b = strconv.AppendUint(b, uint64(h.LegacyVersion), 10)
 	b = append(b, ',')
-	b = joinDecimal(b, h.Ciphers)
+	b = appendDecimalList(b, h.Ciphers)
 	b = append(b, ',')
-	b = joinDecimal(b, h.Extensions)
+	b = appendDecimalList(b, h.Extensions)
 	b = append(b, ',')
-	b = joinDecimal(b, h.Groups)
+	b = appendDecimalList(b, h.Groups)
 	b = append(b, ',')
 	for i, f := range h.PointFormats {
 		if i > 0 {
@@ -90,26 +90,26 @@ func (h *ClientHello) ja4(b []byte) string {
 	} else {
 		b = append(b, 'i')
 	}
-	b = twoDigits(b, len(ciphers))
-	b = twoDigits(b, len(extensions))
-	b = h.ja4ALPN(b)
+	b = appendTwoDigits(b, len(ciphers))
+	b = appendTwoDigits(b, len(extensions))
+	b = h.appendJA4ALPN(b)
 	b = append(b, '_')
 	slices.Sort(ciphers)
-	b = shortHash(b, hexList(scratch[:0], ciphers))
+	b = appendShortHash(b, appendHexList(scratch[:0], ciphers))
 	b = append(b, '_')
-	listed := extensions[:0]
+	hashedExtensions := extensions[:0]
 	for _, e := range extensions {
 		if e != extServerName && e != extALPN {
-			listed = append(listed, e)
+			hashedExtensions = append(hashedExtensions, e)
 		}
 	}
-	slices.Sort(listed)
-	text := hexList(scratch[:0], listed)
-	if sig := appendNonGREASE(lists[2][:0], h.SigAlgs); len(sig) > 0 && len(text) > 0 {
+	slices.Sort(hashedExtensions)
+	text := appendHexList(scratch[:0], hashedExtensions)
+	if sigAlgs := appendNonGREASE(lists[2][:0], h.SigAlgs); len(sigAlgs) > 0 && len(text) > 0 {
 		text = append(text, '_')
-		text = hexList(text, sig)
+		text = appendHexList(text, sigAlgs)
 	}
-	return string(shortHash(b, text))
+	return string(appendShortHash(b, text))
 }
 
 func appendNonGREASE(out, list []uint16) []uint16 {
@@ -139,14 +139,14 @@ func ja4Version(v uint16) string {
 	return "00"
 }
 
-func twoDigits(b []byte, n int) []byte {
+func appendTwoDigits(b []byte, n int) []byte {
 	n = min(n, 99)
 	return append(b, byte('0'+n/10), byte('0'+n%10))
 }
 
-// ja4ALPN appends the first and last character of the first protocol, or of its hexadecimal form if either is not an
+// appendJA4ALPN appends the first and last character of the first protocol, or of its hexadecimal form if either is not an
 // ASCII letter or digit.
-func (h *ClientHello) ja4ALPN(b []byte) []byte {
+func (h *ClientHello) appendJA4ALPN(b []byte) []byte {
 	if len(h.ALPN) == 0 || len(h.ALPN[0]) == 0 {
 		return append(b, "00"...)
 	}
@@ -164,7 +164,7 @@ func isAlnum(c byte) bool {
 	return c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
 }
 
-func hexList(b []byte, list []uint16) []byte {
+func appendHexList(b []byte, list []uint16) []byte {
 	for i, v := range list {
 		if i > 0 {
 			b = append(b, ',')
@@ -174,8 +174,8 @@ func hexList(b []byte, list []uint16) []byte {
 	return b
 }
 
-// shortHash appends the first 12 hexadecimal digits of the SHA-256 of text, or 12 zeros if text is empty.
-func shortHash(dst, text []byte) []byte {
+// appendShortHash appends the first 12 hexadecimal digits of the SHA-256 of text, or 12 zeros if text is empty.
+func appendShortHash(dst, text []byte) []byte {
 	if len(text) == 0 {
 		return append(dst, "000000000000"...)
 	}

@@ -243,8 +243,8 @@ func (p *Parser) parseSSL2Hello(c *proto.Context, dir flow.Direction, b []byte) 
 	h.Seen = true
 	h.LegacyVersion = binary.BigEndian.Uint16(b[3:])
 	p.tx.Version = h.LegacyVersion
-	size := int(binary.BigEndian.Uint16(b[5:]))
-	for specs := b[11:min(11+size, 2+n)]; len(specs) >= 3 && len(h.Ciphers) < ciphersMax; specs = specs[3:] {
+	cipherListBytes := int(binary.BigEndian.Uint16(b[5:]))
+	for specs := b[11:min(11+cipherListBytes, 2+n)]; len(specs) >= 3 && len(h.Ciphers) < ciphersMax; specs = specs[3:] {
 		if specs[0] == 0 { // a suite of SSL 3.0 or newer
 			h.Ciphers = append(h.Ciphers, binary.BigEndian.Uint16(specs[1:]))
 		}

@@ -39,12 +39,12 @@ const (
 
 // directionState is the parser's state for one direction.
 type directionState struct {
-	message          []byte // a handshake message that continues in the next record
-	skip             int    // bytes of an encrypted record still to come
+	partialMessage   []byte // a handshake message that continues in the next record
+	skipBytes        int    // bytes of an encrypted record still to come
 	pendingHeartbeat int    // size of this side's unanswered encrypted heartbeat
 	encrypted        bool
-	// lost is set after a gap, until data begins with a valid record header.
-	lost      bool
+	// outOfSync is set after a gap, until data begins with a valid record header.
+	outOfSync bool
 	sawRecord bool // the first record was read
 	midRecord bool // a record has arrived only in part
 }
@@ -96,9 +96,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	side.midRecord = false
 	consumed, verdict := 0, proto.Continue
 	for consumed < len(b) && !side.midRecord {
-		if side.skip > 0 {
-			n := min(side.skip, len(b)-consumed)
-			side.skip -= n
+		if side.skipBytes > 0 {
+			n := min(side.skipBytes, len(b)-consumed)
+			side.skipBytes -= n
 			consumed += n
 			continue
 		}
@@ -133,20 +133,20 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 	}
 	kind := b[0]
 	version := binary.BigEndian.Uint16(b[1:])
-	n := int(binary.BigEndian.Uint16(b[3:]))
-	malformed := kind < recordCCS || kind > recordHeartbeat || !p.isValidVersion(version) || n > recordBytesMax
-	if side.lost {
+	contentLen := int(binary.BigEndian.Uint16(b[3:]))
+	malformed := kind < recordCCS || kind > recordHeartbeat || !p.isValidVersion(version) || contentLen > recordBytesMax
+	if side.outOfSync {
 		if malformed {
 			return len(b), proto.Continue
 		}
-		side.lost = false
+		side.outOfSync = false
 	}
 	switch {
 	case kind < recordCCS || kind > recordHeartbeat:
 		p.tx.Anomaly("invalid_record_type")
 	case !p.isValidVersion(version), version>>8 == 3 && version&0xff > 4: // the newest version is 3.4, TLS 1.3
 		p.tx.Anomaly("invalid_record_version")
-	case n > recordBytesMax:
+	case contentLen > recordBytesMax:
 		p.tx.Anomaly("invalid_record_length")
 	}
 	if malformed {
@@ -156,33 +156,33 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 		return 0, proto.Fail
 	}
 	side.sawRecord = true
-	markFrames(c.Frames, b, n)
+	markFrames(c.Frames, b, contentLen)
 	if kind == recordData || side.encrypted {
 		if kind == recordHeartbeat {
-			p.checkEncryptedHeartbeat(c, dir, n)
+			p.checkEncryptedHeartbeat(c, dir, contentLen)
 		}
-		side.skip = n
+		side.skipBytes = contentLen
 		p.sawAppData = p.sawAppData || kind == recordData
 		p.markEncrypted(dir)
 		return headerBytes, proto.Continue
 	}
-	if len(b) < headerBytes+n {
+	if len(b) < headerBytes+contentLen {
 		return 0, proto.Continue
 	}
 	if p.tx.Version == 0 {
 		p.tx.Version = version
 	}
-	body := b[headerBytes : headerBytes+n]
+	body := b[headerBytes : headerBytes+contentLen]
 	p.tx.Touch(flow.ToServer) // Touch has a side inspected again; rules of either direction may test Latest
 	p.tx.Touch(flow.ToClient)
 	switch kind {
 	case recordCCS:
 		p.markEncrypted(dir)
 	case recordAlert:
-		if n == 2 {
+		if contentLen == 2 {
 			p.tx.Alert = binary.BigEndian.Uint16(body)
 			p.tx.Touch(dir)
-		} else if n < 2 {
+		} else if contentLen < 2 {
 			p.tx.Anomaly("invalid_alert_message")
 		}
 	case recordHandshake:
@@ -190,7 +190,7 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 	case recordHeartbeat:
 		p.checkHeartbeat(dir, body)
 	}
-	return headerBytes + n, proto.Continue
+	return headerBytes + contentLen, proto.Continue
 }
 
 // markFrames marks the frames of the record at the start of b, which has n bytes of content.
@@ -207,20 +207,20 @@ func markFrames(frames *proto.Framer, b []byte, n int) {
 // parseHandshake parses the handshake messages of one record.
 func (p *Parser) parseHandshake(c *proto.Context, dir flow.Direction, b []byte) {
 	side := &p.dirs[dir]
-	if len(side.message) > 0 {
-		if len(side.message)+len(b) > messageBytesMax+recordBytesMax {
+	if len(side.partialMessage) > 0 {
+		if len(side.partialMessage)+len(b) > messageBytesMax+recordBytesMax {
 			p.tx.Anomaly("handshake_invalid_length")
-			side.message = nil
+			side.partialMessage = nil
 			return
 		}
-		side.message = append(side.message, b...)
-		b = side.message
+		side.partialMessage = append(side.partialMessage, b...)
+		b = side.partialMessage
 	}
 	for len(b) >= messageHeadBytes {
 		n := int(b[1])<<16 | int(b[2])<<8 | int(b[3])
 		if n > messageBytesMax {
 			p.tx.Anomaly("handshake_invalid_length")
-			side.message = nil
+			side.partialMessage = nil
 			return
 		}
 		if len(b) < messageHeadBytes+n {
@@ -230,10 +230,10 @@ func (p *Parser) parseHandshake(c *proto.Context, dir flow.Direction, b []byte) 
 		b = b[messageHeadBytes+n:]
 	}
 	if len(b) == 0 {
-		side.message = side.message[:0]
+		side.partialMessage = side.partialMessage[:0]
 		return
 	}
-	side.message = append(side.message[:0], b...)
+	side.partialMessage = append(side.partialMessage[:0], b...)
 }
 
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, kind byte, b []byte) {
@@ -336,7 +336,7 @@ func (p *Parser) markEncrypted(dir flow.Direction) {
 		return
 	}
 	side.encrypted = true
-	side.message = nil
+	side.partialMessage = nil
 	t := p.tx
 	t.Encrypted[dir] = true
 	// Up to TLS 1.2, a server that encrypts without having sent a certificate has resumed a session.
@@ -349,7 +349,7 @@ func (p *Parser) markEncrypted(dir flow.Direction) {
 
 func (p *Parser) flushAndRelease(c *proto.Context) {
 	c.Flush = [2]bool{true, true}
-	p.dirs[0].message, p.dirs[1].message = nil, nil
+	p.dirs[0].partialMessage, p.dirs[1].partialMessage = nil, nil
 }
 
 // endSide marks a side as complete, because nothing more of it will be parsed.
@@ -362,13 +362,13 @@ func (p *Parser) endSide(dir flow.Direction) {
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
 	side := &p.dirs[dir]
-	if int64(side.skip) >= n {
-		side.skip -= int(n)
+	if int64(side.skipBytes) >= n {
+		side.skipBytes -= int(n)
 		return proto.Continue
 	}
-	side.skip = 0
-	side.message = nil
-	side.lost = true
+	side.skipBytes = 0
+	side.partialMessage = nil
+	side.outOfSync = true
 	return proto.Continue
 }
 
