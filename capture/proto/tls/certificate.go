@@ -29,6 +29,7 @@ func parseChain(b []byte) []Certificate {
 		if chain == nil {
 			chain = make([]Certificate, 0, 3)
 		}
+		// Only the first certificates are parsed. The others are kept as raw bytes.
 		if len(chain) < maxParsedCertificates {
 			chain = append(chain, *parsedCertificate(der))
 		} else {
@@ -46,10 +47,12 @@ type element struct {
 
 // cutElement splits the first element from b. It supports only one-byte tags and definite lengths of up to four bytes.
 func cutElement(b []byte) (e element, rest []byte, ok bool) {
+	// If the low five bits of the first byte are all set, the tag continues in further bytes.
 	if len(b) < 2 || b[0]&0x1f == 0x1f {
 		return e, nil, false
 	}
 	length, bodyStart := int(b[1]), 2
+	// In the long form, the low seven bits give the number of length bytes that follow.
 	if length >= 0x80 {
 		lengthBytes := length & 0x7f
 		if lengthBytes == 0 || lengthBytes > 4 || len(b) < 2+lengthBytes {
@@ -86,7 +89,8 @@ func (c *Certificate) parse() {
 	c.Fingerprint = colonHex(sum[:], false /* upper */)
 	var current element
 	unread, ok := c.DER, true
-	// readNext reads the next element of b into e.
+	// readNext cuts the next element from unread and stores it in current. On failure it records anomalies and returns
+	// false.
 	readNext := func() bool {
 		if len(unread) == 0 {
 			c.anomalies = append(c.anomalies, "certificate_missing_element", "invalid_certificate")
@@ -136,6 +140,7 @@ func (c *Certificate) parse() {
 	if !readSequence() {
 		return
 	}
+	// The signature algorithm begins with its OID.
 	if id, _, ok := cutElement(current.body); ok && id.tag == tagOID {
 		c.Signature = formatOID(id.body)
 	}
@@ -146,6 +151,7 @@ func (c *Certificate) parse() {
 	if !readSequence() {
 		return
 	}
+	// The validity holds two times.
 	if from, rest, ok := cutElement(current.body); ok {
 		c.NotBefore = derTime(from)
 		if to, _, ok := cutElement(rest); ok {
@@ -160,7 +166,7 @@ func (c *Certificate) parse() {
 	if !readSequence() {
 		return
 	}
-	// The curve is named in the algorithm identifier, at the start of the public key.
+	// The subject public key info names the curve in its algorithm identifier, which is within its first 32 bytes.
 	c.SM2 = bytes.Contains(current.body[:min(len(current.body), 32)], []byte(oidSM2Curve))
 	for len(unread) > 0 && readNext() {
 		if current.tag == tagExtensions {
@@ -254,7 +260,9 @@ func (c *Certificate) parseAltNames(b []byte) {
 	c.expect(len(b) == 0, "too_many_subject_alternative_names")
 }
 
-// distinguishedName formats a name as "C=CN, O=…, CN=…", in the certificate's order.
+// distinguishedName formats a name as "C=CN, O=…, CN=…", in the certificate's order. A name is a list of sets of
+// attributes, and attributes of the same set are joined with " + ". It adds no further sets once the text has 4096
+// bytes.
 func distinguishedName(b []byte) string {
 	var s strings.Builder
 	for len(b) > 0 && s.Len() < 4096 {
@@ -333,12 +341,13 @@ func attributeName(oid []byte) string {
 	return formatOID(oid)
 }
 
-// formatOID returns a DER object identifier in dotted form. Its numbers are in base 128, and the first one holds two
-// components.
+// formatOID returns a DER object identifier in dotted form. Its numbers are in base 128, with the high bit set in every
+// byte but the last. The first number holds two components x and y, as 40*x + y.
 func formatOID(oid []byte) string {
 	var b []byte
 	n := uint64(0)
 	for _, c := range oid {
+		// Stop before the number overflows.
 		if n > 1<<56 {
 			break
 		}

@@ -70,6 +70,7 @@ func (t *Transaction) Event(e *event.Event) {
 	if t.Resumed {
 		e.Bool(event.TLSResumed, true)
 	}
+	// Chain is indexed by the direction in which the certificates were sent, so ToClient selects those of the server.
 	if chain := t.Chain[flow.ToClient]; len(chain) > 0 {
 		leaf := &chain[0]
 		e.Str(event.TLSServerSubject, leaf.Subject)
@@ -110,6 +111,7 @@ func (t *Transaction) AlertName() string {
 	if t.Alert == 0 {
 		return ""
 	}
+	// The low byte of Alert is the alert's description, and the high byte is its level.
 	if name, ok := alertNames[t.Alert&0xff]; ok {
 		return name
 	}
@@ -144,7 +146,8 @@ func (t *Transaction) addTLCPFields(e *event.Event) {
 	if t.Server.Seen {
 		e.Str(event.TLCPCipher, SuiteNameTLCP(t.Server.Cipher))
 	}
-	// These are the field names of the client's certificates, and then of the server's.
+	// sides holds the field names of the client's certificates, and then those of the server's. Like Chain, it is
+	// indexed by flow.Direction.
 	sides := [2]struct{ signSubject, signSerial, encryptSubject, encryptSerial, sm2 event.Name }{
 		{
 			signSubject:    event.TLCPClientSignSubject,

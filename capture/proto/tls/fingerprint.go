@@ -11,6 +11,7 @@ import (
 // isGREASE reports whether v is one of the reserved values that clients insert (RFC 8701).
 func isGREASE(v uint16) bool { return v&0x0f0f == 0x0a0a && v>>8 == v&0xff }
 
+// appendDecimalList appends the values of list in decimal, separated by dashes. It leaves out GREASE values.
 func appendDecimalList(dst []byte, list []uint16) []byte {
 	first := true
 	for _, v := range list {
@@ -33,7 +34,8 @@ func md5Hex(b []byte) string {
 	return string(text[:])
 }
 
-// fingerprint fills JA3 and JA4.
+// fingerprint fills in JA3 and JA4. JA3 has five comma-separated fields: the version, ciphers, extensions, groups and
+// point formats.
 func (h *ClientHello) fingerprint() {
 	b := make([]byte, 0, 512)
 	b = strconv.AppendUint(b, uint64(h.LegacyVersion), 10)
@@ -70,21 +72,27 @@ func (h *ServerHello) fingerprint() {
 	h.JA3S, h.JA3SHash = string(b), md5Hex(b)
 }
 
-// ja4 computes the fingerprint defined in https://github.com/FoxIO-LLC/ja4/blob/main/technical_details/JA4.md.
+// ja4 computes the fingerprint defined in https://github.com/FoxIO-LLC/ja4/blob/main/technical_details/JA4.md. b is an
+// empty buffer to build it in.
+//
+// The fingerprint has three parts, separated by underscores. The first is a readable summary of the hello. The second
+// is a hash of the sorted ciphers. The third is a hash of the sorted extensions and the signature algorithms.
 func (h *ClientHello) ja4(b []byte) string {
 	version := h.LegacyVersion
 	if len(h.Versions) > 0 {
 		version = slices.Max(h.Versions)
 	}
-	var lists [3][64]uint16 // stack space, enough for ordinary hellos
+	var lists [3][64]uint16 // stack space for the ciphers, extensions and signature algorithms of ordinary hellos
 	var scratch [512]byte
 	ciphers := appendNonGREASE(lists[0][:0], h.Ciphers)
 	extensions := appendNonGREASE(lists[1][:0], h.Extensions)
+	// The first letter is the transport: 'q' for QUIC, and by default 't' for TCP.
 	if h.transport == 0 {
 		h.transport = 't'
 	}
 	b = append(b, h.transport)
 	b = append(b, ja4Version(version)...)
+	// 'd' means that the client names a domain (SNI), and 'i' that it connects by IP address.
 	if slices.Contains(extensions, extServerName) {
 		b = append(b, 'd')
 	} else {
@@ -97,6 +105,7 @@ func (h *ClientHello) ja4(b []byte) string {
 	slices.Sort(ciphers)
 	b = appendShortHash(b, appendHexList(scratch[:0], ciphers))
 	b = append(b, '_')
+	// The hash leaves out the SNI and ALPN extensions, which the first part already covers.
 	hashedExtensions := extensions[:0]
 	for _, e := range extensions {
 		if e != extServerName && e != extALPN {
@@ -121,6 +130,8 @@ func appendNonGREASE(out, list []uint16) []uint16 {
 	return out
 }
 
+// ja4Version returns the JA4 code of a version: "10" to "13" for TLS 1.0 to 1.3, "s2" and "s3" for SSL, and otherwise
+// "00".
 func ja4Version(v uint16) string {
 	switch v {
 	case 0x0304:
@@ -144,8 +155,8 @@ func appendTwoDigits(b []byte, n int) []byte {
 	return append(b, byte('0'+n/10), byte('0'+n%10))
 }
 
-// appendJA4ALPN appends the first and last character of the first protocol, or of its hexadecimal form if either is not an
-// ASCII letter or digit.
+// appendJA4ALPN appends the first and the last character of the first ALPN protocol name. If either is not an ASCII
+// letter or digit, it appends the first and the last digit of the name in hexadecimal instead.
 func (h *ClientHello) appendJA4ALPN(b []byte) []byte {
 	if len(h.ALPN) == 0 || len(h.ALPN[0]) == 0 {
 		return append(b, "00"...)

@@ -148,12 +148,13 @@ func (h *ClientHello) addAnomaly(name string) {
 }
 
 func (h *ClientHello) parseExtension(kind uint16, b []byte) {
-	const maxListEntries = 64 // of protocols, and of versions
+	const maxListEntries = 64 // limits the ALPN protocols, and the supported versions, that are recorded
 	r := reader{b: b, ok: true}
 	switch kind {
 	case extServerName:
 		h.parseServerName(&r)
 	case extGroups:
+		// The limit for cipher suites also serves for groups and signature algorithms.
 		h.Groups = uint16List(r.bytes(r.u16()), ciphersMax)
 	case extPointFormats:
 		h.PointFormats = bytes.Clone(r.bytes(r.u8()))
@@ -211,7 +212,8 @@ func (h *ServerHello) parse(b []byte) bool {
 		}
 	}
 	parsed.fingerprint()
-	// A second ServerHello replaces the first only if its extensions differ.
+	// A connection has a second ServerHello after a HelloRetryRequest, which uses the same message format. The second
+	// one replaces the first only if its list of extensions differs.
 	if h.Seen && slices.Equal(h.Extensions, parsed.Extensions) {
 		return true
 	}
@@ -243,6 +245,7 @@ func (p *Parser) parseSSL2Hello(c *proto.Context, dir flow.Direction, b []byte) 
 	h.Seen = true
 	h.LegacyVersion = binary.BigEndian.Uint16(b[3:])
 	p.tx.Version = h.LegacyVersion
+	// Read the cipher list, but not beyond the end of the message.
 	cipherListBytes := int(binary.BigEndian.Uint16(b[5:]))
 	for specs := b[11:min(11+cipherListBytes, 2+n)]; len(specs) >= 3 && len(h.Ciphers) < ciphersMax; specs = specs[3:] {
 		if specs[0] == 0 { // a suite of SSL 3.0 or newer

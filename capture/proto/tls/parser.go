@@ -43,7 +43,8 @@ type directionState struct {
 	skipBytes        int    // bytes of an encrypted record still to come
 	pendingHeartbeat int    // size of this side's unanswered encrypted heartbeat
 	encrypted        bool
-	// outOfSync is set after a gap, until data begins with a valid record header.
+	// outOfSync is set after lost bytes have hidden the record boundaries. It is cleared when data begins with a valid
+	// record header.
 	outOfSync bool
 	sawRecord bool // the first record was read
 	midRecord bool // a record has arrived only in part
@@ -54,7 +55,7 @@ type Parser struct {
 	tx           *Transaction
 	dirs         [2]directionState
 	tlcp         bool
-	leakReported bool // see checkEncryptedHeartbeat
+	leakReported bool // an oversized encrypted heartbeat response was reported
 	sawAppData   bool // an application data record was seen
 }
 
@@ -78,7 +79,8 @@ func (p *Parser) isValidVersion(v uint16) bool {
 	return v>>8 == 3
 }
 
-// Frames lists the names of the frames that the parser marks. It is read-only.
+// Frames lists the names of the frames that the parser marks. A frame is a named range of the stream that rules can
+// inspect. The list is read-only.
 var Frames = []string{"pdu", "hdr", "data", "alert", "heartbeat", "ssl2.hdr", "ssl2.pdu"}
 
 // Data implements proto.Parser.
@@ -110,8 +112,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		if p.sawAppData && p.dirs[0].encrypted && p.dirs[1].encrypted {
 			p.flushAndRelease(c)
-			// Sealed means that the rest of the flow is encrypted, and need not be inspected. Parsing continues only if
-			// frames must be marked.
+			// Both sides are encrypted and application data has begun. The verdict Sealed says that the rest of the
+			// flow need not be inspected. Parsing continues only if frames must be marked.
 			verdict = proto.Sealed
 			if c.Frames == nil {
 				break
@@ -157,6 +159,7 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 	}
 	side.sawRecord = true
 	markFrames(c.Frames, b, contentLen)
+	// The content is encrypted, so consume only the header. Data skips the rest.
 	if kind == recordData || side.encrypted {
 		if kind == recordHeartbeat {
 			p.checkEncryptedHeartbeat(c, dir, contentLen)
@@ -173,7 +176,7 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 		p.tx.Version = version
 	}
 	body := b[headerBytes : headerBytes+contentLen]
-	p.tx.Touch(flow.ToServer) // Touch has a side inspected again; rules of either direction may test Latest
+	p.tx.Touch(flow.ToServer) // rules of either direction may test Latest, so have both sides inspected again
 	p.tx.Touch(flow.ToClient)
 	switch kind {
 	case recordCCS:
@@ -242,7 +245,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, kind byte, b
 	case msgClientHello:
 		t.Latest = ClientHelloStage
 		if t.Client.Seen || dir == flow.ToClient {
-			return // repeated after a HelloRetryRequest: the first one is the client's fingerprint
+			return // ignore a repeated or misdirected hello; the first is the client's fingerprint
 		}
 		if !t.Client.parse(b) {
 			t.Anomaly("invalid_handshake_message")
@@ -347,19 +350,22 @@ func (p *Parser) markEncrypted(dir flow.Direction) {
 	t.advance(dir, EncryptedPhase)
 }
 
+// flushAndRelease requests pattern matching of both raw streams, and frees the handshake buffers.
 func (p *Parser) flushAndRelease(c *proto.Context) {
 	c.Flush = [2]bool{true, true}
 	p.dirs[0].partialMessage, p.dirs[1].partialMessage = nil, nil
 }
 
-// endSide marks a side as complete, because nothing more of it will be parsed.
+// endSide marks a side as complete, because nothing more of it will be parsed. EncryptedPhase is the final progress
+// value, so it also stands for a side that ended without encryption.
 func (p *Parser) endSide(dir flow.Direction) {
 	if p.tx != nil && p.tx.progress[dir] != EncryptedPhase {
 		p.tx.advance(dir, EncryptedPhase)
 	}
 }
 
-// Gap implements proto.Parser.
+// Gap implements proto.Parser. n bytes were lost. That does no harm if they lie within an encrypted record that is
+// being skipped.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
 	side := &p.dirs[dir]
 	if int64(side.skipBytes) >= n {
