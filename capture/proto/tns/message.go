@@ -11,27 +11,27 @@ import (
 
 // Packet types.
 const (
-	typeConnect  = 1
-	typeAccept   = 2
-	typeRefuse   = 4
-	typeRedirect = 5
-	typeData     = 6
-	typeAbort    = 9
-	typeResend   = 11
-	typeMarker   = 12
-	typeLast     = 19
+	typeConnect       = 1
+	typeAccept        = 2
+	typeRefuse        = 4
+	typeRedirect      = 5
+	typeData          = 6
+	typeAbort         = 9
+	typeResend        = 11
+	typeMarker        = 12
+	highestPacketType = 19
 )
 
 const (
-	headerBytes  = 8
-	packetMax    = 64 << 10
-	largeVersion = 315 // lengths have four bytes from this version on
-	textMax      = 512
-	connectFixed = 26 // bytes that follow the header in the fixed part of a connect packet
+	headerBytes                  = 8
+	maxPacketBytes               = 64 << 10
+	firstVersionWith32BitLengths = 315 // lengths have four bytes from this version on
+	maxTextBytes                 = 512
+	connectFixedBytes            = 26 // bytes that follow the header in the fixed part of a connect packet
 
 	// minConnectBytes is the shortest connect packet that can be parsed. It includes the descriptor's length and
 	// offset. The last 6 bytes of the fixed part follow those fields, and are not read.
-	minConnectBytes = headerBytes + connectFixed - 6
+	minConnectBytes = headerBytes + connectFixedBytes - 6
 )
 
 // Message types and function codes of TTC (Two-Task Common), the protocol that Oracle carries in TNS data packets.
@@ -66,21 +66,21 @@ func descriptorValue(descriptor, name string) string {
 	if end < 0 {
 		end = len(rest)
 	}
-	return rest[:min(end, textMax)]
+	return rest[:min(end, maxTextBytes)]
 }
 
 // indexFold is strings.Index ignoring ASCII case. name must be in upper case.
-func indexFold(s, name string) int {
-	for at := 0; at+len(name) <= len(s); at++ {
+func indexFold(s, upper string) int {
+	for at := 0; at+len(upper) <= len(s); at++ {
 		k := 0
-		for k < len(name) {
-			isLowerCaseForm := name[k] >= 'A' && s[at+k] == name[k]|0x20
-			if s[at+k] != name[k] && !isLowerCaseForm {
+		for k < len(upper) {
+			isLowerCaseForm := upper[k] >= 'A' && s[at+k] == upper[k]|0x20
+			if s[at+k] != upper[k] && !isLowerCaseForm {
 				break
 			}
 			k++
 		}
-		if k == len(name) {
+		if k == len(upper) {
 			return at
 		}
 	}
@@ -261,7 +261,7 @@ func oraError(b []byte) (code string, text []byte) {
 			continue
 		}
 		end := at
-		for end < len(b) && isPrintable(b[end]) && b[end] != '\n' && end-at < textMax {
+		for end < len(b) && isPrintable(b[end]) && b[end] != '\n' && end-at < maxTextBytes {
 			end++
 		}
 		return string(b[at : at+codeBytes]), b[at:end]

@@ -60,7 +60,7 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser {
 	p := &Parser{}
-	p.frames = wire.Frames{Max: packetMax, Size: p.packetSize}
+	p.frames = wire.Frames{Max: maxPacketBytes, Size: p.packetSize}
 	return p
 }
 
@@ -75,7 +75,7 @@ func (p *Parser) packetSize(_ flow.Direction, b []byte) int64 {
 		n = int64(binary.BigEndian.Uint32(b))
 	}
 	const maxPlausibleBytes = 2 << 20
-	if n < headerBytes || n > maxPlausibleBytes || b[4] == 0 || b[4] > typeLast {
+	if n < headerBytes || n > maxPlausibleBytes || b[4] == 0 || b[4] > highestPacketType {
 		return -1
 	}
 	return n
@@ -99,9 +99,9 @@ func Recognise(p *proto.Probe) proto.Match {
 	minVersion := binary.BigEndian.Uint16(b[10:])
 	descriptorLen := int(binary.BigEndian.Uint16(b[24:]))
 	descriptorOffset := int(binary.BigEndian.Uint16(b[26:]))
-	plausibleLengths := packetLen >= headerBytes+connectFixed && descriptorLen <= 4096
+	plausibleLengths := packetLen >= headerBytes+connectFixedBytes && descriptorLen <= 4096
 	plausibleVersions := version >= 300 && version <= 340 && minVersion >= 200 && minVersion <= version
-	plausibleOffset := descriptorOffset >= connectFixed && descriptorOffset <= packetLen
+	plausibleOffset := descriptorOffset >= connectFixedBytes && descriptorOffset <= packetLen
 	if !plausibleLengths || !plausibleVersions || !plausibleOffset {
 		return proto.No
 	}
@@ -241,7 +241,7 @@ func (p *Parser) parseCall(c *proto.Context, b []byte) {
 	}
 	if text := findStatement(b); text != nil {
 		t := p.begin(c, "")
-		t.Text, _ = wire.Keep(text, packetMax)
+		t.Text, _ = wire.Keep(text, maxPacketBytes)
 		t.SetStatement(t.Text)
 	}
 }
@@ -270,7 +270,7 @@ func (p *Parser) parseServerPacket(b []byte) {
 	t := p.current
 	// An accept packet begins with the protocol version, which determines the size of later length fields.
 	if b[4] == typeAccept && len(b) >= headerBytes+2 {
-		p.wideLengths = binary.BigEndian.Uint16(b[headerBytes:]) >= largeVersion
+		p.wideLengths = binary.BigEndian.Uint16(b[headerBytes:]) >= firstVersionWith32BitLengths
 	}
 	if t == nil {
 		return
@@ -300,7 +300,7 @@ func (p *Parser) parseServerPacket(b []byte) {
 	case packetType == typeRedirect && t.isConnect:
 		t.Answering = true
 		address := b[min(len(b), headerBytes+2):] // after its length
-		t.Redirect = string(address[:min(len(address), textMax)])
+		t.Redirect = string(address[:min(len(address), maxTextBytes)])
 		t.Succeed()
 		p.finish()
 	case packetType == typeData && !t.isConnect && len(b) > headerBytes+2:
