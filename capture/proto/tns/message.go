@@ -25,7 +25,7 @@ const (
 const (
 	headerBytes                  = 8
 	maxPacketBytes               = 64 << 10
-	firstVersionWith32BitLengths = 315 // lengths have four bytes from this version on
+	firstVersionWith32BitLengths = 315 // protocol version from which packet lengths have four bytes
 	maxTextBytes                 = 512
 	connectFixedBytes            = 26 // bytes that follow the header in the fixed part of a connect packet
 
@@ -54,8 +54,9 @@ var verbs = []string{
 	"ROLLBACK", "LOCK", "EXPLAIN", "AUDIT", "COMMENT", "RENAME", "PURGE", "FLASHBACK", "SET ", "/*", "--", "(SELECT",
 }
 
-// descriptorValue returns the value of (NAME=value) in a descriptor, ignoring case. It returns "" if the name is absent
-// or its value is nested.
+// descriptorValue returns the value of (NAME=value) in a connect descriptor, the parenthesized text in which a client
+// names the service that it wants. It ignores case, and truncates the value to maxTextBytes. It returns "" if the name
+// is absent. If the value is itself in parentheses, the result is "" too.
 func descriptorValue(descriptor, name string) string {
 	at := indexFold(descriptor, "("+name+"=")
 	if at < 0 {
@@ -69,7 +70,7 @@ func descriptorValue(descriptor, name string) string {
 	return rest[:min(end, maxTextBytes)]
 }
 
-// indexFold is strings.Index ignoring ASCII case. name must be in upper case.
+// indexFold is strings.Index ignoring ASCII case. upper, the text to find, must be in upper case.
 func indexFold(s, upper string) int {
 	for at := 0; at+len(upper) <= len(s); at++ {
 		k := 0
@@ -87,7 +88,7 @@ func indexFold(s, upper string) int {
 	return -1
 }
 
-// formatVersion converts a VSNNUM to a dotted release number.
+// formatVersion converts a VSNNUM, Oracle's packed version number, to a dotted release number.
 func formatVersion(number string) string {
 	n, err := strconv.ParseUint(number, 10, 32)
 	if err != nil {
@@ -112,7 +113,8 @@ func findStatement(b []byte) []byte {
 		if !startsWithVerb(b[at:]) {
 			continue
 		}
-		// 0xfe introduces a string that is sent in chunks.
+		// The byte before the verb is a length. If 0xfe precedes that byte, the string is sent in chunks and the length
+		// is that of the first chunk.
 		const minStatementBytes, maxUnchunkedBytes = 4, 252
 		if at >= 2 && b[at-2] == 0xfe && int(b[at-1]) >= minStatementBytes {
 			if text := joinChunks(b[at-1:]); text != nil {
@@ -194,11 +196,12 @@ func authAttribute(b []byte, name string) string {
 	rest := b[at+len(name):]
 	n := 0
 	switch {
-	// The length is in four bytes, and then in one byte.
+	// The first length field has four bytes, and the one-byte length in rest[4] is not zero. A leading 1 is left to the
+	// next case, because it marks the compact form.
 	case len(rest) > 5 && binary.LittleEndian.Uint32(rest) < attributeLengthLimit && rest[4] > 0 && rest[0] != 1:
 		n = int(rest[4])
 		rest = rest[5:]
-	// The length is in compact form (a 1 and one byte), and then in one byte.
+	// The first length field is in compact form (a 1 and one byte), and the one-byte length in rest[2] repeats it.
 	case len(rest) > 3 && rest[0] == 1 && rest[1] == rest[2]:
 		n = int(rest[2])
 		rest = rest[3:]
@@ -215,6 +218,7 @@ func authAttribute(b []byte, name string) string {
 // and then searches backwards for a length byte that matches the printable text after it.
 func loginUser(b []byte) string {
 	at := bytes.Index(b, []byte("AUTH_"))
+	// The name must be preceded by up to five bytes of length fields, and by at least one byte of the user's name.
 	if at < 6 {
 		return ""
 	}

@@ -57,7 +57,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser for one flow. It ignores its argument, which says whether the flow consists of datagrams.
 func New(bool) proto.Parser {
 	p := &Parser{}
 	p.frames = wire.Frames{Max: maxPacketBytes, Size: p.packetSize}
@@ -71,6 +71,7 @@ func (p *Parser) packetSize(_ flow.Direction, b []byte) int64 {
 		return 0
 	}
 	n := int64(binary.BigEndian.Uint16(b))
+	// A two-byte length of zero can only be the upper half of a four-byte length.
 	if p.wideLengths || n == 0 {
 		n = int64(binary.BigEndian.Uint32(b))
 	}
@@ -137,6 +138,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		} else {
 			p.parseServerPacket(f.Bytes)
 		}
+		// The packet is complete, so ask for pattern matching of the stream up to here.
 		c.Flush[dir] = true
 	}
 }
@@ -211,7 +213,8 @@ func (p *Parser) applyDescriptor(t *Transaction, descriptor string) {
 	t.Database = t.Service
 }
 
-// parseCall parses a client's call in a data packet.
+// parseCall parses a client's call in a data packet. Calls use Oracle's TTC layer, in which byte 0 is the message type
+// and byte 1 is the function code. A piggyback message is an extra call that is sent in front of the main one.
 func (p *Parser) parseCall(c *proto.Context, b []byte) {
 	if t := p.current; t != nil && t.isConnect && b[0] == '(' { // a descriptor too long for its connect packet
 		p.applyDescriptor(t, string(b))
@@ -239,6 +242,7 @@ func (p *Parser) parseCall(c *proto.Context, b []byte) {
 	case b[0] == ttcCall && call == callFetch:
 		return // fetches more rows of the previous statement
 	}
+	// Any other call, and any piggyback message, may contain an SQL statement. SetStatement supplies the operation.
 	if text := findStatement(b); text != nil {
 		t := p.begin(c, "")
 		t.Text, _ = wire.Keep(text, maxPacketBytes)
