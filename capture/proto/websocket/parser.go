@@ -15,19 +15,19 @@ const payloadMax = 64 << 10
 // directionState is the parser's state for one direction.
 type directionState struct {
 	skip              uint64 // payload bytes still to skip
-	parts             []byte // payload of a fragmented message so far
-	open              bool   // a fragmented message is in progress
+	fragments         []byte // payload of a fragmented message so far
+	inFragments       bool   // a fragmented message is in progress
 	compressed        bool
-	lost              bool             // part of the message was skipped, so it cannot be decompressed
+	messageTruncated  bool             // part of the message was skipped, so it cannot be decompressed
 	inflate           *coding.Inflater // created for the first compressed message
 	noContextTakeover bool             // each message is compressed independently
-	broken            bool             // the compression context is lost
+	contextLost       bool             // the compression context is lost
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	dirs  [2]directionState
-	begun bool // the client has sent something
+	dirs          [2]directionState
+	clientHasSent bool // the client has sent something
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -54,34 +54,34 @@ var Frames = []string{"pdu", "header", "data"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	if dir == flow.ToServer && !p.begun {
+	if dir == flow.ToServer && !p.clientHasSent {
 		// The client is still speaking HTTP, so the upgrade did not take effect.
 		if http.GoesOn(b) {
 			return 0, proto.Restart
 		}
-		p.begun = true
+		p.clientHasSent = true
 	}
-	side := &p.dirs[dir]
-	done := 0
-	for done < len(b) {
-		rest := b[done:]
-		if side.skip > 0 {
-			n := min(side.skip, uint64(len(rest)))
-			side.skip -= n
-			done += int(n)
+	state := &p.dirs[dir]
+	consumed := 0
+	for consumed < len(b) {
+		rest := b[consumed:]
+		if state.skip > 0 {
+			n := min(state.skip, uint64(len(rest)))
+			state.skip -= n
+			consumed += int(n)
 			continue
 		}
 		n, ok := p.parseFrame(c, dir, rest)
 		if !ok {
 			c.Malformed++
-			return done, proto.Fail
+			return consumed, proto.Fail
 		}
 		if n == 0 {
 			break
 		}
-		done += n
+		consumed += n
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
 // parseFrame parses one frame (RFC 6455 5.2). It returns the bytes consumed, 0 if the frame is incomplete, and false if
@@ -95,86 +95,86 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int
 		return 0, true
 	}
 	t := &Transaction{Flags: b[0] & 0xf0, Opcode: b[0] & 0x0f, Masked: b[1]&0x80 != 0, Length: uint64(b[1] & 0x7f)}
-	at := 2
+	headerSize := 2
 	switch t.Length {
 	case 126:
 		if len(b) < 4 {
 			return 0, true
 		}
 		t.Length = uint64(binary.BigEndian.Uint16(b[2:]))
-		at = 4
+		headerSize = 4
 	case 127:
 		if len(b) < 10 {
 			return 0, true
 		}
 		t.Length = binary.BigEndian.Uint64(b[2:])
-		at = 10
+		headerSize = 10
 		if t.Length>>63 != 0 {
 			return 0, false
 		}
 	}
-	var key []byte
+	var maskKey []byte
 	if t.Masked {
-		if len(b) < at+4 {
+		if len(b) < headerSize+4 {
 			return 0, true
 		}
-		key = b[at : at+4]
-		t.Mask = binary.BigEndian.Uint32(key)
-		at += 4
+		maskKey = b[headerSize : headerSize+4]
+		t.Mask = binary.BigEndian.Uint32(maskKey)
+		headerSize += 4
 	}
-	c.Frames.Record("pdu", "header", "data", b, at, at+int(min(t.Length, 1<<30)))
+	c.Frames.Record("pdu", "header", "data", b, headerSize, headerSize+int(min(t.Length, 1<<30)))
 	n := int(min(t.Length, payloadMax))
-	if len(b) < at+n {
+	if len(b) < headerSize+n {
 		return 0, true
 	}
 	// Each frame is its own transaction, which has only the direction dir.
 	t.OneSide = true
 	t.Only = dir
-	payload := bytes.Clone(b[at : at+n])
+	payload := bytes.Clone(b[headerSize : headerSize+n])
 	for i := range payload {
-		if key != nil {
-			payload[i] ^= key[i&3]
+		if maskKey != nil {
+			payload[i] ^= maskKey[i&3]
 		}
 	}
-	side := &p.dirs[dir]
-	side.skip = t.Length - uint64(n)
-	if side.skip > 0 {
+	state := &p.dirs[dir]
+	state.skip = t.Length - uint64(n)
+	if state.skip > 0 {
 		t.Anomaly("skip_end_of_payload")
 	}
 	t.Payload = payload
 	if t.Opcode < 8 { // control frames may come between the fragments of a message
-		side.reassemble(t)
+		state.reassemble(t)
 	}
 	c.Begin(t)
 	t.Touch(dir)
 	c.Flush[dir] = true
-	return at + n, true
+	return headerSize + n, true
 }
 
 // reassemble joins fragments, and decompresses the message if t completes it.
 func (s *directionState) reassemble(t *Transaction) {
 	fin := t.Flags&FlagFin != 0
-	if !s.open {
+	if !s.inFragments {
 		s.compressed = t.Flags&FlagCompressed != 0
-		s.lost = false
+		s.messageTruncated = false
 	}
-	s.lost = s.lost || s.skip > 0
-	if s.open || !fin {
-		free := payloadMax - len(s.parts)
+	s.messageTruncated = s.messageTruncated || s.skip > 0
+	if s.inFragments || !fin {
+		free := payloadMax - len(s.fragments)
 		if len(t.Payload) > free {
 			t.Anomaly("reassembly_limit_reached")
-			s.lost = true
+			s.messageTruncated = true
 		}
-		s.parts = append(s.parts, t.Payload[:min(len(t.Payload), free)]...)
+		s.fragments = append(s.fragments, t.Payload[:min(len(t.Payload), free)]...)
 	}
 	if !fin {
-		s.open = true
+		s.inFragments = true
 		return
 	}
-	if s.open {
-		t.Payload = s.parts
-		s.open = false
-		s.parts = nil
+	if s.inFragments {
+		t.Payload = s.fragments
+		s.inFragments = false
+		s.fragments = nil
 	}
 	if s.compressed {
 		s.decompress(t)
@@ -188,11 +188,11 @@ func (s *directionState) decompress(t *Transaction) {
 	}
 	if s.noContextTakeover {
 		s.inflate.Reset()
-		s.broken = false
+		s.contextLost = false
 	} else {
 		s.inflate.NextMessage()
 	}
-	if s.broken {
+	if s.contextLost {
 		return
 	}
 	out := make([]byte, 0, 4*len(t.Payload))
@@ -211,7 +211,7 @@ func (s *directionState) decompress(t *Transaction) {
 	if total > payloadMax {
 		t.Anomaly("reassembly_limit_reached")
 	}
-	s.broken = err != nil || s.lost
+	s.contextLost = err != nil || s.messageTruncated
 	if len(out) > 0 {
 		t.Payload = out
 	}
@@ -219,9 +219,9 @@ func (s *directionState) decompress(t *Transaction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
-	side := &p.dirs[dir]
-	if side.skip >= uint64(n) {
-		side.skip -= uint64(n)
+	state := &p.dirs[dir]
+	if state.skip >= uint64(n) {
+		state.skip -= uint64(n)
 		return proto.Continue
 	}
 	return proto.Fail
