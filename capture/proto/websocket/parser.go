@@ -18,10 +18,10 @@ type directionState struct {
 	fragments         []byte // payload of a fragmented message so far
 	inFragments       bool   // a fragmented message is in progress
 	compressed        bool
-	messageTruncated  bool             // part of the message was skipped, so it cannot be decompressed
+	messageTruncated  bool             // part of the current message was dropped, so later messages cannot build on its compression context
 	inflate           *coding.Inflater // created for the first compressed message
 	noContextTakeover bool             // each message is compressed independently
-	contextLost       bool             // the compression context is lost
+	contextLost       bool             // messages cannot be decompressed until the compression context is reset
 }
 
 // Parser reads one flow. It implements proto.Parser.
@@ -32,10 +32,11 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New makes a parser. It ignores its argument, which says whether the transport uses datagrams.
 func New(bool) proto.Parser { return &Parser{} }
 
-// NewExpected makes a parser for an upgraded connection; data is http.Switched.
+// NewExpected makes a parser for a connection that was upgraded from HTTP. data is an http.Switched, which holds the
+// HTTP transaction of the upgrade.
 func NewExpected(data any) proto.Parser {
 	p := &Parser{}
 	if s, ok := data.(http.Switched); ok {
@@ -49,7 +50,8 @@ func NewExpected(data any) proto.Parser {
 // Recognise is the proto.Recogniser of WebSocket. It never matches, because WebSocket is reached only by an upgrade.
 func Recognise(*proto.Probe) proto.Match { return proto.No }
 
-// Frames lists the names of the frames that the parser marks. It is read-only.
+// Frames lists the names of the byte ranges that the parser marks for rules to inspect. Suricata calls such ranges
+// frames. Here they are a whole WebSocket frame ("pdu"), its header and its payload ("data"). The slice is read-only.
 var Frames = []string{"pdu", "header", "data"}
 
 // Data implements proto.Parser.
@@ -96,6 +98,7 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int
 	}
 	t := &Transaction{Flags: b[0] & 0xf0, Opcode: b[0] & 0x0f, Masked: b[1]&0x80 != 0, Length: uint64(b[1] & 0x7f)}
 	headerSize := 2
+	// The values 126 and 127 announce that the real length follows in 2 or 8 bytes.
 	switch t.Length {
 	case 126:
 		if len(b) < 4 {
@@ -122,7 +125,9 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int
 		t.Mask = binary.BigEndian.Uint32(maskKey)
 		headerSize += 4
 	}
+	// Mark the three ranges that Frames lists. The size is capped so that it fits into an int.
 	c.Frames.Record("pdu", "header", "data", b, headerSize, headerSize+int(min(t.Length, 1<<30)))
+	// Only the first payloadMax bytes of the payload are kept. Data skips the rest.
 	n := int(min(t.Length, payloadMax))
 	if len(b) < headerSize+n {
 		return 0, true
@@ -142,9 +147,10 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int
 		t.Anomaly("skip_end_of_payload")
 	}
 	t.Payload = payload
-	if t.Opcode < 8 { // control frames may come between the fragments of a message
+	if t.Opcode < 8 { // a data frame; control frames (opcode 8 and above) may come between fragments and are not joined
 		state.reassemble(t)
 	}
+	// Publish the transaction, and request that rules inspect both it and the raw stream up to here.
 	c.Begin(t)
 	t.Touch(dir)
 	c.Flush[dir] = true
@@ -217,7 +223,8 @@ func (s *directionState) decompress(t *Transaction) {
 	}
 }
 
-// Gap implements proto.Parser.
+// Gap implements proto.Parser. Parsing can continue only if the missing bytes lie within payload that is being skipped
+// anyway.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
 	state := &p.dirs[dir]
 	if state.skip >= uint64(n) {
