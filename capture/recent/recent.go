@@ -11,7 +11,7 @@ import (
 const (
 	maxSampleBytes     = 16 << 20 // across all workers; the oldest excerpts are evicted
 	allowanceBytes     = 2 << 20  // per worker and period
-	period             = 10 * time.Minute
+	allowancePeriod    = 10 * time.Minute
 	excerptDuration    = 10 * time.Second // in packet time
 	frameOverheadBytes = 96               // memory per frame, besides its data
 	blockBytes         = 16 << 10
@@ -47,18 +47,18 @@ func (s *Sample) Traffic() (t Traffic) {
 	excerpts := slices.Clone(s.excerpts)
 	s.mu.Unlock()
 	// firsts holds each worker's oldest excerpt, at the same index as its frames in t.Runs.
-	var firsts []excerpt
+	var oldestExcerpts []excerpt
 	for _, e := range excerpts {
-		i := slices.IndexFunc(firsts, func(first excerpt) bool { return first.tap == e.tap })
+		i := slices.IndexFunc(oldestExcerpts, func(first excerpt) bool { return first.tap == e.tap })
 		if i < 0 {
-			i = len(firsts)
-			firsts = append(firsts, e)
+			i = len(oldestExcerpts)
+			oldestExcerpts = append(oldestExcerpts, e)
 			t.Runs = append(t.Runs, nil)
 		}
 		t.Runs[i] = append(t.Runs[i], e.frames...)
 		t.Kept += uint64(len(e.frames))
 		t.Seen += e.seen
-		t.Span = max(t.Span, e.to.Sub(firsts[i].from))
+		t.Span = max(t.Span, e.to.Sub(oldestExcerpts[i].from))
 	}
 	return t
 }
@@ -81,7 +81,7 @@ type Tap struct {
 	current        excerpt
 	excerptEnd     int64  // end of the current excerpt, in Unix seconds of packet time
 	block          []byte // backing storage for frame data
-	allowance      int
+	allowanceLeft  int
 	allowanceStart time.Time
 }
 
@@ -93,13 +93,13 @@ func (t *Tap) Frame(f *source.Frame) {
 	secondsLeft := t.excerptEnd - f.Time.Unix()
 	excerptEnded := secondsLeft <= 0
 	// An end that lies far more than excerptDuration ahead means that the clock was set back.
-	clockSetBack := secondsLeft > int64(period/time.Second)
+	clockSetBack := secondsLeft > int64(allowancePeriod/time.Second)
 	if excerptEnded || clockSetBack {
 		t.Flush()
 		t.current.from = f.Time
 		t.excerptEnd = f.Time.Add(excerptDuration).Unix()
-		if f.Time.Sub(t.allowanceStart).Abs() >= period {
-			t.allowance = allowanceBytes
+		if f.Time.Sub(t.allowanceStart).Abs() >= allowancePeriod {
+			t.allowanceLeft = allowanceBytes
 			t.allowanceStart = f.Time
 		}
 	}
@@ -108,7 +108,7 @@ func (t *Tap) Frame(f *source.Frame) {
 		return
 	}
 	t.current.seen++
-	if t.allowance <= 0 {
+	if t.allowanceLeft <= 0 {
 		return
 	}
 	if len(f.Data) > cap(t.block)-len(t.block) {
@@ -120,7 +120,7 @@ func (t *Tap) Frame(f *source.Frame) {
 	copied.Data = slices.Clip(t.block[len(t.block)-len(f.Data):])
 	t.current.frames = append(t.current.frames, copied)
 	t.current.bytes += cost
-	t.allowance -= cost
+	t.allowanceLeft -= cost
 }
 
 // Flush adds the current excerpt to the sample. The worker must call it before it exits.
