@@ -10,14 +10,16 @@ import (
 
 const (
 	maxSampleBytes     = 16 << 20 // across all workers; the oldest excerpts are evicted
-	allowanceBytes     = 2 << 20  // per worker and period
+	allowanceBytes     = 2 << 20  // bytes that a worker may copy per allowancePeriod
 	allowancePeriod    = 10 * time.Minute
-	excerptDuration    = 10 * time.Second // in packet time
+	excerptDuration    = 10 * time.Second // in packet time, which is read from the frames' timestamps
 	frameOverheadBytes = 96               // memory per frame, besides its data
 	blockBytes         = 16 << 10
 )
 
-// Sample holds the excerpts of all workers. The zero value is ready to use, and it is safe for concurrent use.
+// Sample keeps recent network frames in memory, so that rules can be tested on them. Each capture worker copies frames
+// through its own Tap, and adds them to the Sample in excerpts. The zero value is ready to use, and it is safe for
+// concurrent use.
 type Sample struct {
 	mu       sync.Mutex
 	excerpts []excerpt
@@ -35,7 +37,7 @@ type excerpt struct {
 
 // Traffic is a snapshot of a Sample. Its frames must not be modified.
 type Traffic struct {
-	Runs [][]source.Frame // one for each worker
+	Runs [][]source.Frame // for each worker, its copied frames in order
 	Kept uint64           // frames in Runs
 	Seen uint64           // frames observed, including those not copied
 	Span time.Duration    // the longest time that a run covers
@@ -46,7 +48,7 @@ func (s *Sample) Traffic() (t Traffic) {
 	s.mu.Lock()
 	excerpts := slices.Clone(s.excerpts)
 	s.mu.Unlock()
-	// firsts holds each worker's oldest excerpt, at the same index as its frames in t.Runs.
+	// oldestExcerpts holds each worker's oldest excerpt, at the same index as its frames in t.Runs.
 	var oldestExcerpts []excerpt
 	for _, e := range excerpts {
 		i := slices.IndexFunc(oldestExcerpts, func(first excerpt) bool { return first.tap == e.tap })
@@ -66,6 +68,7 @@ func (s *Sample) Traffic() (t Traffic) {
 func (s *Sample) add(e excerpt) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	// The excerpt itself is charged like one frame, so that excerpts without frames also count towards the limit.
 	e.bytes += frameOverheadBytes
 	s.excerpts = append(s.excerpts, e)
 	s.bytes += e.bytes
@@ -75,7 +78,8 @@ func (s *Sample) add(e excerpt) {
 	}
 }
 
-// Tap samples frames for one worker, and belongs to that worker's goroutine.
+// Tap samples frames for one worker, and belongs to that worker's goroutine. It copies frames until it has used its
+// allowance of bytes, and then only counts frames until the next allowancePeriod begins.
 type Tap struct {
 	sample         *Sample
 	current        excerpt
@@ -104,6 +108,7 @@ func (t *Tap) Frame(f *source.Frame) {
 		}
 	}
 	t.current.to = f.Time
+	// A frame without data only advances the time.
 	if len(f.Data) == 0 {
 		return
 	}
