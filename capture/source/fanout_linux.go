@@ -47,19 +47,19 @@ func (r *ring) loadFanoutProgram(fragmented []tunnelKey) error {
 }
 
 // pinTunnel sends all further packets of a tunnel that carries fragments to one ring.
-func (t *tap) pinTunnel(r *ring, key tunnelKey) error {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	// Once the list is longer than tunnelsMax, the program pins all tunnels, so nothing more needs to be added.
-	if len(t.fragmented) > tunnelsMax || slices.Contains(t.fragmented, key) {
+func (s *sharedInterface) pinTunnel(r *ring, key tunnelKey) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	// Once the list is longer than maxFragmentedTunnels, the program pins all tunnels, so nothing more needs to be added.
+	if len(s.fragmentedTunnels) > maxFragmentedTunnels || slices.Contains(s.fragmentedTunnels, key) {
 		return nil
 	}
-	t.fragmented = append(t.fragmented, key)
-	return r.loadFanoutProgram(t.fragmented)
+	s.fragmentedTunnels = append(s.fragmentedTunnels, key)
+	return r.loadFanoutProgram(s.fragmentedTunnels)
 }
 
 // usesFanout reports whether the rings are in a fanout group.
-func (t *tap) usesFanout() bool { return len(t.rings) > 1 || t.opts.FanoutGroup > 0 }
+func (s *sharedInterface) usesFanout() bool { return len(s.rings) > 1 || s.opts.FanoutGroup > 0 }
 
 // netOffset is the BPF offset of the network header, regardless of the link header before it (SKF_NET_OFF in
 // linux/filter.h).

@@ -7,9 +7,9 @@ import (
 	"golang.org/x/net/bpf"
 )
 
-// tunnelsMax bounds the fragmented tunnels that the fanout program lists. Beyond it, all tunnels are hashed by their
+// maxFragmentedTunnels bounds the fragmented tunnels that the fanout program lists. Beyond it, all tunnels are hashed by their
 // outer addresses.
-const tunnelsMax = 32
+const maxFragmentedTunnels = 32
 
 // tunnelKey is the XOR of a tunnel's two IPv4 addresses, which is the same in both directions.
 type tunnelKey uint32
@@ -90,10 +90,12 @@ func (b *bpfBuilder) program() []bpf.Instruction {
 //
 // Only the first fragment of a packet has the inner headers, so all fragments are hashed by their outer addresses. So
 // are the unfragmented packets of the tunnels in fragmented, or their flows would be split between two rings.
-func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKey) []bpf.Instruction {
+func fanoutProgram(networkOffset uint32, loadEtherType bpf.Instruction, fragmented ...tunnelKey) []bpf.Instruction {
 	asm := &bpfBuilder{labels: map[string]int{}, jumps: map[int][2]string{}}
 	// Throughout, register X holds the offset from the network header.
-	load := func(off uint32, size int) bpf.Instruction { return bpf.LoadIndirect{Off: network + off, Size: size} }
+	load := func(off uint32, size int) bpf.Instruction {
+		return bpf.LoadIndirect{Off: networkOffset + off, Size: size}
+	}
 	addConst := func(n uint32) { asm.add(bpf.ALUOpConstant{Op: bpf.ALUOpAdd, Val: n}) }
 	// advanceX adds n to X. It overwrites register A.
 	advanceX := func(n uint32) {
@@ -103,12 +105,12 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	}
 	addX := bpf.ALUOpX{Op: bpf.ALUOpAdd}
 	// Branch on the EtherType: IPv4, IPv6 or neither. The label "" continues with the next instruction.
-	asm.add(bpf.LoadConstant{Dst: bpf.RegX, Val: 0}, proto)
+	asm.add(bpf.LoadConstant{Dst: bpf.RegX, Val: 0}, loadEtherType)
 	asm.jumpIf(bpf.JumpEqual, 0x0800, "ip4", "")
 	asm.jumpIf(bpf.JumpEqual, 0x86dd, "inner6", "none")
 	asm.mark("ip4")
 	// Use the outer addresses if their XOR is the key of a fragmented tunnel.
-	if len(fragmented) > tunnelsMax {
+	if len(fragmented) > maxFragmentedTunnels {
 		asm.jump("outer")
 	} else if len(fragmented) > 0 {
 		asm.add(

@@ -145,9 +145,9 @@ func TestFragmentsMeetTheirFlow(t *testing.T) {
 	}
 	first := eth(0x8100, append([]byte{0, 5, 8, 0}, fragment(tunnel, 0, 96)...))
 	key, _ := fragmentedTunnel(first, true)
-	full := append(make([]tunnelKey, tunnelsMax-1), key)
+	full := append(make([]tunnelKey, maxFragmentedTunnels-1), key)
 	if share(tunnel, full...) != outer || share(vxlan(200, 100, inner), key) != outer ||
-		share(tunnel, make([]tunnelKey, tunnelsMax+1)...) != outer {
+		share(tunnel, make([]tunnelKey, maxFragmentedTunnels+1)...) != outer {
 		t.Error("whole packets of the tunnel do not follow its fragments")
 	}
 	if share(vxlan(101, 200, inner), full...) != share(inner) {

@@ -25,34 +25,34 @@ const (
 	statsInterval    = time.Second
 )
 
-// tap is the state of an interface that one or several sources share.
-type tap struct {
+// sharedInterface is the state of an interface that one or several sources share.
+type sharedInterface struct {
 	iface string
 	opts  LiveOptions
 
-	once  sync.Once
-	err   error
-	link  packet.LinkType
-	code  []bpf.RawInstruction // the compiled filter
-	rings []*ring
+	openOnce   sync.Once
+	err        error
+	link       packet.LinkType
+	filterCode []bpf.RawInstruction // the compiled filter
+	rings      []*ring
 
-	mu    sync.Mutex // guards the fields below; rings are reopened independently
-	group int
-	bound []int // interface index each ring is bound to
+	mu              sync.Mutex // guards the fields below; rings are reopened independently
+	fanoutGroup     int
+	boundIfaceIndex []int // interface index each ring is bound to
 
-	fragmented []tunnelKey // tunnels that were seen to carry fragments
+	fragmentedTunnels []tunnelKey // tunnels that were seen to carry fragments
 }
 
 // live is a Source that captures an interface through a TPACKET_V3 ring.
 type live struct {
-	tap           *tap
+	shared        *sharedInterface
 	index         int
 	counts        counts
 	interfaceDown atomic.Bool // the interface is down or removed
 
 	// The remaining fields are used only by the first source.
-	lastNotice error // the last value passed to Notice
-	noCarrier  bool  // the previous check found no carrier
+	lastNotice         error // the last value passed to Notice
+	lastCheckNoCarrier bool  // the previous check found no carrier
 }
 
 // Live returns sources that share the traffic of a network interface. Each packet goes to one of them, and the packets
@@ -60,10 +60,10 @@ type live struct {
 // beforehand whether opening will succeed.
 func Live(iface string, rings int, opts LiveOptions) []Source {
 	opts.fill()
-	t := &tap{iface: iface, opts: opts, rings: make([]*ring, max(rings, 1)), bound: make([]int, max(rings, 1))}
+	t := &sharedInterface{iface: iface, opts: opts, rings: make([]*ring, max(rings, 1)), boundIfaceIndex: make([]int, max(rings, 1))}
 	list := make([]Source, len(t.rings))
 	for i := range list {
-		list[i] = &live{tap: t, index: i}
+		list[i] = &live{shared: t, index: i}
 	}
 	return list
 }
@@ -73,7 +73,7 @@ func Live(iface string, rings int, opts LiveOptions) []Source {
 func CheckInterface(iface string) error {
 	opts := LiveOptions{RingBytes: 1, SnapLen: 2048, NoPromisc: true}
 	opts.fill()
-	t := tap{iface: iface, opts: opts, rings: make([]*ring, 1), bound: make([]int, 1)}
+	t := sharedInterface{iface: iface, opts: opts, rings: make([]*ring, 1), boundIfaceIndex: make([]int, 1)}
 	t.open()
 	t.close()
 	return t.err
@@ -82,42 +82,42 @@ func CheckInterface(iface string) error {
 // Counters implements Source.
 func (l *live) Counters() Counters { return l.counts.load() }
 
-func (t *tap) open() {
-	t.once.Do(func() {
-		t.err = t.openAll()
-		if t.err != nil {
-			t.close()
-			t.err = fmt.Errorf("capturing %s: %w", t.iface, t.err)
+func (s *sharedInterface) open() {
+	s.openOnce.Do(func() {
+		s.err = s.openAll()
+		if s.err != nil {
+			s.close()
+			s.err = fmt.Errorf("capturing %s: %w", s.iface, s.err)
 		}
 	})
 }
 
-func (t *tap) close() {
-	for i, r := range t.rings {
+func (s *sharedInterface) close() {
+	for i, r := range s.rings {
 		if r != nil {
 			r.close()
-			t.rings[i] = nil
+			s.rings[i] = nil
 		}
 	}
 }
 
-func (t *tap) openAll() error {
-	ifc, err := net.InterfaceByName(t.iface)
+func (s *sharedInterface) openAll() error {
+	ifc, err := net.InterfaceByName(s.iface)
 	if err != nil {
 		return fmt.Errorf("no such interface; there are %s", interfaceNames())
 	}
 	if ifc.Flags&net.FlagUp == 0 {
-		return fmt.Errorf("the interface is down; run: ip link set %s up", t.iface)
+		return fmt.Errorf("the interface is down; run: ip link set %s up", s.iface)
 	}
-	t.link, err = interfaceLink(t.iface)
+	s.link, err = interfaceLink(s.iface)
 	if err != nil {
 		return err
 	}
-	program, err := t.opts.compileFilter(t.link)
+	program, err := s.opts.compileFilter(s.link)
 	if err != nil {
 		return err
 	}
-	t.code = program.Raw()
+	s.filterCode = program.Raw()
 	if ifc.Flags&net.FlagLoopback != 0 {
 		// The loopback device shows every packet twice, outgoing and incoming. Drop the outgoing copy.
 		skip, err := bpf.Assemble([]bpf.Instruction{
@@ -128,10 +128,10 @@ func (t *tap) openAll() error {
 		if err != nil {
 			return fmt.Errorf("assembling filter: %w", err)
 		}
-		t.code = append(skip, t.code...)
+		s.filterCode = append(skip, s.filterCode...)
 	}
-	for i := range t.rings {
-		t.rings[i], err = t.bind(i, ifc)
+	for i := range s.rings {
+		s.rings[i], err = s.bind(i, ifc)
 		if err != nil {
 			if errors.Is(err, unix.EPERM) || errors.Is(err, unix.EACCES) {
 				return fmt.Errorf(
@@ -141,8 +141,8 @@ func (t *tap) openAll() error {
 			return err
 		}
 	}
-	for _, r := range t.rings {
-		if err := r.setFilter(t.code); err != nil {
+	for _, r := range s.rings {
+		if err := r.setFilter(s.filterCode); err != nil {
 			return err
 		}
 	}
@@ -151,52 +151,52 @@ func (t *tap) openAll() error {
 
 // bind opens ring i on an interface and adds it to the fanout group. The ring drops every packet until its filter is
 // set.
-func (t *tap) bind(i int, ifc *net.Interface) (*ring, error) {
-	r, err := openRing(ifc, &t.opts)
+func (s *sharedInterface) bind(i int, ifc *net.Interface) (*ring, error) {
+	r, err := openRing(ifc, &s.opts)
 	if err != nil {
 		return nil, err
 	}
-	if t.usesFanout() {
+	if s.usesFanout() {
 		if i == 0 {
-			t.group = t.opts.FanoutGroup
+			s.fanoutGroup = s.opts.FanoutGroup
 		}
 		// If no group is configured, the first ring asks the kernel for an unused group, and the others join it.
-		needsNewGroup := i == 0 && t.opts.FanoutGroup == 0
-		t.group, err = r.joinFanoutGroup(t.group, needsNewGroup)
+		needsNewGroup := i == 0 && s.opts.FanoutGroup == 0
+		s.fanoutGroup, err = r.joinFanoutGroup(s.fanoutGroup, needsNewGroup)
 		if err == nil {
-			err = r.loadFanoutProgram(t.fragmented)
+			err = r.loadFanoutProgram(s.fragmentedTunnels)
 		}
 		if err != nil {
 			r.close()
 			return nil, err
 		}
 	}
-	t.bound[i] = ifc.Index
+	s.boundIfaceIndex[i] = ifc.Index
 	return r, nil
 }
 
 // Run implements Source.
 func (l *live) Run(ctx context.Context, emit func(*Frame) error) error {
-	l.tap.open()
-	if l.tap.err != nil {
-		return l.tap.err
+	l.shared.open()
+	if l.shared.err != nil {
+		return l.shared.err
 	}
 	runtime.LockOSThread() // one thread per ring keeps its data in one processor's cache
 	defer runtime.UnlockOSThread()
-	r := l.tap.rings[l.index]
+	r := l.shared.rings[l.index]
 	defer func() { r.close() }() // r may have been replaced by then
 	defer l.counts.publish()
-	f := Frame{Link: l.tap.link, Iface: l.tap.iface}
-	ethernet, usesFanout := l.tap.link == packet.LinkEthernet, l.tap.usesFanout()
+	f := Frame{Link: l.shared.link, Iface: l.shared.iface}
+	ethernet, usesFanout := l.shared.link == packet.LinkEthernet, l.shared.usesFanout()
 	lastStats := time.Now()
 	lastTick := time.Now()
-	stopped := errors.New("stopped")
+	errCanceled := errors.New("stopped")
 	deliver := func() error {
 		if ctx.Err() != nil {
-			return stopped
+			return errCanceled
 		}
 		if key, found := fragmentedTunnel(f.Data, ethernet); found && usesFanout {
-			if err := l.tap.pinTunnel(r, key); err != nil {
+			if err := l.shared.pinTunnel(r, key); err != nil {
 				return err
 			}
 		}
@@ -218,14 +218,14 @@ func (l *live) Run(ctx context.Context, emit func(*Frame) error) error {
 			}
 		}
 		if err != nil {
-			return fmt.Errorf("capturing %s: %w", l.tap.iface, err)
+			return fmt.Errorf("capturing %s: %w", l.shared.iface, err)
 		}
 		if ready {
 			err := r.forEachPacket(&f, ethernet, deliver)
 			r.release()
 			l.counts.publish()
 			// Cancellation is not a failure. The loop's condition handles it.
-			if err != nil && !errors.Is(err, stopped) {
+			if err != nil && !errors.Is(err, errCanceled) {
 				return err
 			}
 		}

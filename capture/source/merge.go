@@ -18,9 +18,9 @@ const (
 	standardInput = "-"
 	// directoryFilesMax bounds the entries of a directory of captures.
 	directoryFilesMax = 65536
-	// openMax bounds the files that are open at once. If more overlap in time, the rest wait for one to end, so their
+	// openFilesMax bounds the files that are open at once. If more overlap in time, the rest wait for one to end, so their
 	// first packets arrive late; no packets are lost.
-	openMax = 64
+	openFilesMax = 64
 )
 
 // expandDirectories replaces each directory with the captures directly in it, in name order. Captures are recognised by
@@ -69,10 +69,10 @@ func listCaptures(dir string) ([]string, error) {
 		}
 		var c counts
 		// Only the file's header is read, so a 4 KiB buffer is enough and the counts are discarded.
-		o, err := open(p, &c, 1<<12)
+		opened, err := open(p, &c, 1<<12)
 		switch {
 		case err == nil:
-			o.close()
+			opened.close()
 			list = append(list, p)
 		case errors.Is(err, ErrFormat):
 			// A README beside captures is not an error.
@@ -88,39 +88,39 @@ func listCaptures(dir string) ([]string, error) {
 
 // mergeFile is one input file of a merge.
 type mergeFile struct {
-	path  string
-	first time.Time
-	order int // position in the list of paths, to break ties
+	path            string
+	firstPacketTime time.Time
+	pathIndex       int // position in the list of paths, to break ties
 	*openedFile
 }
 
 // merge reads several files in the order of packet time.
-func (fi *fileSource) merge(ctx context.Context, list []string, clock *pacer, emit func(*Frame) error) error {
+func (fi *fileSource) merge(ctx context.Context, list []string, pacing *pacer, emit func(*Frame) error) error {
 	waiting, err := fi.sortByFirstPacket(list)
 	if err != nil {
 		return err
 	}
 	var active mergeHeap
 	defer func() {
-		for _, m := range active {
-			m.close()
+		for _, input := range active {
+			input.close()
 		}
 	}()
 	for ctx.Err() == nil {
 		// Open the waiting files whose first packet is not later than the next frame to deliver. If no file is open,
 		// open the earliest one.
-		for len(waiting) > 0 && len(active) < openMax {
-			m := waiting[0]
-			startsAfterNextFrame := len(active) > 0 && m.first.After(active[0].f.Time)
+		for len(waiting) > 0 && len(active) < openFilesMax {
+			input := waiting[0]
+			startsAfterNextFrame := len(active) > 0 && input.firstPacketTime.After(active[0].f.Time)
 			if startsAfterNextFrame {
 				break
 			}
 			waiting = waiting[1:]
-			m.openedFile, err = open(m.path, &fi.counts, mergedReadAhead)
+			input.openedFile, err = open(input.path, &fi.counts, mergedReadAhead)
 			if err != nil {
 				return err
 			}
-			if err := fi.push(&active, m); err != nil {
+			if err := fi.push(&active, input); err != nil {
 				return err
 			}
 		}
@@ -128,7 +128,7 @@ func (fi *fileSource) merge(ctx context.Context, list []string, clock *pacer, em
 			return nil
 		}
 		m := active[0]
-		if err := fi.deliver(ctx, &m.f, clock, emit); err != nil {
+		if err := fi.deliver(ctx, &m.f, pacing, emit); err != nil {
 			return err
 		}
 		switch err := fi.advance(m.openedFile); {
@@ -146,13 +146,13 @@ func (fi *fileSource) merge(ctx context.Context, list []string, clock *pacer, em
 
 // push reads a file's first frame that passes the filter, and adds the file to the heap. It closes a file that has no
 // such frame.
-func (fi *fileSource) push(active *mergeHeap, m *mergeFile) error {
-	err := fi.advance(m.openedFile)
+func (fi *fileSource) push(active *mergeHeap, input *mergeFile) error {
+	err := fi.advance(input.openedFile)
 	if err == nil {
-		heap.Push(active, m)
+		heap.Push(active, input)
 		return nil
 	}
-	m.close()
+	input.close()
 	if errors.Is(err, io.EOF) {
 		return nil
 	}
@@ -161,32 +161,32 @@ func (fi *fileSource) push(active *mergeHeap, m *mergeFile) error {
 
 // sortByFirstPacket returns the files in the order of their first packets' times.
 func (fi *fileSource) sortByFirstPacket(list []string) ([]*mergeFile, error) {
-	members := make([]*mergeFile, 0, len(list))
+	files := make([]*mergeFile, 0, len(list))
 	for i, p := range list {
-		m := &mergeFile{path: p, order: i}
-		members = append(members, m)
+		input := &mergeFile{path: p, pathIndex: i}
+		files = append(files, input)
 		if p == standardInput {
 			continue // it cannot be read twice, so it sorts first
 		}
 		var c counts
 		// Read only the first packet, with a 64 KiB buffer. The counts are discarded.
-		o, err := open(p, &c, 1<<16)
+		opened, err := open(p, &c, 1<<16)
 		if err != nil {
 			return nil, err
 		}
-		err = o.r.next(&o.f)
-		o.close()
+		err = opened.r.next(&opened.f)
+		opened.close()
 		switch {
 		case err == nil:
-			m.first = o.f.Time
+			input.firstPacketTime = opened.f.Time
 		case errors.Is(err, io.EOF), errors.Is(err, errTruncated):
 			// A file without a complete packet keeps the zero time, and sorts first.
 		default:
 			return nil, err
 		}
 	}
-	slices.SortStableFunc(members, func(a, b *mergeFile) int { return a.first.Compare(b.first) })
-	return members, nil
+	slices.SortStableFunc(files, func(a, b *mergeFile) int { return a.firstPacketTime.Compare(b.firstPacketTime) })
+	return files, nil
 }
 
 // mergeHeap is a heap of open files, ordered by the time of their next frame.
@@ -197,7 +197,7 @@ func (h mergeHeap) Len() int { return len(h) }
 
 // Less implements heap.Interface.
 func (h mergeHeap) Less(i, j int) bool {
-	return cmp.Or(h[i].f.Time.Compare(h[j].f.Time), cmp.Compare(h[i].order, h[j].order)) < 0
+	return cmp.Or(h[i].f.Time.Compare(h[j].f.Time), cmp.Compare(h[i].pathIndex, h[j].pathIndex)) < 0
 }
 
 // Swap implements heap.Interface.

@@ -78,12 +78,12 @@ func TestDirectoryByTime(t *testing.T) {
 // TestMoreFilesThanAreOpen overlaps more files than are read side by side: every packet still comes once.
 func TestMoreFilesThanAreOpen(t *testing.T) {
 	dir := t.TempDir()
-	for i := range openMax + 20 {
+	for i := range openFilesMax + 20 {
 		put(t, dir, string(rune('a'+i%26))+string(rune('a'+i/26)),
 			classicFile(binary.LittleEndian, true, 1, numbered(i, 200)))
 	}
 	got := seconds(t, PcapFile(dir, FileOptions{}))
-	if len(got) != 2*(openMax+20) {
+	if len(got) != 2*(openFilesMax+20) {
 		t.Errorf("%d packets", len(got))
 	}
 }

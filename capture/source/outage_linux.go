@@ -14,7 +14,7 @@ import (
 // Several sources share one interface (l.tap), each with its own packet ring in a common fanout group. l.index is the
 // number of this source, whereas r.index is the kernel's index of the interface to which the ring is bound.
 func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error) (*ring, error) {
-	t := l.tap
+	t := l.shared
 	l.interfaceDown.Store(true)
 	defer l.interfaceDown.Store(false)
 	l.notify(errDown)
@@ -37,11 +37,11 @@ func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error)
 		// joined the fanout group, because until then it could receive the other rings' packets too.
 		if isUp(r.index) && (!reopened || t.allBoundTo(r.index)) {
 			if reopened {
-				if err := r.setFilter(t.code); err != nil {
+				if err := r.setFilter(t.filterCode); err != nil {
 					return r, err
 				}
 			}
-			l.noCarrier = false
+			l.lastCheckNoCarrier = false
 			l.watchCarrier(r)
 			return r, nil
 		}
@@ -69,12 +69,12 @@ func (l *live) watchCarrier(r *ring) {
 	}
 	switch {
 	case r.hasCarrier():
-		l.noCarrier = false
+		l.lastCheckNoCarrier = false
 		l.notify(nil)
-	case l.noCarrier:
+	case l.lastCheckNoCarrier:
 		l.notify(errNoCarrier)
 	default:
-		l.noCarrier = true
+		l.lastCheckNoCarrier = true
 	}
 }
 
@@ -89,10 +89,10 @@ func (l *live) notify(reason error) {
 	}
 	l.lastNotice = reason
 	if reason != nil {
-		reason = fmt.Errorf("capturing %s: %w", l.tap.iface, reason)
+		reason = fmt.Errorf("capturing %s: %w", l.shared.iface, reason)
 	}
-	if l.tap.opts.Notice != nil {
-		l.tap.opts.Notice(reason)
+	if l.shared.opts.Notice != nil {
+		l.shared.opts.Notice(reason)
 	}
 }
 
@@ -104,32 +104,32 @@ func isUp(index int) bool {
 // rebind opens ring i on the interface that has the configured name. It returns nil if there is no such interface yet,
 // or if ring i-1 has not joined the fanout group. Rings must join in order, because the order decides which flows each
 // ring gets.
-func (t *tap) rebind(i int) (*ring, error) {
-	ifc, err := net.InterfaceByName(t.iface)
+func (s *sharedInterface) rebind(i int) (*ring, error) {
+	ifc, err := net.InterfaceByName(s.iface)
 	if err != nil || ifc.Flags&net.FlagUp == 0 {
 		return nil, nil //nolint:nilnil,nilerr // not yet
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	// The same interface may have come up since the caller checked. A new ring would then be in a different fanout
 	// group from the other rings, and would get a copy of every packet.
-	alreadyBound := t.bound[i] == ifc.Index
-	previousNotJoined := i > 0 && t.bound[i-1] != ifc.Index
+	alreadyBound := s.boundIfaceIndex[i] == ifc.Index
+	previousNotJoined := i > 0 && s.boundIfaceIndex[i-1] != ifc.Index
 	if alreadyBound || previousNotJoined {
 		return nil, nil //nolint:nilnil // not yet
 	}
-	if link, err := interfaceLink(t.iface); err != nil || link != t.link {
+	if link, err := interfaceLink(s.iface); err != nil || link != s.link {
 		return nil, fmt.Errorf("the interface has come back as another kind (%s, was %s): start the capture anew",
-			link, t.link)
+			link, s.link)
 	}
-	return t.bind(i, ifc)
+	return s.bind(i, ifc)
 }
 
 // allBoundTo reports whether all rings are bound to the interface with this index.
-func (t *tap) allBoundTo(index int) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for _, b := range t.bound {
+func (s *sharedInterface) allBoundTo(index int) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, b := range s.boundIfaceIndex {
 		if b != index {
 			return false
 		}

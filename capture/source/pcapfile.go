@@ -90,19 +90,19 @@ func (fi *fileSource) Run(ctx context.Context, emit func(*Frame) error) error {
 		}
 		fi.filter.expr = e
 	}
-	list, err := expandDirectories(fi.paths)
+	paths, err := expandDirectories(fi.paths)
 	if err != nil {
 		return err
 	}
-	clock := pacer{disabled: fi.opts.Speed <= 0 && fi.opts.Repeat == 0 && fi.opts.Rebase == nil}
+	pace := pacer{disabled: fi.opts.Speed <= 0 && fi.opts.Repeat == 0 && fi.opts.Rebase == nil}
 	if fi.opts.Rebase != nil {
-		clock.rebase = true
-		clock.rebaseTo = fi.opts.Rebase()
+		pace.rebase = true
+		pace.rebaseTo = fi.opts.Rebase()
 	}
 	defer fi.counts.publish()
 	for round := 0; fi.opts.Repeat < 0 || round <= fi.opts.Repeat; round++ {
 		readBefore := fi.counts.read
-		if err := fi.readOnce(ctx, list, &clock, emit); err != nil {
+		if err := fi.readOnce(ctx, paths, &pace, emit); err != nil {
 			if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 				return nil
 			}
@@ -114,7 +114,7 @@ func (fi *fileSource) Run(ctx context.Context, emit func(*Frame) error) error {
 		if fi.counts.read == readBefore {
 			break // an empty file repeated for ever would spin
 		}
-		clock.nextRound()
+		pace.nextRound()
 	}
 	return nil
 }
@@ -185,11 +185,11 @@ func (fi *fileSource) advance(o *openedFile) error {
 }
 
 // readOnce replays all files for one round.
-func (fi *fileSource) readOnce(ctx context.Context, list []string, clock *pacer, emit func(*Frame) error) error {
-	if len(list) > 1 {
-		return fi.merge(ctx, list, clock, emit)
+func (fi *fileSource) readOnce(ctx context.Context, paths []string, pace *pacer, emit func(*Frame) error) error {
+	if len(paths) > 1 {
+		return fi.merge(ctx, paths, pace, emit)
 	}
-	o, err := open(list[0], &fi.counts, readAhead)
+	o, err := open(paths[0], &fi.counts, readAhead)
 	if err != nil {
 		return err
 	}
@@ -201,16 +201,16 @@ func (fi *fileSource) readOnce(ctx context.Context, list []string, clock *pacer,
 			}
 			return err
 		}
-		if err := fi.deliver(ctx, &o.f, clock, emit); err != nil {
+		if err := fi.deliver(ctx, &o.f, pace, emit); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (fi *fileSource) deliver(ctx context.Context, f *Frame, clock *pacer, emit func(*Frame) error) error {
-	if !clock.disabled {
-		if wait := clock.adjust(f, fi.opts.Speed); wait > 0 {
+func (fi *fileSource) deliver(ctx context.Context, f *Frame, pace *pacer, emit func(*Frame) error) error {
+	if !pace.disabled {
+		if wait := pace.adjust(f, fi.opts.Speed); wait > 0 {
 			fi.opts.Sleep(ctx, wait)
 			if ctx.Err() != nil {
 				return nil

@@ -26,19 +26,19 @@ const (
 
 // ngInterface is one interface description.
 type ngInterface struct {
-	link    packet.LinkType
-	snaplen uint32
-	name    string
-	units   uint64 // time units per second
-	offset  int64  // seconds to add
+	link           packet.LinkType
+	snaplen        uint32
+	name           string
+	ticksPerSecond uint64 // time units per second
+	offsetSeconds  int64  // seconds to add
 }
 
 type ngReader struct {
-	in     *input
-	counts *counts
-	order  binary.ByteOrder
-	ifaces []ngInterface
-	last   time.Time // simple packets have no time of their own
+	in             *input
+	counts         *counts
+	byteOrder      binary.ByteOrder
+	ifaces         []ngInterface
+	lastPacketTime time.Time // simple packets have no time of their own
 }
 
 func (r *ngReader) next(f *Frame) error {
@@ -76,11 +76,11 @@ func (r *ngReader) readBlock() (uint32, []byte, error) {
 	if binary.LittleEndian.Uint32(h) == blockSection { // this value is the same in both byte orders
 		return r.readSectionHeader()
 	}
-	if r.order == nil {
+	if r.byteOrder == nil {
 		return 0, nil, r.in.formatError("no section header")
 	}
 	// A block has a 4-byte type, its 4-byte total length, a body padded to 4 bytes, and the length again.
-	total := r.order.Uint32(h[4:])
+	total := r.byteOrder.Uint32(h[4:])
 	if total < 12 || total > blockBytesMax {
 		return 0, nil, r.in.formatError("a block claims %d bytes (between 12 and %d are possible)", total,
 			blockBytesMax)
@@ -90,7 +90,7 @@ func (r *ngReader) readBlock() (uint32, []byte, error) {
 		return 0, nil, eofAsTruncated(err)
 	}
 	r.in.skip(len(b))
-	return r.order.Uint32(b), b[8 : len(b)-4], nil
+	return r.byteOrder.Uint32(b), b[8 : len(b)-4], nil
 }
 
 // readSectionHeader consumes a section header and sets the byte order for the section.
@@ -101,13 +101,13 @@ func (r *ngReader) readSectionHeader() (uint32, []byte, error) {
 	}
 	switch {
 	case binary.LittleEndian.Uint32(h[8:]) == 0x1a2b3c4d:
-		r.order = binary.LittleEndian
+		r.byteOrder = binary.LittleEndian
 	case binary.BigEndian.Uint32(h[8:]) == 0x1a2b3c4d:
-		r.order = binary.BigEndian
+		r.byteOrder = binary.BigEndian
 	default:
 		return 0, nil, r.in.formatError("a section header without byte-order magic")
 	}
-	total := r.order.Uint32(h[4:])
+	total := r.byteOrder.Uint32(h[4:])
 	const minSectionHeaderBytes = 28
 	if total < minSectionHeaderBytes || total%4 != 0 || total > blockBytesMax {
 		return 0, nil, r.in.formatError("a section header of %d bytes", total)
@@ -134,17 +134,17 @@ func (r *ngReader) addInterface(b []byte) error {
 	if len(r.ifaces) >= interfacesMax {
 		return r.in.formatError("more than %d interfaces", interfacesMax)
 	}
-	i := ngInterface{link: packet.LinkType(r.order.Uint16(b)), snaplen: r.order.Uint32(b[4:]), units: 1_000_000}
+	i := ngInterface{link: packet.LinkType(r.byteOrder.Uint16(b)), snaplen: r.byteOrder.Uint32(b[4:]), ticksPerSecond: 1_000_000}
 	// Options follow the 8-byte fixed part. Each has a 2-byte code, a 2-byte length and a value padded to 4 bytes.
 	b = b[8:]
 	for len(b) >= 4 {
-		code := r.order.Uint16(b)
-		n := int(r.order.Uint16(b[2:]))
+		code := r.byteOrder.Uint16(b)
+		n := int(r.byteOrder.Uint16(b[2:]))
 		b = b[4:]
 		if code == optEnd || n > len(b) {
 			break
 		}
-		i.applyOption(code, b[:n], r.order)
+		i.applyOption(code, b[:n], r.byteOrder)
 		b = b[min((n+3)&^3, len(b)):]
 	}
 	if !i.link.Supported() {
@@ -163,27 +163,27 @@ func (i *ngInterface) applyOption(code uint16, v []byte, order binary.ByteOrder)
 		exp := v[0] & 0x7f
 		switch {
 		case v[0]&0x80 != 0 && exp < 63:
-			i.units = 1 << exp
+			i.ticksPerSecond = 1 << exp
 		case v[0]&0x80 == 0 && exp <= 18:
-			i.units = uint64(math.Pow10(int(exp)))
+			i.ticksPerSecond = uint64(math.Pow10(int(exp)))
 		}
 	case code == optTSOff && len(v) == 8:
-		i.offset = int64(order.Uint64(v))
+		i.offsetSeconds = int64(order.Uint64(v))
 	}
 }
 
 // timeOf converts a time stamp in the interface's units.
-func (i *ngInterface) timeOf(units uint64) time.Time {
-	sec, rest := units/i.units, units%i.units
+func (i *ngInterface) timeOf(ticks uint64) time.Time {
+	sec, remainingTicks := ticks/i.ticksPerSecond, ticks%i.ticksPerSecond
 	var ns uint64
-	if i.units <= 1_000_000_000 {
-		ns = rest * 1_000_000_000 / i.units
+	if i.ticksPerSecond <= 1_000_000_000 {
+		ns = remainingTicks * 1_000_000_000 / i.ticksPerSecond
 	} else {
-		ns = uint64(float64(rest) / float64(i.units) * 1e9)
+		ns = uint64(float64(remainingTicks) / float64(i.ticksPerSecond) * 1e9)
 	}
 	// Clamp the seconds: values beyond the range of a nanosecond time occur only in corrupt files.
 	const maxSeconds = 1 << 33
-	offset := min(max(i.offset, -maxSeconds), maxSeconds)
+	offset := min(max(i.offsetSeconds, -maxSeconds), maxSeconds)
 	return time.Unix(int64(min(sec, maxSeconds))+offset, int64(ns)).UTC()
 }
 
@@ -200,25 +200,25 @@ func (r *ngReader) parsePacketBlock(kind uint32, b []byte, f *Frame) (bool, erro
 		if len(b) < 20 {
 			return false, nil
 		}
-		index = r.order.Uint32(b)
-		stamp = uint64(r.order.Uint32(b[4:]))<<32 | uint64(r.order.Uint32(b[8:]))
-		capturedLen = r.order.Uint32(b[12:])
-		origLen = r.order.Uint32(b[16:])
+		index = r.byteOrder.Uint32(b)
+		stamp = uint64(r.byteOrder.Uint32(b[4:]))<<32 | uint64(r.byteOrder.Uint32(b[8:]))
+		capturedLen = r.byteOrder.Uint32(b[12:])
+		origLen = r.byteOrder.Uint32(b[16:])
 		b = b[20:]
 	case blockPacket:
 		if len(b) < 20 {
 			return false, nil
 		}
-		index = uint32(r.order.Uint16(b))
-		stamp = uint64(r.order.Uint32(b[4:]))<<32 | uint64(r.order.Uint32(b[8:]))
-		capturedLen = r.order.Uint32(b[12:])
-		origLen = r.order.Uint32(b[16:])
+		index = uint32(r.byteOrder.Uint16(b))
+		stamp = uint64(r.byteOrder.Uint32(b[4:]))<<32 | uint64(r.byteOrder.Uint32(b[8:]))
+		capturedLen = r.byteOrder.Uint32(b[12:])
+		origLen = r.byteOrder.Uint32(b[16:])
 		b = b[20:]
 	default: // blockSimple
 		if len(b) < 4 || len(r.ifaces) == 0 {
 			return false, nil
 		}
-		origLen = r.order.Uint32(b)
+		origLen = r.byteOrder.Uint32(b)
 		timed = false
 		capturedLen = origLen
 		if s := r.ifaces[0].snaplen; s > 0 {
@@ -232,9 +232,9 @@ func (r *ngReader) parsePacketBlock(kind uint32, b []byte, f *Frame) (bool, erro
 	}
 	i := &r.ifaces[index]
 	if timed {
-		r.last = i.timeOf(stamp)
+		r.lastPacketTime = i.timeOf(stamp)
 	}
-	f.Time = r.last
+	f.Time = r.lastPacketTime
 	f.Data = b[:capturedLen]
 	f.Link = i.link
 	f.OrigLen = int(min(max(origLen, capturedLen), 1<<30))

@@ -61,10 +61,10 @@ func newReader(r io.Reader, name string, c *counts, bufferSize int) (reader, err
 
 // classicReader reads the format of libpcap (https://www.ietf.org/archive/id/draft-ietf-opsawg-pcap-04.html).
 type classicReader struct {
-	in        *input
-	bigEndian bool   // byte order of the file
-	unit      uint32 // nanoseconds per unit of a time stamp's fraction
-	link      packet.LinkType
+	in           *input
+	bigEndian    bool   // byte order of the file
+	nanosPerTick uint32 // nanoseconds per unit of a time stamp's fraction
+	link         packet.LinkType
 }
 
 func newClassicReader(in *input, big, nano bool) (*classicReader, error) {
@@ -72,9 +72,9 @@ func newClassicReader(in *input, big, nano bool) (*classicReader, error) {
 	if err != nil {
 		return nil, in.formatError("the file header is cut off")
 	}
-	r := &classicReader{in: in, bigEndian: big, unit: 1000}
+	r := &classicReader{in: in, bigEndian: big, nanosPerTick: 1000}
 	if nano {
-		r.unit = 1
+		r.nanosPerTick = 1
 	}
 	major := binary.LittleEndian.Uint16(h[4:])
 	minor := binary.LittleEndian.Uint16(h[6:])
@@ -122,7 +122,7 @@ func (r *classicReader) next(f *Frame) error {
 		return err
 	}
 	in.skip(len(b))
-	f.Time = time.Unix(int64(sec), int64(frac)*int64(r.unit)).UTC()
+	f.Time = time.Unix(int64(sec), int64(frac)*int64(r.nanosPerTick)).UTC()
 	f.Data = b[16:]
 	f.OrigLen = int(min(max(origLen, capturedLen), 1<<30))
 	f.Link = r.link

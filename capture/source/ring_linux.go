@@ -183,44 +183,44 @@ func (r *ring) release() {
 func (r *ring) forEachPacket(f *Frame, ethernet bool, emit func() error) error {
 	block := r.mem[r.current*r.blockSize : (r.current+1)*r.blockSize]
 	n := int(native.Uint32(block[blockPackets:]))
-	at := int(native.Uint32(block[blockFirst:]))
+	packetOffset := int(native.Uint32(block[blockFirst:]))
 	r.read += uint64(n)
 	for range n {
-		if at < 0 || at+hdrBytes > len(block) { // bounds check, even on the kernel's offsets
-			return fmt.Errorf("the ring is damaged at byte %d", at)
+		if packetOffset < 0 || packetOffset+hdrBytes > len(block) { // bounds check, even on the kernel's offsets
+			return fmt.Errorf("the ring is damaged at byte %d", packetOffset)
 		}
-		h := block[at:]
-		mac := int(native.Uint16(h[hdrMAC:]))
-		size := int(native.Uint32(h[hdrSnapLen:]))
-		if mac+size > len(h) {
-			return fmt.Errorf("the ring is damaged at byte %d", at)
+		packet := block[packetOffset:]
+		frameOffset := int(native.Uint16(packet[hdrMAC:]))
+		size := int(native.Uint32(packet[hdrSnapLen:]))
+		if frameOffset+size > len(packet) {
+			return fmt.Errorf("the ring is damaged at byte %d", packetOffset)
 		}
-		f.Time = time.Unix(int64(native.Uint32(h[hdrSec:])), int64(native.Uint32(h[hdrNsec:]))).UTC()
-		f.Data = h[mac : mac+size : mac+size]
-		f.OrigLen = max(int(native.Uint32(h[hdrLen:])), size)
-		st := native.Uint32(h[hdrStatus:])
+		f.Time = time.Unix(int64(native.Uint32(packet[hdrSec:])), int64(native.Uint32(packet[hdrNsec:]))).UTC()
+		f.Data = packet[frameOffset : frameOffset+size : frameOffset+size]
+		f.OrigLen = max(int(native.Uint32(packet[hdrLen:])), size)
+		status := native.Uint32(packet[hdrStatus:])
 		// Sound means that the transport checksum need not be checked, because it is already verified or is offloaded.
-		f.Sound = st&(unix.TP_STATUS_CSUMNOTREADY|unix.TP_STATUS_CSUM_VALID) != 0
+		f.Sound = status&(unix.TP_STATUS_CSUMNOTREADY|unix.TP_STATUS_CSUM_VALID) != 0
 		// If the kernel has stripped a VLAN tag, move the two MAC addresses (12 bytes) into the reserved space, and
 		// reinsert the tag after them.
-		tagStripped := st&unix.TP_STATUS_VLAN_VALID != 0
+		tagStripped := status&unix.TP_STATUS_VLAN_VALID != 0
 		hasMACAddresses := ethernet && size >= 12
-		hasReservedSpace := mac >= hdrBytes+vlanTagBytes
+		hasReservedSpace := frameOffset >= hdrBytes+vlanTagBytes
 		if tagStripped && hasMACAddresses && hasReservedSpace {
 			tpid := uint16(unix.ETH_P_8021Q)
-			if st&unix.TP_STATUS_VLAN_TPID_VALID != 0 {
-				tpid = native.Uint16(h[hdrTPID:])
+			if status&unix.TP_STATUS_VLAN_TPID_VALID != 0 {
+				tpid = native.Uint16(packet[hdrTPID:])
 			}
-			f.Data = h[mac-vlanTagBytes : mac+size : mac+size]
+			f.Data = packet[frameOffset-vlanTagBytes : frameOffset+size : frameOffset+size]
 			f.OrigLen += vlanTagBytes
-			copy(f.Data, h[mac:mac+12])
+			copy(f.Data, packet[frameOffset:frameOffset+12])
 			binary.BigEndian.PutUint16(f.Data[12:], tpid)
-			binary.BigEndian.PutUint16(f.Data[14:], uint16(native.Uint32(h[hdrTCI:])))
+			binary.BigEndian.PutUint16(f.Data[14:], uint16(native.Uint32(packet[hdrTCI:])))
 		}
 		if err := emit(); err != nil {
 			return err
 		}
-		at += int(native.Uint32(h[hdrNext:]))
+		packetOffset += int(native.Uint32(packet[hdrNext:]))
 	}
 	return nil
 }

@@ -145,9 +145,9 @@ func listen(t *testing.T, iface string, rings int, opts LiveOptions, emit func(r
 		})
 	}
 	s := r.sources[0].(*live)
-	s.tap.open() // returns when all rings are open, whoever opens them
-	if s.tap.err != nil {
-		t.Fatal(s.tap.err)
+	s.shared.open() // returns when all rings are open, whoever opens them
+	if s.shared.err != nil {
+		t.Fatal(s.shared.err)
 	}
 	return r
 }
