@@ -7,8 +7,9 @@ import (
 	"golang.org/x/net/bpf"
 )
 
-// maxFragmentedTunnels bounds the fragmented tunnels that the fanout program lists. Beyond it, all tunnels are hashed by their
-// outer addresses.
+// maxFragmentedTunnels is the maximum number of fragmented tunnels that fanoutProgram tests for one by one. A
+// fragmented tunnel is one in which a fragmented packet has been seen. If there are more, all IPv4 packets are hashed
+// by their outer addresses.
 const maxFragmentedTunnels = 32
 
 // tunnelKey is the XOR of a tunnel's two IPv4 addresses, which is the same in both directions.
@@ -29,10 +30,12 @@ func fragmentedTunnel(frame []byte, ethernet bool) (tunnelKey, bool) {
 		}
 		ip = frame[at+2:]
 	}
-	// A first fragment has the more-fragments flag and offset 0.
+	// The packet must be IPv4 and a first fragment, which has the more-fragments flag and offset 0.
 	if len(ip) < 20 || ip[0]>>4 != 4 || be.Uint16(ip[6:])&0x3fff != 0x2000 {
 		return 0, false
 	}
+	// The IPv4 header has its length in the low four bits of byte 0, the protocol at offset 9, and the addresses at
+	// offsets 12 and 16.
 	key := tunnelKey(be.Uint32(ip[12:]) ^ be.Uint32(ip[16:]))
 	udp := ip[min(int(ip[0]&15)*4, len(ip)):]
 	// The tunnels are VXLAN (UDP ports 4789 and 8472), GENEVE (6081), GTP-U (2152), IP in IP (protocols 4 and 41) and
@@ -47,7 +50,7 @@ func fragmentedTunnel(frame []byte, ethernet bool) (tunnelKey, bool) {
 type bpfBuilder struct {
 	code   []bpf.Instruction
 	labels map[string]int
-	jumps  map[int][2]string // by instruction: the labels for true and false; "" falls through
+	jumps  map[int][2]string // for the index of each jump instruction, the labels for true and false; "" means the next instruction
 }
 
 func (b *bpfBuilder) add(list ...bpf.Instruction) { b.code = append(b.code, list...) }
@@ -84,15 +87,24 @@ func (b *bpfBuilder) program() []bpf.Instruction {
 }
 
 // fanoutProgram returns a BPF program that hashes a packet's two addresses, with the same result in both directions.
-// For a tunnel (VXLAN, GENEVE, GTP-U, GRE with ERSPAN, IP in IP) it hashes the inner addresses, so that both directions
-// of a flow reach one ring and a mirror that sends everything through one tunnel is still spread. network is the offset
-// of the network header, and proto loads its EtherType. Unreadable packets hash to 0.
+// The kernel uses the hash to choose one of the capture rings (receive buffers), so both directions of a flow reach the
+// same ring. Unreadable packets hash to 0.
 //
-// Only the first fragment of a packet has the inner headers, so all fragments are hashed by their outer addresses. So
-// are the unfragmented packets of the tunnels in fragmented, or their flows would be split between two rings.
+// For a tunnel (VXLAN, GENEVE, GTP-U, GRE with ERSPAN, IP in IP), the program hashes the inner addresses. Traffic is
+// therefore spread over the rings even if a port mirror sends all of it through one tunnel.
+//
+// Only the first fragment of a packet has the inner headers, so all fragments are hashed by their outer addresses.
+// fragmented lists the tunnels that carry fragments. Their unfragmented packets are hashed by the outer addresses too,
+// because their flows would otherwise be split between two rings.
+//
+// networkOffset is the offset of the network header, and loadEtherType is an instruction that loads its EtherType.
 func fanoutProgram(networkOffset uint32, loadEtherType bpf.Instruction, fragmented ...tunnelKey) []bpf.Instruction {
 	asm := &bpfBuilder{labels: map[string]int{}, jumps: map[int][2]string{}}
-	// Throughout, register X holds the offset from the network header.
+	// Register X holds the offset of the current header from the network header, and load reads relative to that header
+	// into register A.
+	//
+	// The program ends in one of these labels. "at4" and "inner6" hash the IPv4 or IPv6 header at X, which may be an
+	// inner or the outermost one. "outer" hashes the outermost IPv4 header, and "none" returns 0.
 	load := func(off uint32, size int) bpf.Instruction {
 		return bpf.LoadIndirect{Off: networkOffset + off, Size: size}
 	}
@@ -143,12 +155,13 @@ func fanoutProgram(networkOffset uint32, loadEtherType bpf.Instruction, fragment
 	asm.jumpIf(bpf.JumpEqual, 8472, "vxlan", "")
 	asm.jumpIf(bpf.JumpEqual, 6081, "geneve", "")
 	asm.jumpIf(bpf.JumpEqual, 2152, "", "outer")
-	// Port 2152 is GTP-U. Check its flags, and skip the UDP and GTP headers of 8 bytes each.
+	// Port 2152 is GTP-U. Its first byte must have the version or protocol-type bit (0x30) set. Skip the UDP and GTP
+	// headers of 8 bytes each.
 	asm.add(load(8, 1), bpf.StoreScratch{Src: bpf.RegA, N: 0})
 	asm.jumpIf(bpf.JumpBitsSet, 0x30, "", "outer")
 	advanceX(16)
 	asm.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0})
-	asm.jumpIf(bpf.JumpBitsSet, 7, "", "byVersion") // optional fields; extension headers are not followed
+	asm.jumpIf(bpf.JumpBitsSet, 7, "", "byVersion") // these flags announce 4 bytes of optional fields; extension headers are not followed
 	advanceX(4)
 	asm.jump("byVersion")
 	// Skip the UDP and GENEVE headers, and the options, whose length is in 4-byte words.
@@ -165,7 +178,8 @@ func fanoutProgram(networkOffset uint32, loadEtherType bpf.Instruction, fragment
 	asm.jump("ethernet")
 	asm.mark("gre") // store the flags in scratch slot 0 and the protocol type in slot 1
 	asm.add(load(2, 2), bpf.StoreScratch{Src: bpf.RegA, N: 1}, load(0, 2), bpf.StoreScratch{Src: bpf.RegA, N: 0})
-	// These flags announce a checksum, a key and a sequence number. Skip four bytes for each that is set.
+	// Bits 15, 13 and 12 of the flags announce a checksum, a key and a sequence number. Skip four bytes for each that
+	// is set.
 	for _, bit := range [...]uint32{15, 13, 12} {
 		asm.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0}, bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: bit},
 			bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 1},

@@ -21,11 +21,14 @@ import (
 
 const (
 	pollInterval     = 100 * time.Millisecond // short, so that cancellation takes effect soon
-	idleTickInterval = time.Second            // interval of the empty frames that an idle source emits
+	idleTickInterval = time.Second            // an idle source emits an empty frame this often, to advance its consumer's clock
 	statsInterval    = time.Second
 )
 
 // sharedInterface is the state of an interface that one or several sources share.
+//
+// Each source reads its own ring, a buffer that the kernel fills with packets. If there are several rings, they join a
+// fanout group. The kernel divides the packets among the group's rings by a hash of their addresses.
 type sharedInterface struct {
 	iface string
 	opts  LiveOptions
@@ -40,7 +43,7 @@ type sharedInterface struct {
 	fanoutGroup     int
 	boundIfaceIndex []int // interface index each ring is bound to
 
-	fragmentedTunnels []tunnelKey // tunnels that were seen to carry fragments
+	fragmentedTunnels []tunnelKey // tunnels that were seen to carry fragments; each is sent to a single ring
 }
 
 // live is a Source that captures an interface through a TPACKET_V3 ring.
@@ -51,8 +54,8 @@ type live struct {
 	interfaceDown atomic.Bool // the interface is down or removed
 
 	// The remaining fields are used only by the first source.
-	lastNotice         error // the last value passed to Notice
-	lastCheckNoCarrier bool  // the previous check found no carrier
+	lastNotice         error // the last value passed to the LiveOptions.Notice callback
+	lastCheckNoCarrier bool  // the previous check found no carrier (link signal)
 }
 
 // Live returns sources that share the traffic of a network interface. Each packet goes to one of them, and the packets
@@ -71,6 +74,7 @@ func Live(iface string, rings int, opts LiveOptions) []Source {
 // CheckInterface returns an error unless the interface exists, is up, has a supported link type, and this process may
 // capture it.
 func CheckInterface(iface string) error {
+	// Try to open the smallest possible ring, without switching the interface to promiscuous mode.
 	opts := LiveOptions{RingBytes: 1, SnapLen: 2048, NoPromisc: true}
 	opts.fill()
 	t := sharedInterface{iface: iface, opts: opts, rings: make([]*ring, 1), boundIfaceIndex: make([]int, 1)}
@@ -184,17 +188,20 @@ func (l *live) Run(ctx context.Context, emit func(*Frame) error) error {
 	runtime.LockOSThread() // one thread per ring keeps its data in one processor's cache
 	defer runtime.UnlockOSThread()
 	r := l.shared.rings[l.index]
-	defer func() { r.close() }() // r may have been replaced by then
+	defer func() { r.close() }() // waitForInterface may have replaced r by then
+	// publish makes the counts of this goroutine visible to Counters.
 	defer l.counts.publish()
 	f := Frame{Link: l.shared.link, Iface: l.shared.iface}
 	ethernet, usesFanout := l.shared.link == packet.LinkEthernet, l.shared.usesFanout()
 	lastStats := time.Now()
 	lastTick := time.Now()
 	errCanceled := errors.New("stopped")
+	// deliver emits the packet that forEachPacket has stored in f.
 	deliver := func() error {
 		if ctx.Err() != nil {
 			return errCanceled
 		}
+		// Send all further packets of a tunnel that carries fragments to one ring, so that the fragments stay together.
 		if key, found := fragmentedTunnel(f.Data, ethernet); found && usesFanout {
 			if err := l.shared.pinTunnel(r, key); err != nil {
 				return err
@@ -207,6 +214,7 @@ func (l *live) Run(ctx context.Context, emit func(*Frame) error) error {
 		ready, err := r.wait(pollInterval)
 		if errors.Is(err, errDown) {
 			l.counts.drops.Add(r.takeDrops())
+			// While the interface is down, the callback emits an empty frame every second.
 			r, err = l.waitForInterface(ctx, r, func() error {
 				f.Time = time.Now().UTC()
 				f.Data = nil
@@ -269,12 +277,12 @@ func interfaceLink(iface string) (packet.LinkType, error) {
 	return 0, fmt.Errorf("%w: device type %d", ErrLinkType, n)
 }
 
-// deviceType returns an interface's ARPHRD type. It prefers an ioctl to /sys, which shows the network namespace that it
-// was mounted in.
+// deviceType returns an interface's ARPHRD type. It prefers an ioctl to /sys, because /sys shows the network namespace
+// in which it was mounted, and this process may run in another.
 func deviceType(iface string) (int, error) {
 	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
-		// This process may not capture, which is reported later. Fall back to /sys.
+		// This process lacks the right to capture. Opening the ring reports that later, so fall back to /sys here.
 		b, readErr := os.ReadFile("/sys/class/net/" + iface + "/type")
 		if readErr != nil {
 			return 0, err

@@ -18,8 +18,8 @@ const (
 	standardInput = "-"
 	// directoryFilesMax bounds the entries of a directory of captures.
 	directoryFilesMax = 65536
-	// openFilesMax bounds the files that are open at once. If more overlap in time, the rest wait for one to end, so their
-	// first packets arrive late; no packets are lost.
+	// openFilesMax bounds the files that are open at once. If more files overlap in time, the extra ones are opened
+	// only when an open file ends. Their first packets are then delivered out of order, but no packets are lost.
 	openFilesMax = 64
 )
 
@@ -86,7 +86,8 @@ func listCaptures(dir string) ([]string, error) {
 	return list, nil
 }
 
-// mergeFile is one input file of a merge.
+// mergeFile is one input file of a merge. Its openedFile is nil until the file is opened. From then on, the field f of
+// openedFile holds the file's next frame to deliver.
 type mergeFile struct {
 	path            string
 	firstPacketTime time.Time
@@ -94,7 +95,8 @@ type mergeFile struct {
 	*openedFile
 }
 
-// merge reads several files in the order of packet time.
+// merge reads several files, and passes their frames to emit in the order of packet time. pacing shifts the packet
+// times and delays the frames of a replay.
 func (fi *fileSource) merge(ctx context.Context, list []string, pacing *pacer, emit func(*Frame) error) error {
 	waiting, err := fi.sortByFirstPacket(list)
 	if err != nil {
@@ -166,7 +168,7 @@ func (fi *fileSource) sortByFirstPacket(list []string) ([]*mergeFile, error) {
 		input := &mergeFile{path: p, pathIndex: i}
 		files = append(files, input)
 		if p == standardInput {
-			continue // it cannot be read twice, so it sorts first
+			continue // standard input cannot be read twice, so it keeps the zero time and sorts first
 		}
 		var c counts
 		// Read only the first packet, with a 64 KiB buffer. The counts are discarded.
@@ -174,6 +176,7 @@ func (fi *fileSource) sortByFirstPacket(list []string) ([]*mergeFile, error) {
 		if err != nil {
 			return nil, err
 		}
+		// In an openedFile, r is the reader and f holds the frame that was read last.
 		err = opened.r.next(&opened.f)
 		opened.close()
 		switch {

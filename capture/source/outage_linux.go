@@ -22,19 +22,20 @@ func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error)
 	defer ticker.Stop()
 	lastTick, reopened := time.Now(), false
 	for {
-		if !isUp(r.index) { // the original interface, or a replacement found since
+		if !isUp(r.index) { // r is bound to the original interface, or to a replacement that was found since
 			reopened = false
 			next, err := t.rebind(l.index)
 			if err != nil {
 				return r, err
 			}
 			if next != nil {
+				// Close the old ring, and count the packets that are lost with it.
 				l.counts.drops.Add(r.abandon())
 				r, reopened = next, true
 			}
 		}
-		// A reopened ring starts with a filter that drops everything. It gets the real filter only when all rings have
-		// joined the fanout group, because until then it could receive the other rings' packets too.
+		// A reopened ring starts with a filter that drops everything. It gets the real filter, t.code, only when all
+		// rings have joined the fanout group. Until then it could receive the other rings' packets too.
 		if isUp(r.index) && (!reopened || t.allBoundTo(r.index)) {
 			if reopened {
 				if err := r.setFilter(t.filterCode); err != nil {

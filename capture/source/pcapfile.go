@@ -64,6 +64,7 @@ func CheckPcapFile(path string) error {
 			continue // reading would consume the input
 		}
 		var c counts
+		// A read buffer of 64 KiB is enough here. The counts are discarded.
 		o, err := open(p, &c, 1<<16)
 		if err != nil {
 			return err
@@ -99,6 +100,7 @@ func (fi *fileSource) Run(ctx context.Context, emit func(*Frame) error) error {
 		pace.rebase = true
 		pace.rebaseTo = fi.opts.Rebase()
 	}
+	// Counts are kept locally while reading. publish makes their final values visible to Counters.
 	defer fi.counts.publish()
 	for round := 0; fi.opts.Repeat < 0 || round <= fi.opts.Repeat; round++ {
 		readBefore := fi.counts.read
@@ -119,7 +121,8 @@ func (fi *fileSource) Run(ctx context.Context, emit func(*Frame) error) error {
 	return nil
 }
 
-// openedFile is a capture file that is being read.
+// openedFile is a capture file that is being read. f is the frame that was read last. iface is the file's base name,
+// which frames carry as their interface name.
 type openedFile struct {
 	r     reader
 	iface string

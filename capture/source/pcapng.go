@@ -10,7 +10,8 @@ import (
 	"fengsui/capture/packet"
 )
 
-// pcapng block types (https://www.ietf.org/archive/id/draft-ietf-opsawg-pcapng-02.html).
+// pcapng block types, and option codes of interface blocks
+// (https://www.ietf.org/archive/id/draft-ietf-opsawg-pcapng-02.html).
 const (
 	blockSection   = 0x0a0d0d0a
 	blockInterface = 0x00000001
@@ -29,8 +30,8 @@ type ngInterface struct {
 	link           packet.LinkType
 	snaplen        uint32
 	name           string
-	ticksPerSecond uint64 // time units per second
-	offsetSeconds  int64  // seconds to add
+	ticksPerSecond uint64 // resolution of the time stamps
+	offsetSeconds  int64  // added to every time stamp
 }
 
 type ngReader struct {
@@ -38,9 +39,11 @@ type ngReader struct {
 	counts         *counts
 	byteOrder      binary.ByteOrder
 	ifaces         []ngInterface
-	lastPacketTime time.Time // simple packets have no time of their own
+	lastPacketTime time.Time // reused for simple packets, which have no time of their own
 }
 
+// next reads blocks until it has parsed a packet into f. It counts and skips malformed packets, and ignores blocks of
+// unknown types.
 func (r *ngReader) next(f *Frame) error {
 	for {
 		kind, body, err := r.readBlock()
@@ -134,6 +137,7 @@ func (r *ngReader) addInterface(b []byte) error {
 	if len(r.ifaces) >= interfacesMax {
 		return r.in.formatError("more than %d interfaces", interfacesMax)
 	}
+	// Time stamps are in microseconds unless an option says otherwise.
 	i := ngInterface{link: packet.LinkType(r.byteOrder.Uint16(b)), snaplen: r.byteOrder.Uint32(b[4:]), ticksPerSecond: 1_000_000}
 	// Options follow the 8-byte fixed part. Each has a 2-byte code, a 2-byte length and a value padded to 4 bytes.
 	b = b[8:]
@@ -159,7 +163,8 @@ func (i *ngInterface) applyOption(code uint16, v []byte, order binary.ByteOrder)
 	case code == optName && len(v) <= 256:
 		i.name = string(v)
 	case code == optTSResol && len(v) == 1:
-		// The resolution is a negative power of 2 if the top bit is set, and otherwise of 10.
+		// The low seven bits are an exponent. A second has 2^exp ticks if the top bit is set, and otherwise 10^exp. An
+		// exponent that would overflow an int64 is ignored.
 		exp := v[0] & 0x7f
 		switch {
 		case v[0]&0x80 != 0 && exp < 63:
@@ -172,10 +177,11 @@ func (i *ngInterface) applyOption(code uint16, v []byte, order binary.ByteOrder)
 	}
 }
 
-// timeOf converts a time stamp in the interface's units.
+// timeOf converts a time stamp that is given in the interface's ticks.
 func (i *ngInterface) timeOf(ticks uint64) time.Time {
 	sec, remainingTicks := ticks/i.ticksPerSecond, ticks%i.ticksPerSecond
 	var ns uint64
+	// With a resolution finer than nanoseconds, the integer product could overflow, so floating point is used.
 	if i.ticksPerSecond <= 1_000_000_000 {
 		ns = remainingTicks * 1_000_000_000 / i.ticksPerSecond
 	} else {
@@ -237,6 +243,7 @@ func (r *ngReader) parsePacketBlock(kind uint32, b []byte, f *Frame) (bool, erro
 	f.Time = r.lastPacketTime
 	f.Data = b[:capturedLen]
 	f.Link = i.link
+	// The original length is at least the captured length. The upper limit keeps it within a 32-bit int.
 	f.OrigLen = int(min(max(origLen, capturedLen), 1<<30))
 	if i.name != "" {
 		f.Iface = i.name

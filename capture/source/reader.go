@@ -34,7 +34,8 @@ type reader interface {
 	next(f *Frame) error
 }
 
-// newReader detects the format from the first bytes. name is used in errors.
+// newReader detects the format from the first bytes. name is used in errors. c holds the source's statistics, which
+// only the pcapng reader needs.
 func newReader(r io.Reader, name string, c *counts, bufferSize int) (reader, error) {
 	in := newInput(r, name, bufferSize)
 	head, err := in.peek(4)
@@ -63,7 +64,7 @@ func newReader(r io.Reader, name string, c *counts, bufferSize int) (reader, err
 type classicReader struct {
 	in           *input
 	bigEndian    bool   // byte order of the file
-	nanosPerTick uint32 // nanoseconds per unit of a time stamp's fraction
+	nanosPerTick uint32 // nanoseconds per unit of a time stamp's fraction: 1000 or 1
 	link         packet.LinkType
 }
 
@@ -97,6 +98,8 @@ func newClassicReader(in *input, big, nano bool) (*classicReader, error) {
 
 func (r *classicReader) next(f *Frame) error {
 	in := r.in
+	// Each packet has a 16-byte header: the seconds and the fraction of its time stamp, and then its captured and
+	// original lengths.
 	h, err := in.peek(16)
 	if err != nil {
 		return err
@@ -124,6 +127,7 @@ func (r *classicReader) next(f *Frame) error {
 	in.skip(len(b))
 	f.Time = time.Unix(int64(sec), int64(frac)*int64(r.nanosPerTick)).UTC()
 	f.Data = b[16:]
+	// The original length is untrusted. Keep it at or above the captured length, and small enough for a 32-bit int.
 	f.OrigLen = int(min(max(origLen, capturedLen), 1<<30))
 	f.Link = r.link
 	return nil

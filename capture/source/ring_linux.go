@@ -26,7 +26,10 @@ type ring struct {
 	stored, read uint64 // packets written by the kernel, as of the last takeDrops, and packets read
 }
 
-// Offsets in struct tpacket_block_desc and struct tpacket3_hdr (linux/if_packet.h).
+// These are byte offsets of fields in the kernel's structures (linux/if_packet.h). The block constants refer to struct
+// tpacket_block_desc, which begins each block: its status, its number of packets, and the offset of its first packet.
+// The hdr constants refer to struct tpacket3_hdr, which precedes each packet and is hdrBytes long. In that header,
+// hdrMAC gives the offset of the frame, and hdrTCI and hdrTPID give the VLAN tag.
 const (
 	blockStatus, blockPackets, blockFirst = 8, 12, 16
 
@@ -58,6 +61,9 @@ func openRing(ifc *net.Interface, o *LiveOptions) (_ *ring, err error) {
 	if err := unix.SetsockoptInt(fd, unix.SOL_PACKET, unix.PACKET_RESERVE, vlanTagBytes); err != nil {
 		return nil, fmt.Errorf("reserve: %w", err)
 	}
+	// TPACKET_V3 packs frames of any size into a block, so the frame size of 2048 is nominal. The kernel only requires
+	// it to agree with the number of frames. Retire_blk_tov is the time in milliseconds after which a partly filled
+	// block is handed over.
 	req := unix.TpacketReq3{
 		Block_size:     uint32(r.blockSize),
 		Block_nr:       uint32(r.blocks),
@@ -131,8 +137,9 @@ func (r *ring) abandon() uint64 {
 	return n + r.stored - min(r.read, r.stored)
 }
 
-// hasCarrier reports whether the interface has a carrier, and true if that is unknown. It looks up by index, since the
-// interface may have been renamed.
+// hasCarrier reports whether the interface has a carrier. If that cannot be determined, it returns true. The interface
+// may have been renamed, so hasCarrier first looks up its current name by index (SIOCGIFNAME), and then reads its
+// flags.
 func (r *ring) hasCarrier() bool {
 	req, _ := unix.NewIfreq("") // fails only for a long name
 	req.SetUint32(uint32(r.index))
@@ -179,7 +186,8 @@ func (r *ring) release() {
 	r.current = (r.current + 1) % r.blocks
 }
 
-// forEachPacket calls emit for each frame of the current block, which the kernel must have handed over.
+// forEachPacket reads each frame of the current block into f, and then calls emit. The kernel must have handed over the
+// block. ethernet means that the frames have Ethernet headers, so that VLAN tags can be restored.
 func (r *ring) forEachPacket(f *Frame, ethernet bool, emit func() error) error {
 	block := r.mem[r.current*r.blockSize : (r.current+1)*r.blockSize]
 	n := int(native.Uint32(block[blockPackets:]))
@@ -199,7 +207,8 @@ func (r *ring) forEachPacket(f *Frame, ethernet bool, emit func() error) error {
 		f.Data = packet[frameOffset : frameOffset+size : frameOffset+size]
 		f.OrigLen = max(int(native.Uint32(packet[hdrLen:])), size)
 		status := native.Uint32(packet[hdrStatus:])
-		// Sound means that the transport checksum need not be checked, because it is already verified or is offloaded.
+		// f.Sound tells later stages to skip the check of the transport checksum. The checksum has either been verified
+		// already, or is left to the network card and not filled in yet.
 		f.Sound = status&(unix.TP_STATUS_CSUMNOTREADY|unix.TP_STATUS_CSUM_VALID) != 0
 		// If the kernel has stripped a VLAN tag, move the two MAC addresses (12 bytes) into the reserved space, and
 		// reinsert the tag after them.
