@@ -11,14 +11,14 @@ import (
 // processed, so that the results are the same as with one worker.
 type progressTracker struct {
 	firstUnsent   atomic.Uint64 // every frame with a lower number has been sent to a worker
-	positions     []position
+	progress      []workerProgress
 	lowestAwaited atomic.Uint64 // lowest frame at which a worker is waiting; noFrame if none is
 	mu            sync.Mutex
-	moved         *sync.Cond
+	progressed    *sync.Cond
 }
 
-// position is a worker's progress. It is padded to its own cache line.
-type position struct {
+// workerProgress is a worker's progress. It is padded to its own cache line.
+type workerProgress struct {
 	lastSent atomic.Uint64 // highest number sent to it
 	current  atomic.Uint64 // frame being processed; the worker has finished all earlier ones
 	_        [48]byte
@@ -28,16 +28,16 @@ type position struct {
 const noFrame = math.MaxUint64
 
 func (t *progressTracker) init(workers int) {
-	t.positions = make([]position, workers)
-	t.moved = sync.NewCond(&t.mu)
+	t.progress = make([]workerProgress, workers)
+	t.progressed = sync.NewCond(&t.mu)
 	t.lowestAwaited.Store(noFrame)
 }
 
 // start positions all workers after frame number.
 func (t *progressTracker) start(number uint64) {
-	for k := range t.positions {
-		t.positions[k].lastSent.Store(number)
-		t.positions[k].current.Store(number + 1)
+	for k := range t.progress {
+		t.progress[k].lastSent.Store(number)
+		t.progress[k].current.Store(number + 1)
 	}
 	t.firstUnsent.Store(number + 1)
 }
@@ -45,7 +45,7 @@ func (t *progressTracker) start(number uint64) {
 // markSent records the highest frame number of a batch. It must be called before the batch is queued for worker i.
 func (t *progressTracker) markSent(i int, numbers []uint64) {
 	if n := highestNumber(numbers); n > 0 {
-		t.positions[i].lastSent.Store(n)
+		t.progress[i].lastSent.Store(n)
 	}
 }
 
@@ -68,14 +68,14 @@ func (t *progressTracker) advanceFirstUnsent(number uint64) {
 
 // begin notes that worker i is at a frame.
 func (t *progressTracker) begin(i int, number uint64) {
-	t.positions[i].current.Store(number)
+	t.progress[i].current.Store(number)
 	t.wakeWaiters(number)
 }
 
 // done records that worker i has finished a batch, which positions it after the batch's last frame.
 func (t *progressTracker) done(i int, numbers []uint64) {
 	if n := highestNumber(numbers); n > 0 {
-		t.positions[i].current.Store(n + 1)
+		t.progress[i].current.Store(n + 1)
 		// Wake all waiters. If this worker has no further frames, it now counts as past every frame below firstUnsent,
 		// and not only past n.
 		t.wakeWaiters(noFrame - 1)
@@ -85,9 +85,9 @@ func (t *progressTracker) done(i int, numbers []uint64) {
 // beginFlush prepares the end of the input, when each worker ends its remaining flows (flushes). It gives the workers
 // consecutive positions after frame number, so that each may use shared state once the workers before it have flushed.
 func (t *progressTracker) beginFlush(number uint64) {
-	for k := range t.positions {
-		t.positions[k].lastSent.Store(number + 1 + uint64(k))
-		t.positions[k].current.Store(number + 1 + uint64(k))
+	for k := range t.progress {
+		t.progress[k].lastSent.Store(number + 1 + uint64(k))
+		t.progress[k].current.Store(number + 1 + uint64(k))
 	}
 }
 
@@ -103,12 +103,12 @@ func (t *progressTracker) wakeWaiters(number uint64) {
 	t.mu.Lock() // a waiter between its check and its sleep must not miss the wake-up
 	t.lowestAwaited.Store(noFrame)
 	t.mu.Unlock()
-	t.moved.Broadcast()
+	t.progressed.Broadcast()
 }
 
 // wait blocks worker i until the other workers have finished all frames that precede its current frame.
 func (t *progressTracker) wait(i int) {
-	number := t.positions[i].current.Load()
+	number := t.progress[i].current.Load()
 	if t.othersPast(i, number) {
 		return
 	}
@@ -119,7 +119,7 @@ func (t *progressTracker) wait(i int) {
 		if t.othersPast(i, number) {
 			return
 		}
-		t.moved.Wait()
+		t.progressed.Wait()
 	}
 }
 
@@ -127,11 +127,11 @@ func (t *progressTracker) wait(i int) {
 // before the workers' positions, so that lastSent includes every frame below it.
 func (t *progressTracker) othersPast(i int, number uint64) bool {
 	firstUnsent := t.firstUnsent.Load()
-	for k := range t.positions {
+	for k := range t.progress {
 		if k == i {
 			continue
 		}
-		p := &t.positions[k]
+		p := &t.progress[k]
 		last := p.lastSent.Load()
 		current := p.current.Load()
 		// A worker is also past if it has finished all that it was sent, and no earlier frame remains unsent.

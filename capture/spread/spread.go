@@ -49,8 +49,8 @@ type workerSlot struct {
 // state in the order of the frames (see Gate).
 type Spread struct {
 	slots            []*workerSlot
-	order            progressTracker
-	free             chan *batch
+	progress         progressTracker
+	freeBatches      chan *batch
 	batchesAllocated int // number of batches allocated so far
 	// by hash of an address pair: the index of its worker plus one, or 0 if unassigned
 	workerByAddressPair [1 << 16]uint8
@@ -65,11 +65,11 @@ func New(workers []Worker) (*Spread, error) {
 	if len(workers) == 0 || len(workers) > WorkersMax {
 		return nil, fmt.Errorf("spread over %d workers: want 1 to %d", len(workers), WorkersMax)
 	}
-	s := &Spread{free: make(chan *batch, len(workers)*batchesPerWorker)}
+	s := &Spread{freeBatches: make(chan *batch, len(workers)*batchesPerWorker)}
 	for _, w := range workers {
 		s.slots = append(s.slots, &workerSlot{worker: w})
 	}
-	s.order.init(len(workers))
+	s.progress.init(len(workers))
 	return s, nil
 }
 
@@ -77,11 +77,11 @@ func New(workers []Worker) (*Spread, error) {
 // has finished all packets before the one that worker i is processing.
 func (s *Spread) Gate(i int) func() {
 	return func() {
-		if s.order.othersPast(i, s.order.positions[i].current.Load()) {
+		if s.progress.othersPast(i, s.progress.progress[i].current.Load()) {
 			return
 		}
 		s.releaseToken()
-		s.order.wait(i)
+		s.progress.wait(i)
 		s.acquireToken()
 	}
 }
@@ -114,10 +114,10 @@ func (s *Spread) Unordered() { s.unordered = true }
 // Run reads src to its end, or until ctx is cancelled, and flushes the workers. Any error comes from the source. Run
 // may be called again with another source, and the frame numbers then continue.
 func (s *Spread) Run(ctx context.Context, src source.Source) error {
-	s.order.start(s.lastFrameNumber)
+	s.progress.start(s.lastFrameNumber)
 	var group sync.WaitGroup
 	for i := range s.slots {
-		s.slots[i].queue = make(chan *batch, cap(s.free))
+		s.slots[i].queue = make(chan *batch, cap(s.freeBatches))
 		group.Go(func() { s.work(i) })
 	}
 	err := src.Run(ctx, func(f *source.Frame) error {
@@ -127,7 +127,7 @@ func (s *Spread) Run(ctx context.Context, src source.Source) error {
 	for i := range s.slots {
 		s.send(i)
 	}
-	s.order.advanceFirstUnsent(s.lastFrameNumber + 1)
+	s.progress.advanceFirstUnsent(s.lastFrameNumber + 1)
 	for _, slot := range s.slots {
 		close(slot.queue)
 	}
@@ -143,17 +143,17 @@ func (s *Spread) Run(ctx context.Context, src source.Source) error {
 // finished.
 func (s *Spread) flush() {
 	var group sync.WaitGroup
-	s.order.beginFlush(s.lastFrameNumber)
+	s.progress.beginFlush(s.lastFrameNumber)
 	for i, slot := range s.slots {
 		group.Go(func() {
 			// Report this worker as finished in advance, so that no other worker waits for it.
 			if s.unordered {
-				s.order.endFlush(i)
+				s.progress.endFlush(i)
 			}
 			s.acquireToken()
 			slot.worker.Flush()
 			s.releaseToken()
-			s.order.endFlush(i)
+			s.progress.endFlush(i)
 		})
 	}
 	group.Wait()
@@ -163,32 +163,32 @@ func (s *Spread) flush() {
 func (s *Spread) dispatch(f *source.Frame) {
 	if len(f.Data) == 0 && f.OrigLen == 0 { // a clock tick: send it to every worker at once
 		for i := range s.slots {
-			s.add(i, 0, f)
+			s.addToBatch(i, 0, f)
 			s.send(i)
 		}
-		s.order.advanceFirstUnsent(s.lastFrameNumber + 1)
+		s.progress.advanceFirstUnsent(s.lastFrameNumber + 1)
 		return
 	}
 	s.lastFrameNumber++
 	i := s.pickWorker(f)
-	s.add(i, s.lastFrameNumber, f)
+	s.addToBatch(i, s.lastFrameNumber, f)
 	if b := s.slots[i].pending; len(b.frames) >= batchFrames || len(b.bytes) >= batchBytes {
 		s.send(i)
 		// The frontier is the frame number below which every frame has been sent to its worker.
-		s.order.advanceFirstUnsent(s.lowestUnsent())
+		s.progress.advanceFirstUnsent(s.lowestUnsent())
 	}
 }
 
-func (s *Spread) add(i int, number uint64, f *source.Frame) {
+func (s *Spread) addToBatch(i int, number uint64, f *source.Frame) {
 	slot := s.slots[i]
 	if slot.pending == nil {
 		slot.pending = s.emptyBatch()
 	}
 	b := slot.pending
-	at := len(b.bytes)
+	start := len(b.bytes)
 	b.bytes = append(b.bytes, f.Data...)
 	b.frames = append(b.frames, *f)
-	b.frames[len(b.frames)-1].Data = b.bytes[at:len(b.bytes):len(b.bytes)]
+	b.frames[len(b.frames)-1].Data = b.bytes[start:len(b.bytes):len(b.bytes)]
 	b.numbers = append(b.numbers, number)
 }
 
@@ -198,7 +198,7 @@ func (s *Spread) send(i int) {
 	if slot.pending == nil {
 		return
 	}
-	s.order.markSent(i, slot.pending.numbers)
+	s.progress.markSent(i, slot.pending.numbers)
 	slot.queue <- slot.pending
 	slot.pending = nil
 }
@@ -207,11 +207,11 @@ func (s *Spread) send(i int) {
 // other workers may be waiting for those frames.
 func (s *Spread) emptyBatch() *batch {
 	select {
-	case b := <-s.free:
+	case b := <-s.freeBatches:
 		return b
 	default:
 	}
-	if s.batchesAllocated < cap(s.free) {
+	if s.batchesAllocated < cap(s.freeBatches) {
 		s.batchesAllocated++
 		// The extra 64 KiB are for the last frame, which may take the batch beyond batchBytes.
 		return &batch{bytes: make([]byte, 0, batchBytes+1<<16)}
@@ -219,8 +219,8 @@ func (s *Spread) emptyBatch() *batch {
 	for i := range s.slots {
 		s.send(i)
 	}
-	s.order.advanceFirstUnsent(s.lastFrameNumber)
-	return <-s.free
+	s.progress.advanceFirstUnsent(s.lastFrameNumber)
+	return <-s.freeBatches
 }
 
 // lowestUnsent is the lowest number that no worker has been sent yet.
@@ -241,18 +241,18 @@ func (s *Spread) work(i int) {
 		s.acquireToken()
 		for k := range b.frames {
 			if n := b.numbers[k]; n > 0 {
-				s.order.begin(i, n)
+				s.progress.begin(i, n)
 				slot.worker.FrameAt(n, &b.frames[k])
 			} else {
 				slot.worker.Tick(b.frames[k].Time)
 			}
 		}
-		s.order.done(i, b.numbers)
+		s.progress.done(i, b.numbers)
 		s.releaseToken()
 		b.frames = b.frames[:0]
 		b.numbers = b.numbers[:0]
 		b.bytes = b.bytes[:0]
-		s.free <- b
+		s.freeBatches <- b
 	}
 }
 
@@ -272,16 +272,16 @@ func (s *Spread) pickWorker(f *source.Frame) int {
 	p.UseFrameLength()
 	i := 0
 	if h, ok := hashAddressPair(p); ok {
-		owner := &s.workerByAddressPair[h]
-		if *owner == 0 {
-			for k, x := range s.slots {
-				if x.bytesAssigned < s.slots[i].bytesAssigned {
+		workerPlusOne := &s.workerByAddressPair[h]
+		if *workerPlusOne == 0 {
+			for k, slot := range s.slots {
+				if slot.bytesAssigned < s.slots[i].bytesAssigned {
 					i = k
 				}
 			}
-			*owner = uint8(i + 1)
+			*workerPlusOne = uint8(i + 1)
 		}
-		i = int(*owner) - 1
+		i = int(*workerPlusOne) - 1
 	}
 	s.slots[i].bytesAssigned += uint64(len(f.Data))
 	return i
