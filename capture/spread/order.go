@@ -17,9 +17,9 @@ type progressTracker struct {
 	progressed    *sync.Cond
 }
 
-// workerProgress is a worker's progress. It is padded to its own cache line.
+// workerProgress is the progress of one worker. It is padded to its own cache line.
 type workerProgress struct {
-	lastSent atomic.Uint64 // highest number sent to it
+	lastSent atomic.Uint64 // highest frame number sent to the worker
 	current  atomic.Uint64 // frame being processed; the worker has finished all earlier ones
 	_        [48]byte
 }
@@ -33,7 +33,7 @@ func (t *progressTracker) init(workers int) {
 	t.lowestAwaited.Store(noFrame)
 }
 
-// start positions all workers after frame number.
+// start resets the tracker as if all frames up to and including number had been processed.
 func (t *progressTracker) start(number uint64) {
 	for k := range t.progress {
 		t.progress[k].lastSent.Store(number)
@@ -66,24 +66,25 @@ func (t *progressTracker) advanceFirstUnsent(number uint64) {
 	t.wakeWaiters(number)
 }
 
-// begin notes that worker i is at a frame.
+// begin notes that worker i starts to process the frame with the given number.
 func (t *progressTracker) begin(i int, number uint64) {
 	t.progress[i].current.Store(number)
 	t.wakeWaiters(number)
 }
 
-// done records that worker i has finished a batch, which positions it after the batch's last frame.
+// done records that worker i has finished a batch. Its current frame becomes the one after the batch's last frame.
 func (t *progressTracker) done(i int, numbers []uint64) {
 	if n := highestNumber(numbers); n > 0 {
 		t.progress[i].current.Store(n + 1)
-		// Wake all waiters. If this worker has no further frames, it now counts as past every frame below firstUnsent,
-		// and not only past n.
+		// Wake all waiters, by passing a number above every real frame. A worker that has nothing left to do counts as
+		// past every frame below firstUnsent, so it may also unblock workers that wait at frames beyond n+1.
 		t.wakeWaiters(noFrame - 1)
 	}
 }
 
-// beginFlush prepares the end of the input, when each worker ends its remaining flows (flushes). It gives the workers
-// consecutive positions after frame number, so that each may use shared state once the workers before it have flushed.
+// beginFlush prepares the end of the input, when each worker flushes, that is, ends its remaining flows. number is the
+// last real frame. Each worker gets one imaginary frame after it, in the order of the workers. A worker may therefore
+// use shared state once the workers before it have flushed.
 func (t *progressTracker) beginFlush(number uint64) {
 	for k := range t.progress {
 		t.progress[k].lastSent.Store(number + 1 + uint64(k))
@@ -115,6 +116,8 @@ func (t *progressTracker) wait(i int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for {
+		// Publish the awaited frame before checking again, so that a worker that advances after the check wakes this
+		// one.
 		t.lowestAwaited.Store(min(t.lowestAwaited.Load(), number))
 		if t.othersPast(i, number) {
 			return

@@ -45,14 +45,18 @@ type workerSlot struct {
 }
 
 // Spread distributes the frames of a source over workers. All frames between the same two addresses go to the same
-// worker. Frames are numbered from 1, and order tracks how far each worker has got, so that the workers can use shared
-// state in the order of the frames (see Gate).
+// worker.
+//
+// Frames are numbered from 1, and progress tracks how far each worker has got. A worker waits at its gate (see Gate)
+// before it uses shared state, so that this state is used in the order of the frames. For that, progress must also know
+// the first unsent number: every frame below it has been sent to its worker.
 type Spread struct {
 	slots            []*workerSlot
 	progress         progressTracker
 	freeBatches      chan *batch
 	batchesAllocated int // number of batches allocated so far
-	// by hash of an address pair: the index of its worker plus one, or 0 if unassigned
+	// workerByAddressPair is indexed by the hash of an address pair. It holds the index of the pair's worker plus one,
+	// or 0 if the pair has no worker yet.
 	workerByAddressPair [1 << 16]uint8
 	layers              [packet.TunnelDepthMax + 2]packet.Packet
 	lastFrameNumber     uint64
@@ -86,7 +90,8 @@ func (s *Spread) Gate(i int) func() {
 	}
 }
 
-// WorkersFor returns the number of workers needed to keep threads busy while some workers wait at their gates.
+// WorkersFor returns the number of workers needed to keep the given number of threads busy while some workers wait at
+// their gates.
 func WorkersFor(threads int) int { return max(threads, min(3*threads, WorkersMax)) }
 
 // Limit sets how many workers may run at a time. A worker that waits at its gate, or for frames, yields to another.
@@ -107,8 +112,10 @@ func (s *Spread) releaseToken() {
 
 // Unordered gives up the ordering of access to shared state. It lets workers pass their gates immediately when they
 // flush their flows. If the caller does not use Gate either, each worker uses shared state as soon as it needs it, as
-// the workers of a live capture do. That is faster, but the results can vary between runs: for example, a different
-// packet may reach a rule's threshold for a host.
+// the workers of a live capture do.
+//
+// That is faster, but the results can vary between runs. For example, a different packet may reach a rule's threshold
+// for a host.
 func (s *Spread) Unordered() { s.unordered = true }
 
 // Run reads src to its end, or until ctx is cancelled, and flushes the workers. Any error comes from the source. Run
@@ -174,7 +181,7 @@ func (s *Spread) dispatch(f *source.Frame) {
 	s.addToBatch(i, s.lastFrameNumber, f)
 	if b := s.slots[i].pending; len(b.frames) >= batchFrames || len(b.bytes) >= batchBytes {
 		s.send(i)
-		// The frontier is the frame number below which every frame has been sent to its worker.
+		// Other workers may still have pending batches with earlier frames.
 		s.progress.advanceFirstUnsent(s.lowestUnsent())
 	}
 }
@@ -219,11 +226,12 @@ func (s *Spread) emptyBatch() *batch {
 	for i := range s.slots {
 		s.send(i)
 	}
+	// The frame lastFrameNumber is the one being added, so it has not been sent yet.
 	s.progress.advanceFirstUnsent(s.lastFrameNumber)
 	return <-s.freeBatches
 }
 
-// lowestUnsent is the lowest number that no worker has been sent yet.
+// lowestUnsent returns the lowest frame number that has not been sent to its worker yet.
 func (s *Spread) lowestUnsent() uint64 {
 	low := s.lastFrameNumber + 1
 	for _, slot := range s.slots {
@@ -267,8 +275,8 @@ func (s *Spread) pickWorker(f *source.Frame) int {
 	for k := 1; k < len(s.layers) && p.DecodeInner(&s.layers[k]); k++ {
 		p = &s.layers[k]
 	}
-	// decode a packet whose IP length is zero, so that it goes to its flow's worker even if that worker will not parse
-	// it
+	// If the packet's IP length is zero, decode it again with the length of its frame. It then goes to its flow's
+	// worker, even if that worker will not parse it.
 	p.UseFrameLength()
 	i := 0
 	if h, ok := hashAddressPair(p); ok {
