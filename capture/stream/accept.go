@@ -15,11 +15,11 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 	}
 	// A side that has not been seen yet takes its initial sequence number from this packet. Here and below, s.Async
 	// means that only one direction is captured.
-	if !sender.known {
-		sender.adopt(t.Seq - 1)
+	if !sender.hasISN {
+		sender.setMidstreamISN(t.Seq - 1)
 	}
-	if !receiver.known {
-		receiver.adopt(t.Ack - 1)
+	if !receiver.hasISN {
+		receiver.setMidstreamISN(t.Ack - 1)
 	}
 	if s.isTimestampOld(sender.ts, sender, p, dir) {
 		Note(p, EventInvalidTimestamp)
@@ -46,32 +46,32 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 		Note(p, EventEstBeforeLastAck)
 	}
 	// Such a packet probably never reached the receiver or was dropped there, as in an insertion attack on a monitor.
-	looksDropped := s.isLikelyDropped(sender, receiver, p)
+	droppedForHeaders := s.isLikelyDropped(sender, receiver, p)
 	// Hosts drop a segment that acknowledges bytes that were never sent. But the capture may simply not have seen those
 	// bytes yet. So the segment's payload is stored with a rank that lets any other copy of the same bytes replace it.
-	acksUnsentBytes := !s.Async && (ack > receiver.next || ack < 0)
-	presumedDropped := looksDropped || acksUnsentBytes
+	ackOutOfRange := !s.Async && (ack > receiver.next || ack < 0)
+	presumedDropped := droppedForHeaders || ackOutOfRange
 	doubtRank := int64(0)
 	if presumedDropped {
-		doubtRank = rankDoubtful
-	} else if sender.hasMaybeTS && s.isTimestampOld(sender.maybeTS, sender, p, dir) {
-		doubtRank = rankUnsure
+		doubtRank = rankLikelyDropped
+	} else if sender.hasUnsureTS && s.isTimestampOld(sender.unsureTS, sender, p, dir) {
+		doubtRank = rankMaybeDropped
 	}
 	// Record the sender's first timestamp, and that of every in-order segment.
-	if t.Options.HasTimestamp && !looksDropped && (off == sender.next || !sender.hasTS) {
+	if t.Options.HasTimestamp && !droppedForHeaders && (off == sender.next || !sender.hasTS) {
 		ackTooOld := ack < 0
 		if !presumedDropped {
 			sender.hasTS = true
 			sender.ts = t.Options.TSVal
 			s.lastTS[dir] = p.Time.UnixNano()
-		} else if ackTooOld && (!sender.hasMaybeTS || int32(t.Options.TSVal-sender.maybeTS) > 0) {
+		} else if ackTooOld && (!sender.hasUnsureTS || int32(t.Options.TSVal-sender.unsureTS) > 0) {
 			// Only some hosts record the timestamp before they drop such a segment, so keep the newest one separately
-			// in maybeTS. Those hosts then reject segments with an older timestamp, which get rankUnsure above.
-			sender.hasMaybeTS = true
-			sender.maybeTS = t.Options.TSVal
+			// in unsureTS. Those hosts then reject segments with an older timestamp, which get rankMaybeDropped above.
+			sender.hasUnsureTS = true
+			sender.unsureTS = t.Options.TSVal
 		}
 	}
-	if !looksDropped {
+	if !droppedForHeaders {
 		sender.next = max(sender.next, off)
 		s.applyAck(sender, receiver, t, ack)
 	}
@@ -108,14 +108,14 @@ func (s *Session) isTimestampOld(last uint32, sender *side, p *packet.Packet, di
 }
 
 // isAckValid reports whether ack is within the data that may have been sent.
-func (s *Session) isAckValid(acked *side, ack int64) bool {
-	windowUnknown := s.Midstream && !acked.hasLimit
+func (s *Session) isAckValid(receiver *side, ack int64) bool {
+	windowUnknown := s.Midstream && !receiver.hasLimit
 	if s.Async || windowUnknown {
 		return true
 	}
-	upper := acked.next
-	if acked.hasLimit {
-		upper = max(upper, acked.limit)
+	upper := receiver.next
+	if receiver.hasLimit {
+		upper = max(upper, receiver.limit)
 	}
 	return ack <= upper+1 // a FIN may follow the last byte of a full window
 }
@@ -201,7 +201,7 @@ func (s *Session) applyAck(sender, receiver *side, t *packet.TCPHeader, ack int6
 }
 
 // store adds p's payload to the sender's stream at sequence offset off, up to the depth limit. doubtRank is zero, or
-// rankUnsure or rankDoubtful if the receiver may have dropped the segment, so that another copy can replace it.
+// rankMaybeDropped or rankLikelyDropped if the receiver may have dropped the segment, so that another copy can replace it.
 func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet, doubtRank int64) {
 	payload := p.Payload
 	end := off + int64(len(payload))
@@ -214,9 +214,9 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 		}
 	}
 	sender.next = max(sender.next, end)
-	w := &sender.win
+	buffer := &sender.win
 	// Neither a protocol parser (app) nor pattern matching (raw) wants these bytes, so they are not stored.
-	if w.parserStopped && w.rawStopped {
+	if buffer.parserStopped && buffer.rawStopped {
 		p.InStream = true
 		return
 	}
@@ -227,7 +227,7 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 		payload = payload[-off:]
 		off = 0
 	}
-	if doubtRank != rankDoubtful {
+	if doubtRank != rankLikelyDropped {
 		sender.setUrgentPointer(off, p)
 	}
 	payload = a.stripUrgentBytes(sender, off, payload)
@@ -248,7 +248,7 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 		}
 		payload = payload[:a.cfg.Depth-off]
 	}
-	result, differs := w.insert(off, payload, doubtRank, &a.cfg, &a.pool)
+	result, differs := buffer.insert(off, payload, doubtRank, &a.cfg, &a.pool)
 	if differs {
 		a.stats.Overlaps++
 		Note(p, EventOverlapDifferent)

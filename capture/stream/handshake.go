@@ -39,15 +39,15 @@ const echoTicksMax = 1 << 20
 // such a reply, even a RST.
 func (s *Session) hasInvalidEcho(t *packet.TCPHeader) bool {
 	client := &s.side[packet.ToServer]
-	o := &t.Options
-	return o.HasTimestamp && o.TSEcr != 0 && (!client.hasTS || o.TSEcr-client.ts > echoTicksMax)
+	options := &t.Options
+	return options.HasTimestamp && options.TSEcr != 0 && (!client.hasTS || options.TSEcr-client.ts > echoTicksMax)
 }
 
 // handleRepeatedSyn handles a second SYN before the handshake is complete.
 func (a *Assembler) handleRepeatedSyn(s *Session, p *packet.Packet, dir Direction) bool {
 	sender := &s.side[dir]
 	if dir == packet.ToClient {
-		if s.State == StateSynSent && !sender.known { // simultaneous open
+		if s.State == StateSynSent && !sender.hasISN { // simultaneous open
 			Note(p, EventSyn4WHS)
 			sender.start(synParamsOf(p))
 			return true
@@ -75,16 +75,16 @@ const maxWindowScale = 14
 // that SYN the current one, and reports whether it found a match.
 func (a *Assembler) selectSyn(s *Session, t *packet.TCPHeader) bool {
 	client := &s.side[packet.ToServer]
-	if first := client.isn + 1; t.Ack == first || t.Ack == first+uint32(s.synData) {
+	if firstSeq := client.isn + 1; t.Ack == firstSeq || t.Ack == firstSeq+uint32(s.synData) {
 		return true
 	}
-	for i, o := range s.syns {
-		if t.Ack != o.seq+1 {
+	for i, syn := range s.syns {
+		if t.Ack != syn.seq+1 {
 			continue
 		}
 		a.dropSynPayload(s)
 		s.syns[i] = client.currentSynParams()
-		client.start(o)
+		client.start(syn)
 		return true
 	}
 	return false
@@ -95,7 +95,7 @@ func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bo
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	if dir == packet.ToServer {
-		if s.State == StateSynSent && sender.known && receiver.known { // the fourth packet of a simultaneous open
+		if s.State == StateSynSent && sender.hasISN && receiver.hasISN { // the fourth packet of a simultaneous open
 			return s.checkSimultaneousSynAck(p, sender, receiver)
 		}
 		if s.State == StateSynSent {
@@ -185,7 +185,7 @@ func (a *Assembler) finishSimultaneousOpen(s *Session, p *packet.Packet, server,
 func (a *Assembler) handleMissingSynAck(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
-	if dir == packet.ToClient && sender.known && receiver.known {
+	if dir == packet.ToClient && sender.hasISN && receiver.hasISN {
 		return a.finishSimultaneousOpen(s, p, sender, receiver, dir)
 	}
 	if dir != packet.ToServer {
@@ -200,7 +200,7 @@ func (a *Assembler) handleMissingSynAck(s *Session, p *packet.Packet, dir Direct
 		}
 		s.State = StateEstablished
 		s.Async = true
-		s.guessed = true
+		s.tentative = true
 		s.seenDir = dir
 		s.scaled = true
 		sender.wscale = maxWindowScale
@@ -210,7 +210,7 @@ func (a *Assembler) handleMissingSynAck(s *Session, p *packet.Packet, dir Direct
 	isFirstData := off == 0 || off == s.synData
 	// The client is sending although no SYN/ACK was seen. If the configuration allows it, this packet starts a
 	// one-sided session. Otherwise its data is only stored.
-	guessOneSided := a.cfg.Repairs.OneSided && isFirstData && !receiver.known
+	guessOneSided := a.cfg.Repairs.OneSided && isFirstData && !receiver.hasISN
 	if !a.cfg.AsyncOneway && !guessOneSided {
 		a.storeEarlyData(s, sender, p)
 		return false
@@ -222,10 +222,10 @@ func (a *Assembler) handleMissingSynAck(s *Session, p *packet.Packet, dir Direct
 	s.State = StateEstablished
 	s.Async = true
 	// Infer the server's initial sequence number from the client's acknowledgement.
-	receiver.adopt(t.Ack - 1)
+	receiver.setMidstreamISN(t.Ack - 1)
 	s.scaled = sender.wscale > 0
 	if !a.cfg.AsyncOneway {
-		s.guessed = true
+		s.tentative = true
 		s.seenDir = dir
 		// The server's scale is unknown, so assume the largest in case the server appears.
 		s.scaled = true
@@ -240,8 +240,8 @@ func (a *Assembler) storeEarlyData(s *Session, sender *side, p *packet.Packet) {
 	off := sender.offset(p.TCP.Seq)
 	fitsWindow := off >= 0 && off+int64(len(p.Payload)) <= int64(p.TCP.Window)
 	if len(p.Payload) > 0 && fitsWindow {
-		// With rankDoubtful, these bytes lose to any overlapping segment of a better rank.
-		a.store(s, sender, off, p, rankDoubtful)
+		// With rankLikelyDropped, these bytes lose to any overlapping segment of a better rank.
+		a.store(s, sender, off, p, rankLikelyDropped)
 		p.InStream = false // not yet part of any session
 	}
 }
@@ -290,14 +290,14 @@ func (a *Assembler) finishHandshake(s *Session, p *packet.Packet, dir Direction)
 // selectSynAck picks the SYN/ACK that the client answered.
 func (a *Assembler) selectSynAck(s *Session, t *packet.TCPHeader) {
 	for i := range s.altSynAcks {
-		c := &s.altSynAcks[i]
-		if c.seq+1 != t.Ack || c.ack != t.Seq {
+		candidate := &s.altSynAcks[i]
+		if candidate.seq+1 != t.Ack || candidate.ack != t.Seq {
 			continue
 		}
-		if client := &s.side[packet.ToServer]; client.isn+1 != c.ack {
-			a.selectSyn(s, &packet.TCPHeader{Ack: c.ack})
+		if client := &s.side[packet.ToServer]; client.isn+1 != candidate.ack {
+			a.selectSyn(s, &packet.TCPHeader{Ack: candidate.ack})
 		}
-		s.side[packet.ToClient].start(c.Opening)
+		s.side[packet.ToClient].start(candidate.Opening)
 		break
 	}
 	s.altSynAcks = s.altSynAcks[:0]
@@ -306,13 +306,13 @@ func (a *Assembler) selectSynAck(s *Session, t *packet.TCPHeader) {
 // noteLateSyn records the event for a SYN or SYN/ACK that arrives after the handshake.
 func (s *Session) noteLateSyn(p *packet.Packet, dir Direction) {
 	sender := &s.side[dir]
-	ack := p.TCP.Flags&packet.ACK != 0
+	isSynAck := p.TCP.Flags&packet.ACK != 0
 	switch {
-	case !ack && dir == packet.ToClient:
+	case !isSynAck && dir == packet.ToClient:
 		Note(p, EventEstSynToClient)
-	case !ack && p.TCP.Seq == sender.isn:
+	case !isSynAck && p.TCP.Seq == sender.isn:
 		Note(p, EventEstSynResend)
-	case !ack:
+	case !isSynAck:
 		Note(p, EventEstSynResendDiffSeq)
 	case dir == packet.ToServer:
 		Note(p, EventEstSynAckToServer)

@@ -14,9 +14,9 @@ func (s *Session) isLikelyDropped(sender, receiver *side, p *packet.Packet) bool
 	// reports whether the IP header has a fault, such as a bad checksum. If even the first packet has one, that sign is
 	// ignored for this sender.
 	if sender.ttl == 0 {
-		sender.alwaysLooksLost = p.DroppedByHosts() // for example, when the sending host offloads checksums
+		sender.ignoreBadIPHeaders = p.DroppedByHosts() // for example, when the sending host offloads checksums
 	}
-	if !sender.alwaysLooksLost && p.DroppedByHosts() {
+	if !sender.ignoreBadIPHeaders && p.DroppedByHosts() {
 		return true
 	}
 	// Hosts drop a segment with a TCP signature option if the session's SYN had none.

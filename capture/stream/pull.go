@@ -39,8 +39,8 @@ func (s *Session) Position(dir Direction) uint64 { return uint64(max(0, s.side[d
 func (a *Assembler) Consume(s *Session, dir Direction, n int) {
 	sender := &s.side[dir]
 	sender.win.parserOffset += int64(n)
-	sender.win.delivered = max(sender.win.delivered, s.visibleEnd(sender))
-	sender.win.dropDeliveredSpans()
+	sender.win.frozenBelow = max(sender.win.frozenBelow, s.visibleEnd(sender))
+	sender.win.dropFrozenSuspectSpans()
 	sender.win.trim(&a.cfg, &a.pool)
 }
 
@@ -50,20 +50,20 @@ func (a *Assembler) Consume(s *Session, dir Direction, n int) {
 // captured before the data.
 func (s *Session) Hole(dir Direction) int64 {
 	sender := &s.side[dir]
-	end := sender.win.end()
+	holeStart := sender.win.end()
 	// limit is where the hole ends. sender.next is the offset after the highest byte sent, and sender.fin is negative
 	// until a FIN is seen.
-	limit := min(sender.acked, sender.next)
+	holeEnd := min(sender.acked, sender.next)
 	if sender.fin >= 0 {
-		limit = min(limit, sender.fin)
+		holeEnd = min(holeEnd, sender.fin)
 	}
-	limit = sender.streamOffset(limit)
+	holeEnd = sender.streamOffset(holeEnd)
 	if len(sender.win.outOfOrderSegments) > 0 {
-		first := sender.win.outOfOrderSegments[0].off
+		nextSegment := sender.win.outOfOrderSegments[0].off
 		if s.flushed {
-			limit = first
+			holeEnd = nextSegment
 		} else {
-			limit = min(limit, first)
+			holeEnd = min(holeEnd, nextSegment)
 		}
 	}
 	if sender.win.parserStopped && sender.win.rawStopped {
@@ -71,15 +71,15 @@ func (s *Session) Hole(dir Direction) int64 {
 	}
 	// Bytes beyond the reassembly depth limit are not wanted, so they do not count as missing.
 	if sender.depthReached {
-		limit = min(limit, sender.depthAt)
+		holeEnd = min(holeEnd, sender.depthAt)
 	}
-	return max(0, limit-end)
+	return max(0, holeEnd-holeStart)
 }
 
 // Skip skips a hole of n bytes and discards the unconsumed bytes before it. Raw must be called first.
 func (a *Assembler) Skip(s *Session, dir Direction, n int64) {
 	sender := &s.side[dir]
-	sender.gaps += n
+	sender.lostBytes += n
 	a.stats.Gaps++
 	a.stats.GapBytes += uint64(n)
 	sender.win.skip(n, &a.cfg, &a.pool)
@@ -117,8 +117,8 @@ func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 		Gap:    followsGap,
 		End:    s.Finished(dir) && to == w.end() && len(w.outOfOrderSegments) == 0,
 	}
-	sender.started = true
-	w.delivered = max(w.delivered, to)
+	sender.rawDelivered = true
+	w.frozenBelow = max(w.frozenBelow, to)
 	// Suricata presents the data after a gap twice. Do the same, so that alert counts match: the first time, return
 	// without advancing rawOffset.
 	if c.Gap && !w.gapDeliveredOnce {
@@ -142,7 +142,7 @@ func (s *Session) MarkMessageEnd(dir Direction) {
 // Trim lets go of bytes that neither Ready nor Raw needs. The slices they returned stay valid until the next Packet.
 func (a *Assembler) Trim(s *Session, dir Direction) {
 	sender := &s.side[dir]
-	sender.win.dropDeliveredSpans()
+	sender.win.dropFrozenSuspectSpans()
 	sender.win.trim(&a.cfg, &a.pool)
 }
 
@@ -183,4 +183,4 @@ func (s *Session) Flush() {
 }
 
 // RawDelivered reports whether Raw has delivered any byte of the session.
-func (s *Session) RawDelivered() bool { return s.side[0].started || s.side[1].started }
+func (s *Session) RawDelivered() bool { return s.side[0].rawDelivered || s.side[1].rawDelivered }

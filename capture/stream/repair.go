@@ -12,7 +12,7 @@ type Repairs struct {
 }
 
 // Unconfirmed reports whether the session is a guess, and only one of its directions has been seen (Async).
-func (s *Session) Unconfirmed() bool { return s.guessed && s.Async }
+func (s *Session) Unconfirmed() bool { return s.tentative && s.Async }
 
 // StartsMidstream reports whether p would start a guessed session in mid-stream. Segments without data do not, because
 // scans and late acknowledgements are not sessions.
@@ -71,7 +71,7 @@ func (s *Session) negotiateOptions(scaled bool) {
 	}
 	s.scaled = scaled
 	s.timestamps = client.hasTS && server.hasTS
-	s.guessed = false
+	s.tentative = false
 }
 
 // isMissingSyn reports whether p is the SYN that the session's first packet, a SYN/ACK, answered.

@@ -55,27 +55,27 @@ type Chunk struct {
 // side is the state of the data sent by one end of a session. Its offsets count from the first byte after the SYN. The
 // abbreviations are isn for the initial sequence number, wscale for the window scale, and ts for the TCP timestamp.
 type side struct {
-	isn   uint32
-	known bool  // isn is known
-	next  int64 // offset after the highest byte seen in this side's packets
+	isn    uint32
+	hasISN bool  // isn is known
+	next   int64 // offset after the highest byte seen in this side's packets
 	// offset up to which the other side has acknowledged; exceeds next if data was not captured yet
-	acked           int64
-	limit           int64 // offset up to which the other side allows it to send
-	hasLimit        bool
-	wscale          uint8
-	ttl             uint8 // highest TTL of its packets at the tap
-	alwaysLooksLost bool  // its SYN had an IP header that hosts should drop, so such headers are not held against it
-	hasTS           bool
-	ts              uint32
-	hasMaybeTS      bool // maybeTS is set
-	// maybeTS is the timestamp of a packet whose acknowledgement is too old. Some hosts record it before dropping the
+	acked              int64
+	limit              int64 // offset up to which the other side allows it to send
+	hasLimit           bool
+	wscale             uint8
+	ttl                uint8 // highest TTL of its packets at the tap
+	ignoreBadIPHeaders bool  // its SYN had an IP header that hosts should drop, so such headers are not held against it
+	hasTS              bool
+	ts                 uint32
+	hasUnsureTS        bool // unsureTS is set
+	// unsureTS is the timestamp of a packet whose acknowledgement is too old. Some hosts record it before dropping the
 	// packet.
-	maybeTS      uint32
+	unsureTS     uint32
 	fin          int64   // offset of its FIN, -1 when none was seen
 	depthReached bool    // the depth limit was reached
 	depthAt      int64   // offset of the depth limit
-	gaps         int64   // bytes lost
-	started      bool    // some of its bytes have been delivered for pattern matching (Raw)
+	lostBytes    int64   // bytes lost
+	rawDelivered bool    // some of its bytes have been delivered for pattern matching (Raw)
 	urgent       []int64 // offsets of urgent bytes that have been taken out of the stream, sorted
 	hasUrgent    bool    // urgentOffset is set
 	urgentOffset int64   // offset of the urgent byte that the application has not reached yet
@@ -85,36 +85,36 @@ type side struct {
 // Opening holds the parameters of a SYN or SYN/ACK. seen is false in the zero value, which means no SYN. lost means
 // that hosts should drop the packet because of its IP header. signed means that it has a TCP signature option.
 type Opening struct {
-	seen, lost, hasTS, signed bool
-	ttl                       uint8
-	wscale                    uint8
-	seq, ts                   uint32
+	seen, badIPHeader, hasTS, signed bool
+	ttl                              uint8
+	wscale                           uint8
+	seq, ts                          uint32
 }
 
 func synParamsOf(p *packet.Packet) Opening {
 	o := &p.TCP.Options
 	return Opening{
-		seen:   true,
-		lost:   p.DroppedByHosts(),
-		hasTS:  o.HasTimestamp,
-		signed: o.Signed,
-		ttl:    p.TTL,
-		wscale: o.WScale,
-		seq:    p.TCP.Seq,
-		ts:     o.TSVal,
+		seen:        true,
+		badIPHeader: p.DroppedByHosts(),
+		hasTS:       o.HasTimestamp,
+		signed:      o.Signed,
+		ttl:         p.TTL,
+		wscale:      o.WScale,
+		seq:         p.TCP.Seq,
+		ts:          o.TSVal,
 	}
 }
 
 // currentSynParams returns the parameters of the side's own SYN.
 func (s *side) currentSynParams() Opening {
 	return Opening{
-		seen:   true,
-		lost:   s.alwaysLooksLost,
-		hasTS:  s.hasTS,
-		ttl:    s.ttl,
-		wscale: s.wscale,
-		seq:    s.isn,
-		ts:     s.ts,
+		seen:        true,
+		badIPHeader: s.ignoreBadIPHeaders,
+		hasTS:       s.hasTS,
+		ttl:         s.ttl,
+		wscale:      s.wscale,
+		seq:         s.isn,
+		ts:          s.ts,
 	}
 }
 
@@ -148,7 +148,7 @@ type Session struct {
 	syns             []Opening // SYNs seen before the handshake was complete; the server answers one of them
 	pendingSyn       Opening   // a SYN within the session; it starts a new one if the server answers it
 
-	guessed      bool      // followed although part of the handshake is missing; see Config.Repairs
+	tentative    bool      // followed although part of the handshake is missing; see Config.Repairs
 	seenDir      Direction // the side that is seen while a guessed session is Async
 	synAckFirst  bool      // its first packet was a SYN/ACK
 	scaleOffered bool      // that SYN/ACK offered window scaling
@@ -159,7 +159,7 @@ type Session struct {
 func (s *Session) Size(dir Direction) uint64 { return uint64(max(0, s.side[dir].next)) }
 
 // GapBytes is how many bytes of a direction were lost.
-func (s *Session) GapBytes(dir Direction) uint64 { return uint64(s.side[dir].gaps) }
+func (s *Session) GapBytes(dir Direction) uint64 { return uint64(s.side[dir].lostBytes) }
 
 // Held returns the memory that the session's buffers take, in bytes. This includes out-of-order (early) segments.
 func (s *Session) Held() int {
@@ -175,8 +175,8 @@ func (s *Session) DepthReached(dir Direction) bool { return s.side[dir].depthRea
 
 // Finished reports whether a side's data is acknowledged up to its FIN, or the session has ended.
 func (s *Session) Finished(dir Direction) bool {
-	x := &s.side[dir]
-	finAcked := x.fin >= 0 && x.acked >= x.fin
+	sender := &s.side[dir]
+	finAcked := sender.fin >= 0 && sender.acked >= sender.fin
 	return s.flushed || finAcked
 }
 
@@ -254,18 +254,18 @@ func (a *Assembler) Release(s *Session) {
 		return
 	}
 	// Reset the session for reuse, but keep the capacity of its slices.
-	var keep [2]window
+	var emptyWindows [2]window
 	var urgent [2][]int64
-	for i := range keep {
+	for i := range emptyWindows {
 		urgent[i] = s.side[i].urgent[:0]
-		keep[i] = window{suspect: s.side[i].win.suspect[:0], outOfOrderSegments: s.side[i].win.outOfOrderSegments[:0]}
+		emptyWindows[i] = window{suspect: s.side[i].win.suspect[:0], outOfOrderSegments: s.side[i].win.outOfOrderSegments[:0]}
 		// Drop an unusually large list of out-of-order segments, so that a free session holds little memory.
-		if cap(keep[i].outOfOrderSegments) > 64 {
-			keep[i].outOfOrderSegments = nil
+		if cap(emptyWindows[i].outOfOrderSegments) > 64 {
+			emptyWindows[i].outOfOrderSegments = nil
 		}
 	}
 	*s = Session{altSynAcks: s.altSynAcks[:0], syns: s.syns[:0]}
-	s.side[0].win, s.side[1].win = keep[0], keep[1]
+	s.side[0].win, s.side[1].win = emptyWindows[0], emptyWindows[1]
 	s.side[0].urgent, s.side[1].urgent = urgent[0], urgent[1]
 	a.free = append(a.free, s)
 }

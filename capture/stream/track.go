@@ -32,14 +32,14 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 	}
 	// A guessed session is one that is followed although part of its handshake was not captured. A later packet may
 	// correct the guess.
-	if s.guessed {
+	if s.tentative {
 		if fits, handled := a.reviseGuess(s, p, dir); handled {
 			return fits
 		}
 	}
 	switch s.State {
 	case StateNone:
-		return a.open(s, p, dir)
+		return a.handleFirstPacket(s, p, dir)
 	case StateSynSent, StateSynRecv:
 		return a.handshake(s, p, dir)
 	case StateClosed:
@@ -72,7 +72,7 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 // Renewal reports whether a packet starts a new session on the same addresses and ports. If the new session's SYN
 // arrived earlier, Renewal also returns the parameters of that SYN as an Opening.
 func (s *Session) Renewal(p *packet.Packet, dir Direction) (Opening, bool) {
-	if s.guessed && p.TCP.Flags&(packet.SYN|packet.RST|packet.FIN) == packet.SYN {
+	if s.tentative && p.TCP.Flags&(packet.SYN|packet.RST|packet.FIN) == packet.SYN {
 		if o, refuted := s.refutesGuess(p, dir); refuted {
 			return o, true
 		}
@@ -108,14 +108,14 @@ func (a *Assembler) Open(s *Session, o Opening) {
 	s.signed = o.signed
 }
 
-// open handles the first packet of a session.
-func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
+// handleFirstPacket handles the first packet of a session.
+func (a *Assembler) handleFirstPacket(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	switch {
 	case a.StartsMidstream(s, p):
 		// Mark the session as guessed, and pick it up below the switch.
-		s.guessed = true
+		s.tentative = true
 		s.seenDir = dir
 		s.Async = a.cfg.Repairs.OneSided
 	case t.Flags&packet.RST != 0:
@@ -133,7 +133,7 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 			if !a.cfg.Repairs.SynAckFirst && !a.cfg.Repairs.OneSided {
 				return false
 			}
-			s.guessed = true
+			s.tentative = true
 			s.synAckFirst = true
 			s.scaleOffered = t.Options.HasWScale
 		}
@@ -143,7 +143,7 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 		s.timestamps = t.Options.HasTimestamp
 		s.signed = t.Options.Signed
 		sender.start(synParamsOf(p))
-		receiver.adopt(t.Ack - 1)
+		receiver.setMidstreamISN(t.Ack - 1)
 		receiver.setWindow(t.Ack, t.Window, 0)
 		// The client's scale is unknown. Assume the largest, so that none of its windows looks too small.
 		s.scaled = true
@@ -156,8 +156,8 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	s.Midstream = true
 	a.stats.Midstream++
 	// The session is picked up in mid-stream. Treat this packet's position as the start of both streams.
-	sender.adopt(t.Seq - 1)
-	receiver.adopt(t.Ack - 1)
+	sender.setMidstreamISN(t.Seq - 1)
+	receiver.setMidstreamISN(t.Ack - 1)
 	s.scaled = true
 	s.timestamps = t.Options.HasTimestamp
 	s.signed = t.Options.Signed
@@ -170,9 +170,9 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 // hosts drop.
 func (s *side) start(o Opening) {
 	s.isn = o.seq
-	s.known = true
+	s.hasISN = true
 	s.ttl = max(s.ttl, o.ttl)
-	s.alwaysLooksLost = o.lost
+	s.ignoreBadIPHeaders = o.badIPHeader
 	s.next = 0
 	s.acked = 0
 	s.wscale = o.wscale
@@ -180,10 +180,10 @@ func (s *side) start(o Opening) {
 	s.ts = o.ts
 }
 
-// adopt sets the initial sequence number of a side that was picked up in mid-stream.
-func (s *side) adopt(isn uint32) {
+// setMidstreamISN sets the initial sequence number of a side that was picked up in mid-stream.
+func (s *side) setMidstreamISN(isn uint32) {
 	s.isn = isn
-	s.known = true
+	s.hasISN = true
 }
 
 // setWindow records how far the other side allows s to send.
@@ -199,7 +199,7 @@ func (a *Assembler) storeSynPayload(s *Session, client *side, p *packet.Packet) 
 	client.win.base = 0
 	client.win.parserOffset = 0
 	client.win.rawOffset = 0
-	client.win.delivered = 0
+	client.win.frozenBelow = 0
 	if len(p.Payload) == 0 {
 		return
 	}
@@ -233,7 +233,7 @@ func (a *Assembler) dropSynPayload(s *Session) {
 // handshake is complete, the RST must answer the SYN (RFC 9293 3.10.7.3). Afterwards its sequence number must be
 // exactly the one that the receiver expects, or hosts send a challenge ACK instead of closing (RFC 5961 3).
 func (s *Session) isResetValid(sender, receiver *side, t *packet.TCPHeader) bool {
-	if !sender.known {
+	if !sender.hasISN {
 		off := receiver.offset(t.Ack)
 		return t.Flags&packet.ACK != 0 && off >= 0 && off <= receiver.next
 	}
@@ -260,7 +260,7 @@ func (a *Assembler) handleReset(s *Session, p *packet.Packet, dir Direction) boo
 		Note(p, EventRSTInject)
 		return false
 	}
-	if p.TCP.Flags&packet.ACK != 0 && receiver.known {
+	if p.TCP.Flags&packet.ACK != 0 && receiver.hasISN {
 		receiver.acked = max(receiver.acked, min(receiver.offset(p.TCP.Ack), receiver.next))
 	}
 	s.stateBeforeReset = s.State
@@ -295,7 +295,7 @@ func (a *Assembler) resumeAfterReset(s *Session, p *packet.Packet, dir Direction
 // handleLateAck handles ACKs that come after the session has closed.
 func (a *Assembler) handleLateAck(s *Session, p *packet.Packet, dir Direction) bool {
 	receiver := &s.side[dir.Other()]
-	if p.TCP.Flags&packet.ACK != 0 && receiver.known {
+	if p.TCP.Flags&packet.ACK != 0 && receiver.hasISN {
 		if ack := receiver.offset(p.TCP.Ack); ack > receiver.acked && ack <= receiver.next+1 {
 			receiver.acked = ack
 		}

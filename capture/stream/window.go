@@ -17,7 +17,7 @@ type window struct {
 	data               []byte // data[head:] is [base, end)
 	head               int
 	base               int64
-	delivered          int64     // bytes below this offset have been handed out and never change
+	frozenBelow        int64     // bytes below this offset have been handed out and never change
 	parserOffset       int64     // offset up to which the parser has consumed bytes
 	rawOffset          int64     // offset up to which bytes were handed to pattern matching
 	messageEnd         int64     // the look-back of pattern matching stops here
@@ -36,8 +36,8 @@ type span struct{ from, to, rank int64 }
 // Ranks of segments that the receiver may not have accepted. An ordinary segment's rank is its start offset. Where
 // segments overlap, the lower rank wins.
 const (
-	rankUnsure   = math.MaxInt64 - 1 // acceptance depends on how the receiver treated an earlier packet
-	rankDoubtful = math.MaxInt64     // probably dropped
+	rankMaybeDropped  = math.MaxInt64 - 1 // acceptance depends on how the receiver treated an earlier packet
+	rankLikelyDropped = math.MaxInt64     // probably dropped
 )
 
 // maxSuspectSpans bounds the undelivered suspect spans of one direction. The sender needs a separate packet to create
@@ -49,7 +49,7 @@ const maxRetainedSpans = 64
 
 type segment struct {
 	off  int64
-	rank int64  // original start offset, rankUnsure or rankDoubtful; the lower wins an overlap
+	rank int64  // original start offset, rankMaybeDropped or rankLikelyDropped; the lower wins an overlap
 	data []byte // its storage is buf
 	buf  []byte
 }
@@ -63,13 +63,13 @@ func (w *window) slice(from, to int64) []byte {
 	return w.data[w.head+int(from-w.base) : w.head+int(to-w.base)]
 }
 
-func (w *window) release(p *pool) {
+func (w *window) release(buffers *pool) {
 	w.base = w.end()
-	p.put(w.data)
+	buffers.put(w.data)
 	w.data = nil
 	w.head = 0
 	for i := range w.outOfOrderSegments {
-		p.put(w.outOfOrderSegments[i].buf)
+		buffers.put(w.outOfOrderSegments[i].buf)
 		w.outOfOrderSegments[i] = segment{}
 	}
 	w.outOfOrderSegments = w.outOfOrderSegments[:0]
@@ -92,40 +92,40 @@ const (
 )
 
 // insert stores a segment. Bytes that are already contiguous do not change, unless they are suspect and have not been
-// delivered yet. doubtRank is rankUnsure, rankDoubtful, or zero for an ordinary segment. differs is true if the segment
+// delivered yet. doubtRank is rankMaybeDropped, rankLikelyDropped, or zero for an ordinary segment. differs is true if the segment
 // overlaps stored bytes with different ones.
 func (w *window) insert(
-	off int64, p []byte, doubtRank int64, c *Config, buffers *pool,
+	off int64, payload []byte, doubtRank int64, c *Config, buffers *pool,
 ) (result insertResult, differs bool) {
 	rank := max(off, doubtRank)
 	if off < w.base {
 		cut := w.base - off
-		if cut >= int64(len(p)) {
+		if cut >= int64(len(payload)) {
 			return nothingNew, false
 		}
-		p = p[cut:]
+		payload = payload[cut:]
 		off = w.base
 	}
 	end := w.end()
 	if off > end {
-		return w.insertOutOfOrder(off, rank, p, c, buffers)
+		return w.insertOutOfOrder(off, rank, payload, c, buffers)
 	}
 	if off < end {
-		n := min(int64(len(p)), end-off)
-		differs = !bytes.Equal(w.slice(off, off+n), p[:n])
+		n := min(int64(len(payload)), end-off)
+		differs = !bytes.Equal(w.slice(off, off+n), payload[:n])
 		if len(w.suspect) > 0 {
-			w.overwriteSuspect(off, rank, p[:n])
+			w.overwriteSuspect(off, rank, payload[:n])
 		}
-		if n == int64(len(p)) {
+		if n == int64(len(payload)) {
 			return nothingNew, differs
 		}
-		p = p[n:]
+		payload = payload[n:]
 		off = end
 	}
-	if !w.reserve(len(p), c, buffers) {
+	if !w.reserve(len(payload), c, buffers) {
 		return noMemory, differs
 	}
-	w.push(off, rank, p)
+	w.push(off, rank, payload)
 	drainedDiffers := w.drain(rank, c, buffers)
 	return stored, differs || drainedDiffers
 }
@@ -154,19 +154,19 @@ func (w *window) removeByte(at int64) {
 	for i := range w.outOfOrderSegments {
 		s := &w.outOfOrderSegments[i]
 		s.off--
-		if s.rank < rankUnsure {
+		if s.rank < rankMaybeDropped {
 			s.rank--
 		}
 	}
 }
 
 // push appends bytes at the end.
-func (w *window) push(off, rank int64, p []byte) {
-	w.data = append(w.data, p...)
-	if rank < rankUnsure {
+func (w *window) push(off, rank int64, payload []byte) {
+	w.data = append(w.data, payload...)
+	if rank < rankMaybeDropped {
 		return
 	}
-	to := off + int64(len(p))
+	to := off + int64(len(payload))
 	if n := len(w.suspect); n > 0 && w.suspect[n-1].to == off && w.suspect[n-1].rank == rank {
 		w.suspect[n-1].to = to
 	} else if n < maxSuspectSpans {
@@ -178,8 +178,8 @@ func (w *window) push(off, rank int64, p []byte) {
 }
 
 // overwriteSuspect replaces undelivered bytes of a higher rank with those of p.
-func (w *window) overwriteSuspect(off, rank int64, p []byte) {
-	stop := off + int64(len(p))
+func (w *window) overwriteSuspect(off, rank int64, payload []byte) {
+	stop := off + int64(len(payload))
 	// suspect[first:next] are the spans that overlap p.
 	first, _ := slices.BinarySearchFunc(w.suspect, off, func(s span, off int64) int { return cmp.Compare(s.to, off+1) })
 	next := first
@@ -191,17 +191,17 @@ func (w *window) overwriteSuspect(off, rank int64, p []byte) {
 	}
 	kept := make([]span, 0, next-first+2)
 	for _, s := range w.suspect[first:next] {
-		from := max(s.from, off, w.delivered)
+		from := max(s.from, off, w.frozenBelow)
 		to := min(s.to, stop)
 		if from >= to || s.rank <= rank {
 			kept = append(kept, s)
 			continue
 		}
-		copy(w.slice(from, to), p[from-off:to-off])
+		copy(w.slice(from, to), payload[from-off:to-off])
 		if s.from < from {
 			kept = append(kept, span{from: s.from, to: from, rank: s.rank})
 		}
-		if rank >= rankUnsure {
+		if rank >= rankMaybeDropped {
 			kept = append(kept, span{from: from, to: to, rank: rank})
 		}
 		if to < s.to {
@@ -214,39 +214,39 @@ func (w *window) overwriteSuspect(off, rank int64, p []byte) {
 // drain appends the out-of-order segments that have become contiguous after a new segment of the given rank was added.
 // Where they overlap the new segment, the lower rank wins. In a tie, the segment that arrived first wins. drain reports
 // whether an overlap had different bytes.
-func (w *window) drain(rank int64, c *Config, p *pool) (differs bool) {
-	n := 0
-	for n < len(w.outOfOrderSegments) {
-		s := &w.outOfOrderSegments[n]
+func (w *window) drain(rank int64, c *Config, buffers *pool) (differs bool) {
+	drained := 0
+	for drained < len(w.outOfOrderSegments) {
+		s := &w.outOfOrderSegments[drained]
 		end := w.end()
 		if s.off > end {
 			break
 		}
 		if overlap := end - s.off; overlap > 0 {
-			m := min(overlap, int64(len(s.data)))
+			overlapLen := min(overlap, int64(len(s.data)))
 			if s.off >= w.base {
-				existing := w.slice(s.off, s.off+m)
-				differs = differs || !bytes.Equal(existing, s.data[:m])
+				existing := w.slice(s.off, s.off+overlapLen)
+				differs = differs || !bytes.Equal(existing, s.data[:overlapLen])
 				if s.rank <= rank {
-					copy(existing, s.data[:m])
-					w.overwriteSuspect(s.off, s.rank, s.data[:m])
+					copy(existing, s.data[:overlapLen])
+					w.overwriteSuspect(s.off, s.rank, s.data[:overlapLen])
 				}
 			}
-			s.data = s.data[m:]
-			s.off = s.off + m
+			s.data = s.data[overlapLen:]
+			s.off = s.off + overlapLen
 		}
 		if len(s.data) > 0 {
-			if !w.reserve(len(s.data), c, p) {
+			if !w.reserve(len(s.data), c, buffers) {
 				break
 			}
 			w.push(s.off, s.rank, s.data)
 		}
 		w.outOfOrderBytes -= cap(s.buf)
-		p.put(s.buf)
-		n++
+		buffers.put(s.buf)
+		drained++
 	}
-	if n > 0 {
-		k := copy(w.outOfOrderSegments, w.outOfOrderSegments[n:])
+	if drained > 0 {
+		k := copy(w.outOfOrderSegments, w.outOfOrderSegments[drained:])
 		clear(w.outOfOrderSegments[k:])
 		w.outOfOrderSegments = w.outOfOrderSegments[:k]
 	}
@@ -256,37 +256,37 @@ func (w *window) drain(rank int64, c *Config, p *pool) (differs bool) {
 // insertOutOfOrder stores a segment that follows a hole. Where it overlaps stored segments, the lower rank wins. It
 // refuses a segment that begins more than four times DirBytesMax beyond the window's base. Its results are those of
 // insert.
-func (w *window) insertOutOfOrder(off, rank int64, p []byte, c *Config, buffers *pool) (insertResult, bool) {
+func (w *window) insertOutOfOrder(off, rank int64, payload []byte, c *Config, buffers *pool) (insertResult, bool) {
 	if len(w.outOfOrderSegments) >= c.SegmentsMax {
 		return tooManySegments, false
 	}
-	if w.outOfOrderBytes+len(p) > c.DirBytesMax || off-w.base > int64(c.DirBytesMax)*4 {
+	if w.outOfOrderBytes+len(payload) > c.DirBytesMax || off-w.base > int64(c.DirBytesMax)*4 {
 		return noMemory, false
 	}
 	differs := false
-	end := off + int64(len(p))
+	end := off + int64(len(payload))
 	first := 0
 	for first < len(w.outOfOrderSegments) && w.outOfOrderSegments[first].end() <= off {
 		first++
 	}
-	last := first
+	next := first
 	kept := buffers.scratch[:0] // the segments that will replace those at [first:last], in order
 	// pos is the offset of the new segment's first byte that has not been handled yet. grew records whether any of its
 	// bytes were added.
 	pos, grew := off, false
-	ok := true
+	haveMemory := true
 	// add keeps the new segment's bytes [from, to). After a failure to get memory, ok is false and nothing more is
 	// copied.
 	add := func(from, to int64) {
-		if from < to && ok {
+		if from < to && haveMemory {
 			grew = true
-			kept, ok = w.appendCopy(kept, segment{off: from, rank: rank, data: p[from-off : to-off]}, buffers)
+			kept, haveMemory = w.appendCopy(kept, segment{off: from, rank: rank, data: payload[from-off : to-off]}, buffers)
 		}
 	}
-	for ; last < len(w.outOfOrderSegments) && w.outOfOrderSegments[last].off < end; last++ {
-		s := w.outOfOrderSegments[last]
+	for ; next < len(w.outOfOrderSegments) && w.outOfOrderSegments[next].off < end; next++ {
+		s := w.outOfOrderSegments[next]
 		from, to := max(s.off, off), min(s.end(), end)
-		if !bytes.Equal(s.data[from-s.off:to-s.off], p[from-off:to-off]) {
+		if !bytes.Equal(s.data[from-s.off:to-s.off], payload[from-off:to-off]) {
 			differs = true
 		}
 		if s.rank <= rank { // the stored segment wins and keeps its bytes
@@ -296,23 +296,23 @@ func (w *window) insertOutOfOrder(off, rank int64, p []byte, c *Config, buffers 
 			continue
 		}
 		// The new segment wins. Keep only the parts of s before and after it.
-		if s.off < from && ok {
-			kept, ok = w.appendCopy(kept, segment{off: s.off, rank: s.rank, data: s.data[:from-s.off]}, buffers)
+		if s.off < from && haveMemory {
+			kept, haveMemory = w.appendCopy(kept, segment{off: s.off, rank: s.rank, data: s.data[:from-s.off]}, buffers)
 		}
-		if to < s.end() && ok {
+		if to < s.end() && haveMemory {
 			add(pos, end)
 			pos = end
-			kept, ok = w.appendCopy(kept, segment{off: to, rank: s.rank, data: s.data[to-s.off:]}, buffers)
+			kept, haveMemory = w.appendCopy(kept, segment{off: to, rank: s.rank, data: s.data[to-s.off:]}, buffers)
 		}
 		w.outOfOrderBytes -= cap(s.buf)
 		buffers.put(s.buf)
 	}
 	add(pos, end)
-	w.splice(first, last, kept)
+	w.splice(first, next, kept)
 	clear(kept)
 	buffers.scratch = kept[:0]
 	switch {
-	case !ok:
+	case !haveMemory:
 		return noMemory, differs
 	case !grew:
 		return nothingNew, differs
@@ -321,8 +321,8 @@ func (w *window) insertOutOfOrder(off, rank int64, p []byte, c *Config, buffers 
 }
 
 // appendCopy appends a copy of a segment to the list; false when there is no memory for it.
-func (w *window) appendCopy(list []segment, s segment, p *pool) ([]segment, bool) {
-	s.buf = p.get(len(s.data))
+func (w *window) appendCopy(list []segment, s segment, buffers *pool) ([]segment, bool) {
+	s.buf = buffers.get(len(s.data))
 	if s.buf == nil {
 		return list, false
 	}
@@ -349,7 +349,7 @@ func (w *window) splice(from, to int, list []segment) {
 }
 
 // reserve ensures capacity for n more bytes, and reports whether it succeeded.
-func (w *window) reserve(n int, c *Config, p *pool) bool {
+func (w *window) reserve(n int, c *Config, buffers *pool) bool {
 	if len(w.data)+n <= cap(w.data) {
 		return true
 	}
@@ -362,7 +362,7 @@ func (w *window) reserve(n int, c *Config, p *pool) bool {
 		w.head = 0
 		return true
 	}
-	grown := p.get(live + n)
+	grown := buffers.get(live + n)
 	if grown == nil {
 		if live+n <= cap(w.data) {
 			w.data = w.data[:copy(w.data, w.data[w.head:])]
@@ -372,47 +372,47 @@ func (w *window) reserve(n int, c *Config, p *pool) bool {
 		return false
 	}
 	grown = append(grown, w.data[w.head:]...)
-	p.put(w.data)
+	buffers.put(w.data)
 	w.data = grown
 	w.head = 0
 	return true
 }
 
 // trim releases the bytes that neither the parser nor the look-back needs.
-func (w *window) trim(c *Config, p *pool) {
-	keep := w.end()
+func (w *window) trim(c *Config, buffers *pool) {
+	keepFrom := w.end()
 	if !w.parserStopped {
-		keep = min(keep, w.parserOffset)
+		keepFrom = min(keepFrom, w.parserOffset)
 	}
 	if !w.rawStopped {
-		keep = min(keep, w.rawOffset-int64(c.LookBack))
+		keepFrom = min(keepFrom, w.rawOffset-int64(c.LookBack))
 	}
-	if keep <= w.base {
+	if keepFrom <= w.base {
 		return
 	}
-	keep = min(keep, w.end())
-	w.head += int(keep - w.base)
-	w.base = keep
+	keepFrom = min(keepFrom, w.end())
+	w.head += int(keepFrom - w.base)
+	w.base = keepFrom
 	live := len(w.data) - w.head
 	if live == 0 {
-		p.put(w.data)
+		buffers.put(w.data)
 		w.data = nil
 		w.head = 0
 	} else if cap(w.data) >= 8*live && cap(w.data) > 4096 {
 		// A large buffer is at most an eighth full, so move its bytes to a smaller buffer.
-		if small := p.get(live); small != nil {
+		if small := buffers.get(live); small != nil {
 			small = append(small, w.data[w.head:]...)
-			p.put(w.data)
+			buffers.put(w.data)
 			w.data = small
 			w.head = 0
 		}
 	}
 }
 
-// dropDeliveredSpans removes the suspect spans whose bytes have been delivered.
-func (w *window) dropDeliveredSpans() {
+// dropFrozenSuspectSpans removes the suspect spans whose bytes have been delivered.
+func (w *window) dropFrozenSuspectSpans() {
 	n := 0
-	for n < len(w.suspect) && w.suspect[n].to <= w.delivered {
+	for n < len(w.suspect) && w.suspect[n].to <= w.frozenBelow {
 		n++
 	}
 	if n > 0 {
@@ -421,15 +421,15 @@ func (w *window) dropDeliveredSpans() {
 }
 
 // skip moves past a hole of n bytes at the end; everything contiguous must have been consumed or given up.
-func (w *window) skip(n int64, c *Config, p *pool) {
+func (w *window) skip(n int64, c *Config, buffers *pool) {
 	w.base = w.end() + n
-	p.put(w.data)
+	buffers.put(w.data)
 	w.data = nil
 	w.head = 0
 	w.suspect = w.suspect[:0]
 	w.parserOffset = w.base
 	w.rawOffset = w.base
-	w.delivered = w.base
+	w.frozenBelow = w.base
 	w.gap = true
-	w.drain(0, c, p)
+	w.drain(0, c, buffers)
 }
