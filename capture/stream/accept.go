@@ -5,8 +5,13 @@ import "fengsui/capture/packet"
 // handleData handles a packet after the handshake. It validates the packet as the receiver would, applies the
 // acknowledgement, stores the payload and tracks FINs. It returns false if it rejects the packet.
 //
-// For each side, next is the offset after the highest byte that it has sent, acked is the offset up to which its bytes
-// are acknowledged, and limit is the end of the window in which it may send.
+// Offsets count from a side's first byte after the SYN. For each side, next is the offset after the highest byte that
+// it has sent, acked is the offset up to which its bytes are acknowledged, and limit is the end of the window in which
+// it may send. fin is the offset of its FIN, or -1.
+//
+// A segment that the receiver may have dropped is still stored, but with a rank that lets a better copy of the same
+// bytes replace it. rankLikelyDropped means probably dropped. rankMaybeDropped means that only some hosts would accept
+// it.
 func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
@@ -37,6 +42,7 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 		Note(p, outOfWindowEvent(s.State, t.Flags&packet.FIN != 0))
 		return false
 	}
+	// The segment repeats bytes that are already acknowledged.
 	if n > 0 && off+n <= min(sender.acked, sender.next) {
 		Note(p, EventSpuriousRetransmission)
 		if s.State == StateCloseWait {
@@ -45,10 +51,12 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 		}
 		Note(p, EventEstBeforeLastAck)
 	}
-	// Such a packet probably never reached the receiver or was dropped there, as in an insertion attack on a monitor.
+	// The IP or TCP header may show that the packet never reached the receiver, or was dropped there. An insertion
+	// attack uses such packets to mislead a monitor.
 	droppedForHeaders := s.isLikelyDropped(sender, receiver, p)
-	// Hosts drop a segment that acknowledges bytes that were never sent. But the capture may simply not have seen those
-	// bytes yet. So the segment's payload is stored with a rank that lets any other copy of the same bytes replace it.
+	// Hosts also drop a segment whose acknowledgement is out of range: either beyond the bytes that were sent, or too
+	// old, which a negative offset shows. But the capture may simply not have seen the acknowledged bytes yet, so such
+	// an acknowledgement is still applied below.
 	ackOutOfRange := !s.Async && (ack > receiver.next || ack < 0)
 	presumedDropped := droppedForHeaders || ackOutOfRange
 	doubtRank := int64(0)
@@ -76,6 +84,7 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 		s.applyAck(sender, receiver, t, ack)
 	}
 	if s.Async {
+		// The receiver's acknowledgements are not captured, so assume that the bytes before this segment have arrived.
 		sender.acked = max(sender.acked, min(off, sender.next))
 	}
 	if n > 0 {
@@ -215,11 +224,12 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 	}
 	sender.next = max(sender.next, end)
 	buffer := &sender.win
-	// Neither a protocol parser (app) nor pattern matching (raw) wants these bytes, so they are not stored.
+	// Neither a protocol parser nor pattern matching on the raw stream needs more bytes, so they are not stored.
 	if buffer.parserStopped && buffer.rawStopped {
 		p.InStream = true
 		return
 	}
+	// Cut off the bytes that lie before the start of the stream.
 	if off < 0 {
 		if end <= 0 {
 			return
@@ -230,6 +240,7 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 	if doubtRank != rankLikelyDropped {
 		sender.setUrgentPointer(off, p)
 	}
+	// The application's stream excludes TCP urgent bytes. From here on, off and end are offsets in that stream.
 	payload = a.stripUrgentBytes(sender, off, payload)
 	off = sender.streamOffset(off)
 	end = off + int64(len(payload))
@@ -269,7 +280,8 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 	}
 }
 
-// advanceCloseState updates the session's state for FINs and their acknowledgements.
+// advanceCloseState updates the session's state for FINs and their acknowledgements. The states are named from the
+// server's point of view: a first FIN from the client leads to CLOSE-WAIT, and one from the server to FIN-WAIT-1.
 func (s *Session) advanceCloseState(p *packet.Packet, dir Direction, ack int64) {
 	fin := p.TCP.Flags&packet.FIN != 0
 	receiver := &s.side[dir.Other()]

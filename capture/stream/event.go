@@ -5,7 +5,8 @@ import "fengsui/capture/packet"
 // Event is something TCP tracking noticed about a packet. Names are those of the rule keyword stream-event.
 type Event uint8
 
-// Stream events.
+// Stream events. In their names, 3WHS and 4WHS are the three-way and four-way handshakes, Est is the state ESTABLISHED,
+// Fin1 and Fin2 are the states FIN-WAIT-1 and FIN-WAIT-2, and TFO is TCP Fast Open.
 const (
 	EventAckWrongDir Event = iota
 	EventAsyncWrongSeq
@@ -149,7 +150,7 @@ func ParseEvent(name string) (Event, bool) {
 	return 0, false
 }
 
-// Note records event e on p.
+// Note records event e on p. StreamEvents is a bit set with one bit for each event, in words of 64 bits.
 func Note(p *packet.Packet, e Event) { p.StreamEvents[e>>6] |= 1 << (e & 63) }
 
 // Noticed reports whether event e is recorded on p.

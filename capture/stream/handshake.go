@@ -75,6 +75,7 @@ const maxWindowScale = 14
 // that SYN the current one, and reports whether it found a match.
 func (a *Assembler) selectSyn(s *Session, t *packet.TCPHeader) bool {
 	client := &s.side[packet.ToServer]
+	// The server may acknowledge only the SYN, or also the synData bytes of data that the SYN carried.
 	if firstSeq := client.isn + 1; t.Ack == firstSeq || t.Ack == firstSeq+uint32(s.synData) {
 		return true
 	}
@@ -111,10 +112,11 @@ func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bo
 		return false
 	}
 	firstSeq := receiver.isn + 1
-	// This SYN/ACK differs from an earlier one. Remember each of them, with the parameters of its SYN (Opening), until
-	// the client's ACK shows which one the client has accepted.
+	// This SYN/ACK differs from an earlier one. Remember each of them until the client's ACK shows which one the client
+	// has accepted. An Opening holds the sequence number and the options of a SYN or SYN/ACK.
 	if s.State == StateSynRecv && (sender.isn != t.Seq || firstSeq != previousFirstSeq) {
 		Note(p, EventSynAckResendDiffSeq)
+		// The first SYN/ACK is not in the list yet, so add it too.
 		if len(s.altSynAcks) == 0 {
 			s.altSynAcks = append(s.altSynAcks, synAck{Opening: sender.currentSynParams(), ack: previousFirstSeq})
 		}
@@ -177,11 +179,15 @@ func (a *Assembler) finishSimultaneousOpen(s *Session, p *packet.Packet, server,
 	return a.handleData(s, p, dir)
 }
 
-// handleMissingSynAck handles data or an ACK while only the client's SYN is known.
+// handleMissingSynAck handles data or an ACK while only the client's SYN is known. The capture may have lost the
+// SYN/ACK, or may see only one direction.
 //
-// The capture may have lost the SYN/ACK, or may see only one direction. A session of which one direction is seen is
-// called one-sided, and has Async set. cfg.AsyncOneway always allows such sessions. cfg.Repairs allows the assembler to
-// guess at a session instead, which is then marked as guessed.
+// A session has Async set while its packets are followed in only one direction. It is then called one-sided.
+// cfg.AsyncOneway always allows such sessions.
+//
+// cfg.Repairs allows them only as a guess, which later packets may correct: Repairs.OneSided if only one direction is
+// captured, and Repairs.Midstream if the handshake is missing. Such a session has guessed set, and seenDir is the
+// direction that has been seen.
 func (a *Assembler) handleMissingSynAck(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
@@ -189,9 +195,11 @@ func (a *Assembler) handleMissingSynAck(s *Session, p *packet.Packet, dir Direct
 		return a.finishSimultaneousOpen(s, p, sender, receiver, dir)
 	}
 	if dir != packet.ToServer {
-		// The packet comes from the server. If it acknowledges bytes that the client has sent, only the SYN/ACK was
-		// lost, and Repairs.Midstream allows the session to start here. If one-sided sessions are allowed, the client's
-		// packets start the session instead.
+		// The packet comes from the server. If it acknowledges bytes that the client has sent, the capture must have
+		// lost the SYN/ACK. Repairs.Midstream then allows a guessed session to start here. The session is one-sided
+		// until the client's next packet.
+		//
+		// If one-sided sessions are allowed anyway, this packet is ignored, and the client's packets start the session.
 		ack := receiver.offset(t.Ack)
 		allowsOneSided := a.cfg.Repairs.OneSided || a.cfg.AsyncOneway
 		acksSentBytes := ack >= 0 && ack <= receiver.next
@@ -251,13 +259,15 @@ func (a *Assembler) finishHandshake(s *Session, p *packet.Packet, dir Direction)
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	if dir == packet.ToClient {
-		// If the server sends its first data or acknowledges new data, it has received the client's ACK, which
-		// the capture must have lost.
+		// If the server sends its first data or acknowledges new data, it has received the client's ACK, which the
+		// capture must have lost. The ACK is not required either if the session was picked up without its full
+		// handshake (s.Midstream), or if one-sided sessions are allowed.
 		atFirstByte := sender.offset(t.Seq) == 0
 		acksNewData := receiver.offset(t.Ack) > max(receiver.acked, 0)
 		ackLost := atFirstByte && (len(p.Payload) > 0 || acksNewData)
 		if s.Midstream || a.cfg.AsyncOneway || ackLost {
-			// hasLimit means that the server has announced a receive window to the client.
+			// The client's direction counts as unseen if the session was picked up without its full handshake, or if no
+			// receive window is known for the client's data (hasLimit).
 			s.Async = s.Midstream || !receiver.hasLimit
 			s.State = StateEstablished
 			return a.handleData(s, p, dir)
@@ -271,6 +281,8 @@ func (a *Assembler) finishHandshake(s *Session, p *packet.Packet, dir Direction)
 	if len(s.altSynAcks) > 0 {
 		a.selectSynAck(s, t)
 	}
+	// The client's numbers can be checked only if the whole handshake was seen. limit is the offset up to which the
+	// server's window allows the client to send.
 	if !s.Midstream {
 		seq := sender.offset(t.Seq)
 		ack := receiver.offset(t.Ack)
@@ -294,6 +306,8 @@ func (a *Assembler) selectSynAck(s *Session, t *packet.TCPHeader) {
 		if candidate.seq+1 != t.Ack || candidate.ack != t.Seq {
 			continue
 		}
+		// If this SYN/ACK answers a SYN other than the current one, switch to that SYN. selectSyn reads only the Ack
+		// field of the header.
 		if client := &s.side[packet.ToServer]; client.isn+1 != candidate.ack {
 			a.selectSyn(s, &packet.TCPHeader{Ack: candidate.ack})
 		}

@@ -1,10 +1,16 @@
 package stream
 
-// The protocol parser (Ready, Consume) and pattern matching (Raw) read each direction's bytes independently. The
-// methods below serve both.
+// The bytes of each direction have two independent readers. The protocol parser reads them with Ready and Consume, and
+// pattern matching reads them with Raw. The methods below serve both.
 //
 // The bytes are held in the window (win) of their sender. A window has a contiguous part from base to end(), followed
 // by any out-of-order segments. It keeps a separate read offset for each of the two readers.
+//
+// A suspect span is a range of bytes that the receiving host may not have accepted. A later segment may replace such
+// bytes, but only until a reader has seen them. After that they are frozen.
+//
+// There are two kinds of offset. The sender's offsets (acked, next, fin) count all TCP bytes. The window's offsets
+// leave out TCP urgent bytes, which the application does not see. streamOffset converts the first kind to the second.
 
 // Ready returns the bytes of a direction that the parser has not consumed and may see: acknowledged ones, or all of
 // them once the session has ended. They stay valid until the session's next call.
@@ -17,7 +23,8 @@ func (s *Session) Ready(dir Direction) []byte {
 	return sender.win.slice(sender.win.parserOffset, to)
 }
 
-// visibleEnd returns the offset up to which bytes may be delivered.
+// visibleEnd returns the window offset up to which the readers may see bytes. That is the end of the acknowledged
+// contiguous bytes, or of all contiguous bytes after Flush.
 func (s *Session) visibleEnd(sender *side) int64 {
 	to := sender.win.end()
 	if !s.flushed {
@@ -51,8 +58,7 @@ func (a *Assembler) Consume(s *Session, dir Direction, n int) {
 func (s *Session) Hole(dir Direction) int64 {
 	sender := &s.side[dir]
 	holeStart := sender.win.end()
-	// limit is where the hole ends. sender.next is the offset after the highest byte sent, and sender.fin is negative
-	// until a FIN is seen.
+	// sender.next is the offset after the highest byte sent, and sender.fin is negative until a FIN is seen.
 	holeEnd := min(sender.acked, sender.next)
 	if sender.fin >= 0 {
 		holeEnd = min(holeEnd, sender.fin)
@@ -76,7 +82,8 @@ func (s *Session) Hole(dir Direction) int64 {
 	return max(0, holeEnd-holeStart)
 }
 
-// Skip skips a hole of n bytes and discards the unconsumed bytes before it. Raw must be called first.
+// Skip skips a hole of n bytes and discards the unconsumed bytes before it. The caller must call Raw first, or pattern
+// matching never sees those bytes.
 func (a *Assembler) Skip(s *Session, dir Direction, n int64) {
 	sender := &s.side[dir]
 	sender.lostBytes += n
@@ -106,6 +113,7 @@ func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 	if w.rawStopped || to <= w.rawOffset {
 		return false
 	}
+	// The look-back reaches neither before the stored bytes nor into the previous message.
 	from := max(w.base, w.messageEnd, w.rawOffset-int64(a.cfg.LookBack))
 	// w.gap means that bytes were lost just before w.base. The chunk follows that gap if its new bytes start there.
 	followsGap := w.gap && from == w.rawOffset && w.rawOffset == w.base
@@ -139,14 +147,15 @@ func (s *Session) MarkMessageEnd(dir Direction) {
 	s.side[dir].win.messageEnd = s.side[dir].win.rawOffset
 }
 
-// Trim lets go of bytes that neither Ready nor Raw needs. The slices they returned stay valid until the next Packet.
+// Trim releases the bytes that neither Ready nor Raw needs. The slices that they returned stay valid until the next
+// call to Packet.
 func (a *Assembler) Trim(s *Session, dir Direction) {
 	sender := &s.side[dir]
 	sender.win.dropFrozenSuspectSpans()
 	sender.win.trim(&a.cfg, &a.pool)
 }
 
-// StopApp records that no parser needs this direction any more.
+// StopApp records that the application protocol's parser no longer needs this direction.
 func (a *Assembler) StopApp(s *Session, dir Direction) {
 	w := &s.side[dir].win
 	w.parserStopped = true

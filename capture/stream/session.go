@@ -42,8 +42,8 @@ func (s State) String() string {
 
 // Chunk is a piece of one direction of a stream, in order.
 type Chunk struct {
-	// Data is a window on the stream. Its last New bytes have not been delivered before. The bytes before them are a
-	// look-back, so that a pattern that spans two chunks can be found.
+	// Data is a contiguous part of the stream. Its last New bytes have not been delivered before. The bytes before them
+	// are a look-back, so that a pattern that spans two chunks can be found.
 	Data   []byte
 	New    int
 	Offset uint64 // position of Data[0] in this direction's stream, the first byte after SYN being 0
@@ -54,9 +54,15 @@ type Chunk struct {
 
 // side is the state of the data sent by one end of a session. Its offsets count from the first byte after the SYN. The
 // abbreviations are isn for the initial sequence number, wscale for the window scale, and ts for the TCP timestamp.
+//
+// A packet with a bad IP header, such as a wrong checksum, is normally presumed to be dropped by its receiver. If the
+// side's SYN already had such a header, for example because the host offloads checksums, ignoreBadIPHeaders turns that
+// presumption off.
+//
+// The depth limit (Config.Depth) is the number of bytes that are reassembled in one direction. win buffers those bytes.
 type side struct {
 	isn    uint32
-	hasISN bool  // isn is known
+	hasISN bool  // isn is set
 	next   int64 // offset after the highest byte seen in this side's packets
 	// offset up to which the other side has acknowledged; exceeds next if data was not captured yet
 	acked              int64
@@ -64,26 +70,26 @@ type side struct {
 	hasLimit           bool
 	wscale             uint8
 	ttl                uint8 // highest TTL of its packets at the tap
-	ignoreBadIPHeaders bool  // its SYN had an IP header that hosts should drop, so such headers are not held against it
+	ignoreBadIPHeaders bool  // its SYN had an IP header that hosts should drop
 	hasTS              bool
 	ts                 uint32
 	hasUnsureTS        bool // unsureTS is set
-	// unsureTS is the timestamp of a packet whose acknowledgement is too old. Some hosts record it before dropping the
-	// packet.
+	// unsureTS is the newest timestamp of a packet whose acknowledgement is too old. Hosts drop such a packet, but some
+	// record its timestamp first. The receiver may therefore be using either ts or unsureTS.
 	unsureTS     uint32
 	fin          int64   // offset of its FIN, -1 when none was seen
 	depthReached bool    // the depth limit was reached
 	depthAt      int64   // offset of the depth limit
-	lostBytes    int64   // bytes lost
-	rawDelivered bool    // some of its bytes have been delivered for pattern matching (Raw)
+	lostBytes    int64   // bytes missing from the capture
+	rawDelivered bool    // Assembler.Raw has delivered some of its bytes for pattern matching
 	urgent       []int64 // offsets of urgent bytes that have been taken out of the stream, sorted
 	hasUrgent    bool    // urgentOffset is set
 	urgentOffset int64   // offset of the urgent byte that the application has not reached yet
 	win          window
 }
 
-// Opening holds the parameters of a SYN or SYN/ACK. seen is false in the zero value, which means no SYN. lost means
-// that hosts should drop the packet because of its IP header. signed means that it has a TCP signature option.
+// Opening holds the parameters of a SYN or SYN/ACK. seen is false in the zero value, which means no SYN. badIPHeader
+// means that hosts should drop the packet because of its IP header. signed means that it has a TCP signature option.
 type Opening struct {
 	seen, badIPHeader, hasTS, signed bool
 	ttl                              uint8
@@ -118,7 +124,7 @@ func (s *side) currentSynParams() Opening {
 	}
 }
 
-// synAck is one of several SYN/ACKs with different numbers.
+// synAck records a SYN/ACK when the server has sent several with different sequence or acknowledgement numbers.
 type synAck struct {
 	Opening
 	ack    uint32
@@ -138,7 +144,7 @@ type Session struct {
 	lastTS           [2]int64
 	synData          int64 // bytes of data in the SYN, until the SYN/ACK shows whether they were accepted
 	scaled           bool  // both sides agreed on window scaling
-	flushed          bool  // the session has ended, so unacknowledged bytes are visible too
+	flushed          bool  // the session has ended, so unacknowledged bytes are delivered too
 	noDepthLimit     bool  // set by LiftDepth
 	resetBy          Direction
 	stateBeforeReset State // state when a RST closed it
@@ -149,7 +155,7 @@ type Session struct {
 	pendingSyn       Opening   // a SYN within the session; it starts a new one if the server answers it
 
 	tentative    bool      // followed although part of the handshake is missing; see Config.Repairs
-	seenDir      Direction // the side that is seen while a guessed session is Async
+	seenDir      Direction // the side that is seen while a tentative session is Async
 	synAckFirst  bool      // its first packet was a SYN/ACK
 	scaleOffered bool      // that SYN/ACK offered window scaling
 }
@@ -238,6 +244,7 @@ func (a *Assembler) New() *Session {
 	}
 	for i := range s.side {
 		s.side[i].fin = -1
+		// Bytes are kept for pattern matching only if Config.Raw is set.
 		s.side[i].win.rawStopped = !a.cfg.Raw
 	}
 	return s

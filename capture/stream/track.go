@@ -90,7 +90,11 @@ func (s *Session) Renewal(p *packet.Packet, dir Direction) (Opening, bool) {
 	case dir == packet.ToClient:
 		return Opening{}, ended
 	}
-	// A SYN with the same sequence number is a retransmission, unless the session was established and has ended since.
+	// This is a SYN from the client. With a new sequence number, it renews an ended session. With the old sequence
+	// number, it is normally a retransmission, and renews the session only if that was established and is finished.
+	//
+	// In StateCloseWait and StateClosing the session is still closing, so it does not count as finished. After a RST,
+	// it counts if it was established before the RST.
 	wasEstablished := s.State != StateCloseWait && s.State != StateClosing
 	if s.Reset {
 		wasEstablished = s.stateBeforeReset >= StateEstablished
@@ -105,10 +109,13 @@ func (a *Assembler) Open(s *Session, o Opening) {
 	}
 	s.State = StateSynSent
 	s.side[packet.ToServer].start(o)
+	// signed means that the SYN carries a TCP signature option, such as TCP MD5.
 	s.signed = o.signed
 }
 
-// handleFirstPacket handles the first packet of a session.
+// handleFirstPacket handles the first packet of a session. A SYN starts the handshake. Other packets start a session
+// only if the configuration allows it: Midstream picks up sessions whose handshake was missed, AsyncOneway allows
+// sessions of which only one direction is captured, and Repairs enables guesses for particular capture problems.
 func (a *Assembler) handleFirstPacket(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
@@ -152,10 +159,12 @@ func (a *Assembler) handleFirstPacket(s *Session, p *packet.Packet, dir Directio
 	case t.Flags&packet.ACK == 0 || !a.cfg.Midstream:
 		return false
 	}
+	// The packet is not part of a handshake, so the session is picked up in mid-stream.
 	s.State = StateEstablished
 	s.Midstream = true
 	a.stats.Midstream++
-	// The session is picked up in mid-stream. Treat this packet's position as the start of both streams.
+	// Treat this packet's position as the start of both streams. Data begins one after the initial sequence number. The
+	// window scales are unknown, so assume the largest.
 	sender.setMidstreamISN(t.Seq - 1)
 	receiver.setMidstreamISN(t.Ack - 1)
 	s.scaled = true
@@ -166,8 +175,9 @@ func (a *Assembler) handleFirstPacket(s *Session, p *packet.Packet, dir Directio
 	return a.handleData(s, p, dir)
 }
 
-// start initializes a side from the parameters of its SYN or SYN/ACK. o.lost means that the packet looked like one that
-// hosts drop.
+// start initializes a side, the state of one endpoint's data, from the parameters of its SYN or SYN/ACK. o.lost means
+// that the packet has an IP header that hosts should drop. If even the SYN has such a header, later packets with one
+// are not treated as dropped.
 func (s *side) start(o Opening) {
 	s.isn = o.seq
 	s.hasISN = true
@@ -186,7 +196,8 @@ func (s *side) setMidstreamISN(isn uint32) {
 	s.hasISN = true
 }
 
-// setWindow records how far the other side allows s to send.
+// setWindow records how far the other side allows s to send. s.offset converts a sequence number to an offset in the
+// stream.
 func (s *side) setWindow(ack uint32, window uint16, scale uint8) {
 	s.limit = max(s.limit, s.offset(ack)+int64(window)<<scale)
 	s.hasLimit = true
@@ -195,7 +206,8 @@ func (s *side) setWindow(ack uint32, window uint16, scale uint8) {
 // storeSynPayload stores the data of a SYN until the SYN/ACK shows whether the server accepted it.
 func (a *Assembler) storeSynPayload(s *Session, client *side, p *packet.Packet) {
 	s.synData = 0
-	// Rewind the buffer's start, and the positions up to which the parser (app) and pattern matching (raw) have read.
+	// client.win is the client's reassembly buffer. Rewind its start, and the offsets up to which the parser and
+	// pattern matching have read.
 	client.win.base = 0
 	client.win.parserOffset = 0
 	client.win.rawOffset = 0
@@ -203,7 +215,8 @@ func (a *Assembler) storeSynPayload(s *Session, client *side, p *packet.Packet) 
 	if len(p.Payload) == 0 {
 		return
 	}
-	// Store the payload at offset 0. The second 0 ranks it as an ordinary segment, not a doubtful one.
+	// Store the payload at offset 0. The second 0 is the rank of an ordinary segment, as opposed to one that the
+	// receiver has probably dropped.
 	if result, _ := client.win.insert(0, p.Payload, 0, &a.cfg, &a.pool); result == stored {
 		s.synData = int64(len(p.Payload))
 		client.next = s.synData
@@ -233,10 +246,12 @@ func (a *Assembler) dropSynPayload(s *Session) {
 // handshake is complete, the RST must answer the SYN (RFC 9293 3.10.7.3). Afterwards its sequence number must be
 // exactly the one that the receiver expects, or hosts send a challenge ACK instead of closing (RFC 5961 3).
 func (s *Session) isResetValid(sender, receiver *side, t *packet.TCPHeader) bool {
+	// The RST's sender has sent no SYN yet, so the RST must acknowledge the receiver's SYN.
 	if !sender.hasISN {
 		off := receiver.offset(t.Ack)
 		return t.Flags&packet.ACK != 0 && off >= 0 && off <= receiver.next
 	}
+	// Only one direction is captured, so the expected sequence number is not known.
 	if s.Async {
 		return true
 	}
@@ -245,6 +260,8 @@ func (s *Session) isResetValid(sender, receiver *side, t *packet.TCPHeader) bool
 		ack := receiver.offset(t.Ack)
 		return ack >= min(receiver.acked, receiver.next) && ack <= receiver.next
 	}
+	// sender.next is the offset after the highest byte seen, and sender.acked is the offset that the receiver has
+	// acknowledged. sender.fin is the offset of the FIN, or -1.
 	atLastAck := off == min(sender.acked, sender.next)
 	afterFIN := sender.fin >= 0 && off == sender.fin+1
 	return off == sender.next || atLastAck || afterFIN

@@ -10,9 +10,12 @@ import (
 // window holds one direction's bytes: a contiguous part [base, end), and out-of-order segments beyond it. Offsets count
 // from the first byte after the SYN.
 //
-// The bytes have two consumers: the protocol parser (app) and pattern matching (raw). Pattern matching also looks back
-// at some bytes that it has already seen. Bytes are suspect if they come from a segment that the receiving host may not
-// have accepted.
+// The bytes have two consumers: the protocol parser, and pattern matching on the raw stream. Pattern matching also
+// looks back at the last Config.LookBack bytes that it has already seen.
+//
+// Bytes are suspect if they come from a segment that the receiving host may not have accepted. Every segment has a
+// rank. Where segments overlap, the bytes of the lower rank win. Suspect segments have the highest ranks, so any
+// ordinary segment wins against them.
 type window struct {
 	data               []byte // data[head:] is [base, end)
 	head               int
@@ -24,8 +27,8 @@ type window struct {
 	suspect            []span    // sorted spans of suspect contiguous bytes; a copy of lower rank replaces them
 	outOfOrderSegments []segment // sorted by off, not overlapping, all beyond end
 	outOfOrderBytes    int       // capacity of the buffers in outOfOrderSegments
-	gapDeliveredOnce   bool      // the data after a gap is delivered twice, as in Suricata; the first time is done
-	gap                bool      // bytes before base were lost (for the next raw chunk)
+	gapDeliveredOnce   bool      // the chunk after a gap is handed to pattern matching twice, as in Suricata; set in between
+	gap                bool      // bytes before base were lost; reported with the next chunk for pattern matching
 	parserStopped      bool      // no parser wants these bytes
 	rawStopped         bool      // pattern matching does not want them
 }
@@ -33,18 +36,18 @@ type window struct {
 // span is the byte range [from, to) with the rank of its segment.
 type span struct{ from, to, rank int64 }
 
-// Ranks of segments that the receiver may not have accepted. An ordinary segment's rank is its start offset. Where
-// segments overlap, the lower rank wins.
+// Ranks of suspect segments. An ordinary segment's rank is its start offset, which is always lower.
 const (
-	rankMaybeDropped  = math.MaxInt64 - 1 // acceptance depends on how the receiver treated an earlier packet
-	rankLikelyDropped = math.MaxInt64     // probably dropped
+	rankMaybeDropped  = math.MaxInt64 - 1 // the receiver drops it only if it recorded the timestamp of an earlier, dropped packet
+	rankLikelyDropped = math.MaxInt64     // the receiver has probably dropped it
 )
 
 // maxSuspectSpans bounds the undelivered suspect spans of one direction. The sender needs a separate packet to create
 // each span. At the limit, the last span is extended instead, so the bytes in between become suspect too.
 const maxSuspectSpans = 4096
 
-// maxRetainedSpans is the largest span capacity that is kept for the next session.
+// maxRetainedSpans is the largest capacity of window.suspect that is kept when the window is reused for another
+// session.
 const maxRetainedSpans = 64
 
 type segment struct {
@@ -63,6 +66,7 @@ func (w *window) slice(from, to int64) []byte {
 	return w.data[w.head+int(from-w.base) : w.head+int(to-w.base)]
 }
 
+// release discards all bytes, and returns their buffers to the pool.
 func (w *window) release(buffers *pool) {
 	w.base = w.end()
 	buffers.put(w.data)
@@ -92,11 +96,12 @@ const (
 )
 
 // insert stores a segment. Bytes that are already contiguous do not change, unless they are suspect and have not been
-// delivered yet. doubtRank is rankMaybeDropped, rankLikelyDropped, or zero for an ordinary segment. differs is true if the segment
-// overlaps stored bytes with different ones.
+// delivered yet. doubtRank is rankMaybeDropped or rankLikelyDropped for a suspect segment, and zero for an ordinary
+// one. differs is true if the segment overlaps stored bytes with different ones.
 func (w *window) insert(
 	off int64, payload []byte, doubtRank int64, c *Config, buffers *pool,
 ) (result insertResult, differs bool) {
+	// This is doubtRank for a suspect segment, and the start offset for an ordinary one.
 	rank := max(off, doubtRank)
 	if off < w.base {
 		cut := w.base - off
@@ -138,7 +143,8 @@ func (w *window) certainEnd() int64 {
 	return w.end()
 }
 
-// removeByte removes one contiguous byte and shifts the later data and offsets down.
+// removeByte removes one contiguous byte and shifts the later data and offsets down. It is used for TCP urgent data.
+// The rank of an ordinary segment is an offset, so it is shifted too.
 func (w *window) removeByte(at int64) {
 	i := w.head + int(at-w.base)
 	w.data = append(w.data[:i], w.data[i+1:]...)
@@ -160,7 +166,8 @@ func (w *window) removeByte(at int64) {
 	}
 }
 
-// push appends bytes at the end.
+// push appends payload to the contiguous bytes, which must end at off. If rank is that of a suspect segment, push also
+// records the bytes in w.suspect.
 func (w *window) push(off, rank int64, payload []byte) {
 	w.data = append(w.data, payload...)
 	if rank < rankMaybeDropped {
@@ -177,10 +184,12 @@ func (w *window) push(off, rank int64, payload []byte) {
 	}
 }
 
-// overwriteSuspect replaces undelivered bytes of a higher rank with those of p.
+// overwriteSuspect replaces suspect bytes with those of payload, which begins at off. It replaces only bytes that are
+// not delivered yet and whose rank is higher than rank. It then splits the affected spans, so that the replaced bytes
+// stay suspect only if payload is suspect too.
 func (w *window) overwriteSuspect(off, rank int64, payload []byte) {
 	stop := off + int64(len(payload))
-	// suspect[first:next] are the spans that overlap p.
+	// suspect[first:next] are the spans that overlap payload. The search finds the first span that ends after off.
 	first, _ := slices.BinarySearchFunc(w.suspect, off, func(s span, off int64) int { return cmp.Compare(s.to, off+1) })
 	next := first
 	for next < len(w.suspect) && w.suspect[next].from < stop {
@@ -254,8 +263,8 @@ func (w *window) drain(rank int64, c *Config, buffers *pool) (differs bool) {
 }
 
 // insertOutOfOrder stores a segment that follows a hole. Where it overlaps stored segments, the lower rank wins. It
-// refuses a segment that begins more than four times DirBytesMax beyond the window's base. Its results are those of
-// insert.
+// returns noMemory if the out-of-order bytes would exceed DirBytesMax, the buffer limit of one direction, or if the
+// segment begins more than four times that far beyond the window's base. Its results are those of insert.
 func (w *window) insertOutOfOrder(off, rank int64, payload []byte, c *Config, buffers *pool) (insertResult, bool) {
 	if len(w.outOfOrderSegments) >= c.SegmentsMax {
 		return tooManySegments, false
@@ -270,13 +279,13 @@ func (w *window) insertOutOfOrder(off, rank int64, payload []byte, c *Config, bu
 		first++
 	}
 	next := first
-	kept := buffers.scratch[:0] // the segments that will replace those at [first:last], in order
+	kept := buffers.scratch[:0] // the segments that will replace those at [first:next], in order
 	// pos is the offset of the new segment's first byte that has not been handled yet. grew records whether any of its
 	// bytes were added.
 	pos, grew := off, false
 	haveMemory := true
-	// add keeps the new segment's bytes [from, to). After a failure to get memory, ok is false and nothing more is
-	// copied.
+	// add keeps the new segment's bytes [from, to). After a failure to get memory, haveMemory is false and nothing more
+	// is copied.
 	add := func(from, to int64) {
 		if from < to && haveMemory {
 			grew = true
@@ -320,7 +329,8 @@ func (w *window) insertOutOfOrder(off, rank int64, payload []byte, c *Config, bu
 	return outOfOrder, differs
 }
 
-// appendCopy appends a copy of a segment to the list; false when there is no memory for it.
+// appendCopy appends a copy of a segment to list. It returns list unchanged and false if there is no memory for the
+// copy.
 func (w *window) appendCopy(list []segment, s segment, buffers *pool) ([]segment, bool) {
 	s.buf = buffers.get(len(s.data))
 	if s.buf == nil {
@@ -331,7 +341,7 @@ func (w *window) appendCopy(list []segment, s segment, buffers *pool) ([]segment
 	return append(list, s), true
 }
 
-// splice puts list in place of early[from:to].
+// splice replaces w.outOfOrderSegments[from:to] with list.
 func (w *window) splice(from, to int, list []segment) {
 	tail := len(w.outOfOrderSegments) - to
 	n := from + len(list) + tail
@@ -357,12 +367,14 @@ func (w *window) reserve(n int, c *Config, buffers *pool) bool {
 	if live+n > c.DirBytesMax+c.LookBack {
 		return false
 	}
+	// At least half of the buffer holds released bytes. Move the live bytes to its front instead of growing it.
 	if live+n <= cap(w.data) && w.head >= cap(w.data)/2 {
 		w.data = w.data[:copy(w.data, w.data[w.head:])]
 		w.head = 0
 		return true
 	}
 	grown := buffers.get(live + n)
+	// If no new buffer is available, moving the live bytes to the front may still free enough space.
 	if grown == nil {
 		if live+n <= cap(w.data) {
 			w.data = w.data[:copy(w.data, w.data[w.head:])]
@@ -420,7 +432,8 @@ func (w *window) dropFrozenSuspectSpans() {
 	}
 }
 
-// skip moves past a hole of n bytes at the end; everything contiguous must have been consumed or given up.
+// skip moves past a hole of n bytes that follows the contiguous bytes. It discards the contiguous bytes, so the
+// consumers must be done with them.
 func (w *window) skip(n int64, c *Config, buffers *pool) {
 	w.base = w.end() + n
 	buffers.put(w.data)
@@ -431,5 +444,6 @@ func (w *window) skip(n int64, c *Config, buffers *pool) {
 	w.rawOffset = w.base
 	w.frozenBelow = w.base
 	w.gap = true
+	// Append the segments that follow the hole. No new segment competes with them, so the lowest rank, 0, is passed.
 	w.drain(0, c, buffers)
 }
