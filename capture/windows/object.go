@@ -218,9 +218,9 @@ func readWinlogbeat(e *event.Event, v *fastjson.Value) {
 // key appended to the path.
 func addByPath(e *event.Event, path string, v *fastjson.Value, depth int) {
 	const depthMax = 8
-	known, ok := event.Lookup(path)
+	field, isKnownField := event.Lookup(path)
 	switch {
-	case ok && e.Find(known) != nil: // already set from the event's own data
+	case isKnownField && e.Find(field) != nil: // already set from the event's own data
 	case v.Type() == fastjson.TypeObject && depth < depthMax:
 		v.GetObject().Visit(func(key []byte, m *fastjson.Value) { addByPath(e, path+"."+string(key), m, depth+1) })
 	case v.Type() == fastjson.TypeArray:

@@ -22,7 +22,7 @@ func isPowerShellRecord(v *fastjson.Value) bool {
 		}
 		return n
 	}
-	if _, ok := recordID(v); !ok {
+	if _, ok := eventID(v); !ok {
 		return false
 	}
 	// Get-WinEvent calls the event's id "Id". Any other record must have members that Get-EventLog writes.
@@ -34,8 +34,8 @@ func isPowerShellRecord(v *fastjson.Value) bool {
 		count("EntryType", "MachineName", "Message", "ReplacementStrings") > 0
 }
 
-// recordID returns the event's id. InstanceId has qualifiers in its upper bits.
-func recordID(v *fastjson.Value) (uint64, bool) {
+// eventID returns the event's id. InstanceId has qualifiers in its upper bits.
+func eventID(v *fastjson.Value) (uint64, bool) {
 	id, err := strconv.ParseUint(firstText(v.Get("Id"), v.Get("EventID"), v.Get("InstanceId")), 10, 32)
 	return id & 0xffff, err == nil
 }
@@ -43,7 +43,7 @@ func recordID(v *fastjson.Value) (uint64, bool) {
 // readPowerShell reads a PowerShell record. Its values have no names, so they are named by position, or else parsed
 // from the message text.
 func readPowerShell(e *event.Event, v *fastjson.Value) {
-	id, _ := recordID(v)
+	id, _ := eventID(v)
 	provider := firstText(v.Get("ProviderName"), v.Get("Source"))
 	message := firstText(v.Get("Message"))
 	channel := cmp.Or(firstText(v.Get("LogName")), channelOf(provider, id))

@@ -21,16 +21,16 @@ type labelledValue struct{ name, text string }
 // Text adds the values in the English or Chinese message text of an event, under their XML names. It is for agents that
 // send only the text.
 func Text(e *event.Event, id uint64, provider, text string) {
-	known := labels
+	nameByLabel := labels
 	if strings.Contains(provider, "Sysmon") {
-		known = sysmonLabels
+		nameByLabel = sysmonLabels
 	}
 	var found []labelledValue
 	indexOf := func(name string) int {
 		return slices.IndexFunc(found, func(v labelledValue) bool { return v.name == name })
 	}
-	role := "Subject"
-	for _, v := range splitAtLabels(rsyslogUnescaper.Replace(text), known, id) {
+	accountRole := "Subject"
+	for _, v := range splitAtLabels(rsyslogUnescaper.Replace(text), nameByLabel, id) {
 		// The first character of a name may be a marker. "-" marks a label that only ends the previous value. "=" marks
 		// a heading, such as "New Logon", which sets the role (such as Subject or Target) of the account that follows.
 		// "+" marks a field of that account, whose XML name is the role followed by the rest: "+LogonId" becomes
@@ -39,15 +39,15 @@ func Text(e *event.Event, id uint64, provider, text string) {
 		case '-':
 			continue
 		case '=':
-			role = v.name[1:]
+			accountRole = v.name[1:]
 			continue
 		case '+':
 			// If the current role already has this field, a second account has begun under an unknown heading.
 			// That account is assumed to be the target.
-			if indexOf(nameFor(id, role+v.name[1:])) >= 0 {
-				role = "Target"
+			if indexOf(nameFor(id, accountRole+v.name[1:])) >= 0 {
+				accountRole = "Target"
 			}
-			v.name = role + v.name[1:]
+			v.name = accountRole + v.name[1:]
 		}
 		v.name = nameFor(id, v.name)
 		if i := indexOf(v.name); i < 0 {
@@ -96,23 +96,23 @@ func nameFor(id uint64, name string) string {
 
 // splitAtLabels cuts a text at its labels, and returns the value after each. known maps the labels to the names of
 // their values.
-func splitAtLabels(text string, known map[string]string, id uint64) []labelledValue {
+func splitAtLabels(text string, nameByLabel map[string]string, id uint64) []labelledValue {
 	text = trimSnareCounter(text)
 	var list []labelledValue
-	from := 0 // the offset at which the latest value begins
-	for at, r := range text {
+	valueStart := 0 // the offset at which the latest value begins
+	for colonAt, r := range text {
 		if r != ':' && r != '：' {
 			continue
 		}
-		start, name := labelBefore(text[from:at], known)
+		labelOffset, name := labelBefore(text[valueStart:colonAt], nameByLabel)
 		if name == "" {
 			continue
 		}
 		if n := len(list); n > 0 {
-			list[n-1].text = trimValue(list[n-1].name, text[from:from+start])
+			list[n-1].text = trimValue(list[n-1].name, text[valueStart:valueStart+labelOffset])
 		}
 		list = append(list, labelledValue{name: name})
-		from = at + len(string(r))
+		valueStart = colonAt + len(string(r))
 		// These values are free text, so stop looking for labels.
 		isFreeText := (name == "CommandLine" && id == idProcessCreation) || name == "TaskContent"
 		if isFreeText || len(list) == labelsMax {
@@ -120,7 +120,7 @@ func splitAtLabels(text string, known map[string]string, id uint64) []labelledVa
 		}
 	}
 	if n := len(list); n > 0 {
-		rest := text[from:]
+		rest := text[valueStart:]
 		end := -1
 		// Cut off the explanation that Windows appends to event 4688.
 		for _, note := range []string{
@@ -150,12 +150,12 @@ func trimSnareCounter(text string) string {
 }
 
 // labelBefore finds the longest label that text ends with.
-func labelBefore(text string, known map[string]string) (start int, name string) {
+func labelBefore(text string, nameByLabel map[string]string) (start int, name string) {
 	text = strings.TrimRight(text, " ")
 	for i := max(0, len(text)-labelMax); i < len(text); i++ {
 		startsWord := i == 0 || text[i-1] <= ' ' || text[i-1] == '.' || strings.HasSuffix(text[:i], "。")
 		if startsWord {
-			if name := known[text[i:]]; name != "" {
+			if name := nameByLabel[text[i:]]; name != "" {
 				return i, name
 			}
 		}
