@@ -17,6 +17,10 @@ func IsObject(v *fastjson.Value) bool {
 
 // Object adds the fields of a Windows event in JSON to e. It reports whether v is such an event, and leaves e unchanged
 // if not.
+//
+// In its original XML form, a Windows event has a System element with its metadata, and an EventData or UserData
+// element with its values. The readers below add the metadata with the function System, and the values with the
+// function Data.
 func Object(e *event.Event, v *fastjson.Value) bool {
 	read, v := readerOf(v)
 	if read == nil {
@@ -34,6 +38,7 @@ func readerOf(v *fastjson.Value) (func(*event.Event, *fastjson.Value), *fastjson
 		v = inner
 	}
 	switch {
+	// Several keys form a path: this tests for System.EventID.
 	case v.Exists("System", "EventID"):
 		return readNested, v
 	case v.Exists("EventID") && (v.Exists("Channel") || v.Exists("SourceName") || v.Exists("Provider_Name")):
@@ -103,7 +108,7 @@ func addMembers(e *event.Event, v *fastjson.Value, depth int) {
 		name := string(key)
 		switch {
 		case name == "#attributes" || name == "xmlns" || strings.HasPrefix(name, "@"):
-			// XML attributes are not event data.
+			// Skip XML attributes, which are not event data.
 		case name == "Data":
 			readDataElement(e, m)
 		case m.Type() == fastjson.TypeObject && m.Get("#text") != nil:
@@ -205,7 +210,7 @@ func readWinlogbeat(e *event.Event, v *fastjson.Value) {
 		}
 	}
 	e.Str(event.Message, firstText(v.Get("message")))
-	v.GetObject().Visit(func(key []byte, m *fastjson.Value) { // a Winlogbeat module may have moved values to ECS fields
+	v.GetObject().Visit(func(key []byte, m *fastjson.Value) { // a Winlogbeat module may have moved values to fields of the Elastic Common Schema
 		name := string(key)
 		skipped := []string{"winlog", "event", "@metadata", "agent", "ecs", "log"}
 		if m.Type() == fastjson.TypeObject && !slices.Contains(skipped, name) {
@@ -220,7 +225,7 @@ func addByPath(e *event.Event, path string, v *fastjson.Value, depth int) {
 	const depthMax = 8
 	field, isKnownField := event.Lookup(path)
 	switch {
-	case isKnownField && e.Find(field) != nil: // already set from the event's own data
+	case isKnownField && e.Find(field) != nil: // skip it: the field is already set from the event's own data
 	case v.Type() == fastjson.TypeObject && depth < depthMax:
 		v.GetObject().Visit(func(key []byte, m *fastjson.Value) { addByPath(e, path+"."+string(key), m, depth+1) })
 	case v.Type() == fastjson.TypeArray:

@@ -34,14 +34,15 @@ func isPowerShellRecord(v *fastjson.Value) bool {
 		count("EntryType", "MachineName", "Message", "ReplacementStrings") > 0
 }
 
-// eventID returns the event's id. InstanceId has qualifiers in its upper bits.
+// eventID returns the event's id. InstanceId has qualifiers in its upper bits, so only the lower 16 bits are used.
 func eventID(v *fastjson.Value) (uint64, bool) {
 	id, err := strconv.ParseUint(firstText(v.Get("Id"), v.Get("EventID"), v.Get("InstanceId")), 10, 32)
 	return id & 0xffff, err == nil
 }
 
-// readPowerShell reads a PowerShell record. Its values have no names, so they are named by position, or else parsed
-// from the message text.
+// readPowerShell reads a PowerShell record into e. System adds a value that the event's XML has in its <System>
+// element, and Data adds one that it has in <EventData>. The record's data values have no names, so they are named by
+// their position if the event is known. Otherwise Text parses named values from the message text.
 func readPowerShell(e *event.Event, v *fastjson.Value) {
 	id, _ := eventID(v)
 	provider := firstText(v.Get("ProviderName"), v.Get("Source"))
@@ -119,7 +120,7 @@ func channelOf(provider string, id uint64) string {
 // later versions. Any other text is a local time, which is stored as EventTime for a normalization pack to interpret.
 func setRecordTime(e *event.Event, text string) {
 	if rest, ok := strings.CutPrefix(text, "/Date("); ok {
-		const latest = 1 << 43 // nanoseconds of later times do not fit
+		const latest = 1 << 43 // in milliseconds; later times would overflow as nanoseconds
 		// The number ends at a zone offset or at the closing parenthesis.
 		digits := rest[:max(0, strings.IndexAny(rest, "+-)"))]
 		if ms, err := strconv.ParseInt(digits, 10, 64); err == nil && ms < latest {

@@ -18,8 +18,9 @@ var rsyslogUnescaper = strings.NewReplacer("#011", "\t", "#012", "\n", "#015", "
 
 type labelledValue struct{ name, text string }
 
-// Text adds the values in the English or Chinese message text of an event, under their XML names. It is for agents that
-// send only the text.
+// Text adds the values in the English or Chinese message text of an event, under the names that they have in the
+// event's XML form. It is for agents that send only the text. A label is the caption in front of a value, such as
+// "Account Name".
 func Text(e *event.Event, id uint64, provider, text string) {
 	nameByLabel := labels
 	if strings.Contains(provider, "Sysmon") {
@@ -31,10 +32,15 @@ func Text(e *event.Event, id uint64, provider, text string) {
 	}
 	accountRole := "Subject"
 	for _, v := range splitAtLabels(rsyslogUnescaper.Replace(text), nameByLabel, id) {
-		// The first character of a name may be a marker. "-" marks a label that only ends the previous value. "=" marks
-		// a heading, such as "New Logon", which sets the role (such as Subject or Target) of the account that follows.
-		// "+" marks a field of that account, whose XML name is the role followed by the rest: "+LogonId" becomes
-		// "TargetLogonId".
+		// In the label tables, the first character of a name may be a marker.
+		//
+		// "-" marks a label that only ends the previous value, and has no value of its own.
+		//
+		// "=" marks a heading, such as "New Logon". The rest of the name is the role, such as Subject or Target, of the
+		// account that follows.
+		//
+		// "+" marks a field of that account. Its XML name is the role followed by the rest of the name, so "+LogonId"
+		// becomes "TargetLogonId".
 		switch v.name[0] {
 		case '-':
 			continue
@@ -94,8 +100,8 @@ func nameFor(id uint64, name string) string {
 	return name
 }
 
-// splitAtLabels cuts a text at its labels, and returns the value after each. known maps the labels to the names of
-// their values.
+// splitAtLabels cuts a text at its labels, and returns the value after each. nameByLabel maps the labels to the names
+// of their values.
 func splitAtLabels(text string, nameByLabel map[string]string, id uint64) []labelledValue {
 	text = trimSnareCounter(text)
 	var list []labelledValue
@@ -122,7 +128,7 @@ func splitAtLabels(text string, nameByLabel map[string]string, id uint64) []labe
 	if n := len(list); n > 0 {
 		rest := text[valueStart:]
 		end := -1
-		// Cut off the explanation that Windows appends to event 4688.
+		// Cut off the explanation that Windows appends to event 4688 (process creation).
 		for _, note := range []string{
 			"Token Elevation Type indicates", "“令牌提升类型”", `"令牌提升类型"`, "令牌提升类型表示", "令牌提升类型指示",
 		} {
@@ -149,7 +155,8 @@ func trimSnareCounter(text string) string {
 	return text[:i]
 }
 
-// labelBefore finds the longest label that text ends with.
+// labelBefore finds the longest known label that text ends with. It returns the label's offset in text and the name of
+// its value, which is "" if there is no such label.
 func labelBefore(text string, nameByLabel map[string]string) (start int, name string) {
 	text = strings.TrimRight(text, " ")
 	for i := max(0, len(text)-labelMax); i < len(text); i++ {
@@ -163,8 +170,8 @@ func labelBefore(text string, nameByLabel map[string]string) (start int, name st
 	return 0, ""
 }
 
-// trimValue cuts a value at the end of its original line, which agents replace with several spaces. Commands are not
-// cut, because they may contain such spaces.
+// trimValue cuts a value at the end of its original line. Agents replace a line end with a tab or with two or more
+// spaces. Commands are not cut, because they may contain such white space.
 func trimValue(name, text string) string {
 	text = strings.TrimSpace(text)
 	if strings.HasSuffix(name, "CommandLine") || name == "TaskContent" || name == "ServiceFileName" {
