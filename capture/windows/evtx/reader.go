@@ -69,7 +69,7 @@ func (w *walker) readRecords(onRecord func()) {
 		}
 		w.event.Reset("", filetime(binary.LittleEndian.Uint64(w.chunk[at+16:])))
 		w.event.Class = event.ClassLog
-		if err := w.record(at+recordHeaderSize, at+size-trailerSize); err != nil {
+		if err := w.readRecord(at+recordHeaderSize, at+size-trailerSize); err != nil {
 			w.badRecords++
 		} else {
 			// Complete adds the Sysmon fields that rules expect in a process creation event.

@@ -67,7 +67,7 @@ func (w *walker) formatValue(v value) []string {
 	}
 	v.kind &^= kindList
 	if v.kind == kindText {
-		return strings.Split(strings.TrimRight(w.utf16(v.at, v.size), "\x00"), "\x00")
+		return strings.Split(strings.TrimRight(w.decodeUTF16(v.at, v.size), "\x00"), "\x00")
 	}
 	size := kindSizes[v.kind]
 	var all []string
@@ -84,7 +84,7 @@ func (w *walker) formatScalar(v value) string {
 	}
 	switch v.kind {
 	case kindText:
-		return w.utf16(v.at, v.size)
+		return w.decodeUTF16(v.at, v.size)
 	case kindANSI:
 		return strings.ToValidUTF8(string(b), "�")
 	case kindInt8, kindInt16, kindInt32, kindInt64:

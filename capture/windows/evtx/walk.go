@@ -22,15 +22,15 @@ var errBroken = errors.New("broken binary XML")
 
 // These are the tokens of binary XML. The flag tokenMore in a token says that more data follows.
 const (
-	tokenEnd                  = 0x00
-	tokenOpen                 = 0x01
-	tokenClose                = 0x02
-	tokenEmpty                = 0x03
+	tokenEndOfStream          = 0x00
+	tokenOpenStartTag         = 0x01
+	tokenCloseStartTag        = 0x02
+	tokenCloseEmptyTag        = 0x03
 	tokenEndTag               = 0x04
 	tokenText                 = 0x05
 	tokenAttribute            = 0x06
 	tokenCData                = 0x07
-	tokenChar                 = 0x08
+	tokenCharRef              = 0x08
 	tokenEntity               = 0x09
 	tokenPITarget             = 0x0a
 	tokenPIData               = 0x0b
@@ -68,7 +68,7 @@ type walker struct {
 	templateDepth int
 }
 
-func (w *walker) record(at, end int) error {
+func (w *walker) readRecord(at, end int) error {
 	w.openElements = w.openElements[:0]
 	w.attribute = ""
 	w.tokensLeft = tokensMax
@@ -100,34 +100,34 @@ func (w *walker) walk(at, end int, values []value) error {
 		at++
 		var err error
 		switch token {
-		case tokenEnd:
+		case tokenEndOfStream:
 			return nil
-		case tokenOpen:
+		case tokenOpenStartTag:
 			at, err = w.beginElement(at, end, more)
-		case tokenClose:
+		case tokenCloseStartTag:
 			w.attribute = ""
-		case tokenEmpty, tokenEndTag:
+		case tokenCloseEmptyTag, tokenEndTag:
 			w.attribute = ""
 			err = w.endElement()
 		case tokenAttribute:
-			w.attribute, at, err = w.name(at, end)
+			w.attribute, at, err = w.readName(at, end)
 		case tokenText:
 			at, err = w.readText(at+1, end) // skip the byte that gives the value's type
 		case tokenCData, tokenPIData:
 			at, err = w.readText(at, end)
-		case tokenChar:
+		case tokenCharRef:
 			if err = checkBounds(at, 2, end); err == nil {
 				w.appendText(string(rune(w.u16(at))))
 				at += 2
 			}
 		case tokenEntity:
 			var name string
-			name, at, err = w.name(at, end)
+			name, at, err = w.readName(at, end)
 			w.appendText(entities[name])
 		case tokenPITarget:
-			_, at, err = w.name(at, end)
+			_, at, err = w.readName(at, end)
 		case tokenTemplate:
-			at, err = w.template(at, end)
+			at, err = w.readTemplate(at, end)
 		case tokenSubstitution, tokenOptionalSubstitution:
 			// A substitution has a 2-byte index and a type byte.
 			if err = checkBounds(at, 3, end); err == nil {
@@ -154,7 +154,7 @@ func (w *walker) beginElement(at, end int, hasAttributes bool) (int, error) {
 	if err := checkBounds(at, 6, end); err != nil || len(w.openElements) >= maxElementDepth {
 		return at, errBroken
 	}
-	name, at, err := w.name(at+6, end)
+	name, at, err := w.readName(at+6, end)
 	if hasAttributes {
 		at += 4
 	}
@@ -163,8 +163,8 @@ func (w *walker) beginElement(at, end int, hasAttributes bool) (int, error) {
 	return at, err
 }
 
-// name reads a reference to a name, and skips the name's definition if it is inline.
-func (w *walker) name(at, end int) (string, int, error) {
+// readName reads a reference to a name, and skips the name's definition if it is inline.
+func (w *walker) readName(at, end int) (string, int, error) {
 	if err := checkBounds(at, 4, end); err != nil {
 		return "", at, err
 	}
@@ -182,10 +182,10 @@ func (w *walker) name(at, end int) (string, int, error) {
 	if definition == at {
 		at += nameHeaderSize + size + 2 // a NUL ends it
 	}
-	return w.utf16(definition+nameHeaderSize, size), at, nil
+	return w.decodeUTF16(definition+nameHeaderSize, size), at, nil
 }
 
-func (w *walker) utf16(at, size int) string {
+func (w *walker) decodeUTF16(at, size int) string {
 	w.textLeft -= size
 	if w.textLeft < 0 {
 		return ""
@@ -206,13 +206,13 @@ func (w *walker) readText(at, end int) (int, error) {
 	if err := checkBounds(at+2, size, end); err != nil {
 		return at, err
 	}
-	w.appendText(w.utf16(at+2, size))
+	w.appendText(w.decodeUTF16(at+2, size))
 	return at + 2 + size, nil
 }
 
-// template reads a template instance: the offset of its definition, which may be inline, and then the values for its
+// readTemplate reads a template instance: the offset of its definition, which may be inline, and then the values for its
 // substitutions.
-func (w *walker) template(at, end int) (int, error) {
+func (w *walker) readTemplate(at, end int) (int, error) {
 	const instanceSize = 9 // an unused byte, the template's ID and the offset of its definition
 	if err := checkBounds(at, instanceSize, end); err != nil || w.templateDepth >= maxTemplateDepth {
 		return at, errBroken
