@@ -48,14 +48,16 @@ type element struct {
 	texts []string // its text, or one text for each item if it holds a list
 }
 
-// value is the value of a template substitution.
+// value locates, within the chunk, the value that fills one substitution. A template is an XML skeleton that many
+// records share, and a substitution is a placeholder in it.
 type value struct {
 	kind byte
 	at   int
 	size int
 }
 
-// walker reads the records of a chunk.
+// walker reads the records of a chunk, which is one fixed-size block of an event log file. It adds the contents of each
+// record to event. All offsets (at, end, definition) count from the start of the chunk.
 type walker struct {
 	event      *event.Event
 	chunk      []byte
@@ -68,6 +70,7 @@ type walker struct {
 	templateDepth int
 }
 
+// readRecord reads the binary XML of one record, which lies between the offsets at and end.
 func (w *walker) readRecord(at, end int) error {
 	w.openElements = w.openElements[:0]
 	w.attribute = ""
@@ -77,7 +80,7 @@ func (w *walker) readRecord(at, end int) error {
 	return w.walk(at, end, nil)
 }
 
-// checkBounds checks that n bytes at offset at end no later than end.
+// checkBounds returns errBroken unless the n bytes that start at the offset at lie before the offset end.
 func checkBounds(at, n, end int) error {
 	if at < 0 || n < 0 || at+n > end {
 		return errBroken
@@ -163,7 +166,8 @@ func (w *walker) beginElement(at, end int, hasAttributes bool) (int, error) {
 	return at, err
 }
 
-// readName reads a reference to a name, and skips the name's definition if it is inline.
+// readName reads a reference to a name, and returns the name and the offset after the reference. The reference is the
+// offset of the name's definition. If the definition follows the reference directly, readName skips it too.
 func (w *walker) readName(at, end int) (string, int, error) {
 	if err := checkBounds(at, 4, end); err != nil {
 		return "", at, err
@@ -185,6 +189,7 @@ func (w *walker) readName(at, end int) (string, int, error) {
 	return w.decodeUTF16(definition+nameHeaderSize, size), at, nil
 }
 
+// decodeUTF16 decodes size bytes at the given offset. It returns "" once the record has used up its limit, textMax.
 func (w *walker) decodeUTF16(at, size int) string {
 	w.textLeft -= size
 	if w.textLeft < 0 {
@@ -210,8 +215,8 @@ func (w *walker) readText(at, end int) (int, error) {
 	return at + 2 + size, nil
 }
 
-// readTemplate reads a template instance: the offset of its definition, which may be inline, and then the values for its
-// substitutions.
+// readTemplate reads one use of a template. That consists of the offset of the template's definition, the definition
+// itself if it is inline, and the values for the substitutions. It returns the offset after the values.
 func (w *walker) readTemplate(at, end int) (int, error) {
 	const instanceSize = 9 // an unused byte, the template's ID and the offset of its definition
 	if err := checkBounds(at, instanceSize, end); err != nil || w.templateDepth >= maxTemplateDepth {
@@ -261,6 +266,7 @@ func (w *walker) substitute(index int, values []value) error {
 	}
 	v := values[index]
 	const binaryXML = 0x21
+	// An ordinary value becomes text. A value that is itself binary XML is walked below.
 	if v.kind != binaryXML {
 		w.appendText(w.formatValue(v)...)
 		return nil
@@ -285,6 +291,7 @@ func (w *walker) appendText(texts ...string) {
 		e.texts[len(e.texts)-1] += texts[0]
 	case w.attribute == "":
 		e.texts = append(e.texts, texts...)
+	// In <Data Name="User">, the attribute gives the field's name.
 	case w.attribute == "Name" && !w.inSystem():
 		e.label += texts[0]
 	case w.inSystem() && texts[0] != "":
