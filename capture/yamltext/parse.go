@@ -15,10 +15,10 @@ import (
 
 // Bounds of one text.
 const (
-	marksMax = 1 << 18 // characters that may begin a token
-	depthMax = 64
-	pathMax  = 512  // bytes of the keys that lead to a value
-	keysMax  = 4096 // of a mapping without braces
+	tokenStartsMax = 1 << 18 // characters that may begin a token
+	depthMax       = 64
+	pathBytesMax   = 512  // bytes of the keys that lead to a value
+	keysMax        = 4096 // of a mapping without braces
 )
 
 // Error says where a text was refused, and why.
@@ -40,8 +40,8 @@ func errorAt(t *token.Token, format string, args ...any) *Error {
 
 // Parse returns the syntax tree of a text, without its comments.
 func Parse(text []byte, options ...parser.Option) (*ast.File, *Error) {
-	if countMarks(text) > marksMax {
-		return nil, errorAt(nil, "too much YAML: more than %d lines and punctuation marks; split the file", marksMax)
+	if countTokenStarts(text) > tokenStartsMax {
+		return nil, errorAt(nil, "too much YAML: more than %d lines and punctuation marks; split the file", tokenStartsMax)
 	}
 	tokens := lexer.Tokenize(string(text))
 	if limitErr := checkLimits(tokens); limitErr != nil {
@@ -57,7 +57,7 @@ func Parse(text []byte, options ...parser.Option) (*ast.File, *Error) {
 	return file, nil
 }
 
-func countMarks(text []byte) (n int) {
+func countTokenStarts(text []byte) (n int) {
 	for _, c := range text {
 		if strings.IndexByte("[]{},:-?!&*'\"\r\n", c) >= 0 {
 			n++
@@ -68,71 +68,71 @@ func countMarks(text []byte) (n int) {
 
 // level is a list or mapping that is open.
 type level struct {
-	bracket   bool
-	indent    int // twice the column, plus one for a list, which may share the column of its key
-	pathBytes int
-	keys      int
+	isBracketed bool
+	indent      int // twice the column, plus one for a list, which may share the column of its key
+	pathBytes   int
+	keys        int
 }
 
 // checkLimits follows the nesting of tokens and enforces the limits. It leaves syntax checking to the parser.
 func checkLimits(tokens token.Tokens) *Error {
 	tokens = slices.DeleteFunc(slices.Clone(tokens), func(t *token.Token) bool { return t.Type == token.CommentType })
-	open := []level{{}} // a stack of the open levels, with the document at the bottom
-	brackets := 0       // the number of open levels that began with [ or {
+	stack := []level{{}} // a stack of the open levels, with the document at the bottom
+	brackets := 0        // the number of open levels that began with [ or {
 	for i, t := range tokens {
-		next := level{} // the level that this token opens
-		start := i      // the index of its first token
+		opened := level{} // the level that this token opens
+		start := i        // the index of its first token
 		switch t.Type {
 		case token.SequenceStartType, token.MappingStartType:
-			next.bracket = true
+			opened.isBracketed = true
 			brackets++
 		case token.SequenceEntryType:
-			next.indent = 2*t.Position.Column + 1
+			opened.indent = 2*t.Position.Column + 1
 		case token.MappingKeyType:
 			// An explicit key follows its "?".
 			key := tokens[min(i+1, len(tokens)-1)]
-			next = level{indent: 2 * t.Position.Column, pathBytes: len(key.Value), keys: 1}
+			opened = level{indent: 2 * t.Position.Column, pathBytes: len(key.Value), keys: 1}
 		case token.MappingValueType:
 			start = keyStart(tokens, i)
 			key := tokens[max(i-1, 0)]
-			next = level{indent: 2 * tokens[start].Position.Column, pathBytes: len(key.Value), keys: 1}
+			opened = level{indent: 2 * tokens[start].Position.Column, pathBytes: len(key.Value), keys: 1}
 		case token.CollectEntryType, token.SequenceEndType, token.MappingEndType:
 			// A comma or a closing bracket ends all levels inside the innermost bracket.
-			for brackets > 0 && !open[len(open)-1].bracket {
-				open = open[:len(open)-1]
+			for brackets > 0 && !stack[len(stack)-1].isBracketed {
+				stack = stack[:len(stack)-1]
 			}
 			if brackets > 0 && t.Type != token.CollectEntryType {
-				open = open[:len(open)-1]
+				stack = stack[:len(stack)-1]
 				brackets--
 			}
 			continue
 		case token.DocumentHeaderType, token.DocumentEndType:
-			open = open[:1]
+			stack = stack[:1]
 			brackets = 0
 			continue
 		default:
 			continue
 		}
 		// Close the levels that are indented at least as far as the next one. A sibling carries its key count over.
-		for brackets == 0 && len(open) > 1 && open[len(open)-1].indent >= next.indent {
-			if lacksValue(tokens[:start], next) {
+		for brackets == 0 && len(stack) > 1 && stack[len(stack)-1].indent >= opened.indent {
+			if lacksValue(tokens[:start], opened) {
 				return errorAt(tokens[start-1], "a dash, tag or anchor has no value")
 			}
-			if last := open[len(open)-1]; last.indent == next.indent {
-				next.keys += last.keys
+			if innermost := stack[len(stack)-1]; innermost.indent == opened.indent {
+				opened.keys += innermost.keys
 			}
-			open = open[:len(open)-1]
+			stack = stack[:len(stack)-1]
 		}
-		next.pathBytes += open[len(open)-1].pathBytes
+		opened.pathBytes += stack[len(stack)-1].pathBytes
 		switch {
-		case len(open) > depthMax:
+		case len(stack) > depthMax:
 			return errorAt(t, "lists and mappings are nested deeper than %d", depthMax)
-		case next.pathBytes > pathMax:
-			return errorAt(tokens[start], "the keys that lead here are longer than %d bytes together", pathMax)
-		case next.keys > keysMax:
+		case opened.pathBytes > pathBytesMax:
+			return errorAt(tokens[start], "the keys that lead here are longer than %d bytes together", pathBytesMax)
+		case opened.keys > keysMax:
 			return errorAt(tokens[start], "a mapping has more than %d keys; split it, or write it in braces", keysMax)
 		}
-		open = append(open, next)
+		stack = append(stack, opened)
 	}
 	return nil
 }
@@ -150,10 +150,10 @@ func keyStart(tokens token.Tokens, colon int) int {
 
 // lacksValue reports whether tokens end with a dash, tag or anchor for which the library would take next as the value,
 // although next is not indented.
-func lacksValue(tokens token.Tokens, next level) bool {
+func lacksValue(tokens token.Tokens, opened level) bool {
 	n := len(tokens)
 	if n > 0 && tokens[n-1].Type == token.SequenceEntryType {
-		return next.indent == 2*tokens[n-1].Position.Column
+		return opened.indent == 2*tokens[n-1].Position.Column
 	}
 	endsInTag := n > 0 && tokens[n-1].Type == token.TagType
 	endsInAnchor := n > 1 && tokens[n-2].Type == token.AnchorType // the anchor's name is a token of its own

@@ -11,20 +11,20 @@ import (
 func TestBounds(t *testing.T) {
 	many := func(s string) string { return strings.Repeat(s, 5000) }
 	for text, want := range map[string]string{
-		many("["):                        "1:65: lists and mappings are nested deeper",
-		many(`["]",`):                    "nested deeper",
-		many("{a: "):                     "nested deeper",
-		many("- "):                       "nested deeper",
-		many("? "):                       "nested deeper",
-		many("- !t\n"):                   "has no value",
-		many("a: &x\nb: 1\n"):            "has no value",
-		many("k") + ": [1, 2]":           "longer than",
-		many("a:\n- 1\n"):                "more than 4096 keys",
-		strings.Repeat("1,", marksMax+1): "too much YAML",
-		"a: 1\nb: [":                     "2:4: ",
-		many("- a: ['[', {b: c}] # [\n"): "",
-		many("---\na: &x\n- 1\nb: *x\n"): "",
-		"a: |\n  " + many("- ["):         "",
+		many("["):                              "1:65: lists and mappings are nested deeper",
+		many(`["]",`):                          "nested deeper",
+		many("{a: "):                           "nested deeper",
+		many("- "):                             "nested deeper",
+		many("? "):                             "nested deeper",
+		many("- !t\n"):                         "has no value",
+		many("a: &x\nb: 1\n"):                  "has no value",
+		many("k") + ": [1, 2]":                 "longer than",
+		many("a:\n- 1\n"):                      "more than 4096 keys",
+		strings.Repeat("1,", tokenStartsMax+1): "too much YAML",
+		"a: 1\nb: [":                           "2:4: ",
+		many("- a: ['[', {b: c}] # [\n"):       "",
+		many("---\na: &x\n- 1\nb: *x\n"):       "",
+		"a: |\n  " + many("- ["):               "",
 	} {
 		if _, wrong := Parse([]byte(text)); (wrong == nil) != (want == "") ||
 			wrong != nil && !strings.Contains(wrong.Error(), want) {
@@ -59,7 +59,7 @@ func FuzzParse(f *testing.F) {
 		for _, d := range file.Docs {
 			ast.Walk(&l, d.Body)
 		}
-		if l.bytes > 2*pathMax {
+		if l.bytes > 2*pathBytesMax {
 			t.Errorf("%q makes a path of %d bytes", piece, l.bytes)
 		}
 	})
