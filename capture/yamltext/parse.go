@@ -13,12 +13,13 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// Bounds of one text.
+// Limits on one text. The YAML library stores the full path with every value, and copies a mapping once for each of its
+// keys. Deep nesting, long keys and wide mappings would therefore have quadratic cost.
 const (
 	tokenStartsMax = 1 << 18 // characters that may begin a token
 	depthMax       = 64
-	pathBytesMax   = 512  // bytes of the keys that lead to a value
-	keysMax        = 4096 // of a mapping without braces
+	pathBytesMax   = 512  // total length of the keys that lead to a value
+	keysMax        = 4096 // keys in one mapping that is written without braces
 )
 
 // Error says where a text was refused, and why.
@@ -66,10 +67,15 @@ func countTokenStarts(text []byte) (n int) {
 	return n
 }
 
-// level is a list or mapping that is open.
+// level is a list or mapping that has begun and not yet ended. Each key or dash opens a new level, which replaces the
+// level of its previous sibling.
+//
+// indent is twice the column, plus one for a list. A list may be in the same column as its parent key, and the extra
+// one makes it count as nested in that key. pathBytes is the total length of the keys that lead to the level. keys
+// counts the keys of its mapping so far.
 type level struct {
 	isBracketed bool
-	indent      int // twice the column, plus one for a list, which may share the column of its key
+	indent      int // see above
 	pathBytes   int
 	keys        int
 }
@@ -82,6 +88,8 @@ func checkLimits(tokens token.Tokens) *Error {
 	for i, t := range tokens {
 		opened := level{} // the level that this token opens
 		start := i        // the index of its first token
+		// A token that opens a level is described in opened, and is checked after the switch. Every other token ends
+		// with continue.
 		switch t.Type {
 		case token.SequenceStartType, token.MappingStartType:
 			opened.isBracketed = true
@@ -93,6 +101,7 @@ func checkLimits(tokens token.Tokens) *Error {
 			key := tokens[min(i+1, len(tokens)-1)]
 			opened = level{indent: 2 * t.Position.Column, pathBytes: len(key.Value), keys: 1}
 		case token.MappingValueType:
+			// The token is the colon after a key. The level is indented as far as the start of that key.
 			start = keyStart(tokens, i)
 			key := tokens[max(i-1, 0)]
 			opened = level{indent: 2 * tokens[start].Position.Column, pathBytes: len(key.Value), keys: 1}
@@ -113,7 +122,8 @@ func checkLimits(tokens token.Tokens) *Error {
 		default:
 			continue
 		}
-		// Close the levels that are indented at least as far as the next one. A sibling carries its key count over.
+		// Close the levels that are indented at least as far as the new one. A level with the same indent is the
+		// previous sibling, and the new level continues its count of keys. Inside brackets, indentation means nothing.
 		for brackets == 0 && len(stack) > 1 && stack[len(stack)-1].indent >= opened.indent {
 			if lacksValue(tokens[:start], opened) {
 				return errorAt(tokens[start-1], "a dash, tag or anchor has no value")
@@ -137,7 +147,8 @@ func checkLimits(tokens token.Tokens) *Error {
 	return nil
 }
 
-// keyStart finds where the key before a colon begins, with its tag and anchor.
+// keyStart returns the index of the first token of the key before a colon, including the key's tag and anchor. It goes
+// back within the line until it meets a dash, a bracket or other structural punctuation.
 func keyStart(tokens token.Tokens, colon int) int {
 	i := colon
 	for i > 0 && tokens[i-1].Position.Line == tokens[colon].Position.Line &&
@@ -148,8 +159,9 @@ func keyStart(tokens token.Tokens, colon int) int {
 	return i
 }
 
-// lacksValue reports whether tokens end with a dash, tag or anchor for which the library would take next as the value,
-// although next is not indented.
+// lacksValue reports whether tokens end with a dash, tag or anchor that has no value. The level opened follows those
+// tokens, and is not indented below them. The library would still take it as the missing value. After a dash, that
+// happens only if opened is a key in the dash's own column.
 func lacksValue(tokens token.Tokens, opened level) bool {
 	n := len(tokens)
 	if n > 0 && tokens[n-1].Type == token.SequenceEntryType {
