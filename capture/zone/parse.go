@@ -34,17 +34,17 @@ func Parse(name, text string) ([]Zone, error) {
 		return nil, &Error{name, 1, 1, fmt.Sprintf("larger than %d MiB", textBytesMax>>20)}
 	}
 	var zones []Zone
-	index := map[string]int{}
-	number := 0
+	indexByName := map[string]int{}
+	lineNumber := 0
 	for line := range strings.Lines(text) {
-		number++
+		lineNumber++
 		line, _, _ = strings.Cut(line, "#")
-		words := words(line)
+		words := splitWords(line)
 		if len(words) == 0 {
 			continue
 		}
 		errorAt := func(w word, format string, args ...any) error {
-			return &Error{name, number, w.column, fmt.Sprintf(format, args...)}
+			return &Error{name, lineNumber, w.column, fmt.Sprintf(format, args...)}
 		}
 		if reason := CheckName(words[0].text); reason != "" {
 			return nil, errorAt(words[0], "the name %s", reason)
@@ -56,10 +56,10 @@ func Parse(name, text string) ([]Zone, error) {
 		if !ok {
 			return nil, errorAt(words[1], "kind %q is not boundary, management, in-vpc or inter-vpc", words[1].text)
 		}
-		i, exists := index[words[0].text]
+		i, exists := indexByName[words[0].text]
 		if !exists {
 			i = len(zones)
-			index[words[0].text] = i
+			indexByName[words[0].text] = i
 			zones = append(zones, Zone{Name: words[0].text, Kind: kind})
 		} else if zones[i].Kind != kind {
 			return nil, errorAt(words[1], "zone %s is %s above", zones[i].Name, zones[i].Kind)
@@ -115,8 +115,8 @@ type word struct {
 	column int
 }
 
-// words splits a line at blanks.
-func words(line string) []word {
+// splitWords splits a line at blanks.
+func splitWords(line string) []word {
 	var out []word
 	start := -1
 	for i, r := range line + " " {
