@@ -17,13 +17,14 @@ type Error struct {
 	Reason       string
 }
 
-// Error gives place and reason in one line.
+// Error formats the error as "file:line:column: reason".
 func (e *Error) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", e.Name, e.Line, e.Column, e.Reason)
 }
 
-// Parse reads a zone file: a line for each zone with name, kind and members, and comments after #. Lines of one name
-// add up.
+// Parse reads a zone file. A zone is a named part of the network. Each line gives a zone's name, its kind, and its
+// members: networks, VLANs, and the network identifiers (VNIs) of tunnels. Lines with the same name add members to the
+// same zone. A comment starts with #.
 //
 //	office    in-vpc     10.1.0.0/16 10.2.0.0/16
 //	tenant-7  in-vpc     vni:7007 10.0.0.0/8
@@ -115,9 +116,10 @@ type word struct {
 	column int
 }
 
-// splitWords splits a line at blanks.
+// splitWords splits a line at blanks, and records the column of each word, counted from 1.
 func splitWords(line string) []word {
 	var out []word
+	// start is the offset of the current word, or -1 between words. The appended space ends the last word.
 	start := -1
 	for i, r := range line + " " {
 		blank := r == ' ' || r == '\t' || r == '\r' || r == '\n'

@@ -189,6 +189,7 @@ var errDuplicateMember = errors.New("already belongs to another zone")
 // add indexes z under index, which is its position plus 1. A zone that has tags but no networks becomes the default
 // zone of those tags.
 func (t *Table) add(z *Zone, index int) error {
+	// tagged holds the entries of the zone's tags: first one for each of z.VLANs, then one for each of z.VNIs.
 	var tagged []*tagZones
 	for _, v := range z.VLANs {
 		if t.vlans[v] == nil {
@@ -223,6 +224,7 @@ func (t *Table) add(z *Zone, index int) error {
 			}
 		}
 	}
+	// A duplicate in Anywhere is not an error. The earlier zone keeps the network.
 	for _, n := range z.Anywhere {
 		t.untagged.add(n, index)
 	}
@@ -244,6 +246,7 @@ func (t *Table) Find(a netip.Addr, vlan uint16, vni uint32) *Zone {
 	if vlan != 0 {
 		byVLAN = t.vlans[vlan]
 	}
+	// i is the zone's position in t.zones plus 1. It is 0 as long as no zone has been found.
 	i := 0
 	if byVNI != nil {
 		i = byVNI.nets.find(a)
@@ -280,6 +283,8 @@ func (t *Table) Path(src, dst netip.Addr, vlan uint16, vni uint32) Path {
 	return p
 }
 
+// classify returns the class of a flow between the zones a and b. A nil zone is an end outside all zones. The first
+// case that applies decides. A flow is InVPC only if both ends are in the same InVPC zone.
 func classify(a, b *Zone) Kind {
 	eitherIs := func(k Kind) bool { return (a != nil && a.Kind == k) || (b != nil && b.Kind == k) }
 	switch {
