@@ -63,7 +63,7 @@ func (l *Log) Passed(list []Act, neighbours []identity.Site) (bool, error) {
 		for _, a := range list {
 			// a.Place is the act's position in this site's log. The peer lacks an act that lies after its acknowledged
 			// position, unless the act came from that peer (a.via).
-			if a.Place > acked.GetSeq() && a.via != peer && s.concerns(a.storageKey()) {
+			if a.Place > acked.GetSeq() && a.via != peer && s.shouldSend(a.storageKey()) {
 				return false, nil
 			}
 		}

@@ -18,7 +18,7 @@ import (
 )
 
 func lastingSpec() fsm.Spec {
-	return fsm.Spec{Name: "lasting", Kinds: LastingKinds(), Table: &LastingTable{shareBytes: 1000}}
+	return fsm.Spec{Name: "lasting", Kinds: LastingKinds(), Table: &LastingTable{unitBytes: 1000}}
 }
 
 func (s *site) held() (list []Act) {

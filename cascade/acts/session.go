@@ -46,11 +46,11 @@ func (l *Log) Uplink(ctx context.Context, parent identity.Site, open func(contex
 // number.
 type session struct {
 	*Log
-	conn      *wire.Conn
-	peer      identity.Site
-	upward    bool               // the peer is the parent
-	ackedHead []byte             // digest of the last acknowledged position in the peer's log
-	topology  *topology.Document // the session ends when the topology changes
+	conn         *wire.Conn
+	peer         identity.Site
+	peerIsParent bool               // the peer is the parent
+	ackedHead    []byte             // digest of the last acknowledged position in the peer's log
+	topology     *topology.Document // the session ends when the topology changes
 	// routingScope encodes the settings that decide which acts are sent and trusted: the routes of the child in the
 	// topology, and the sites that are exempt from signing. A log position is valid only for one scope; see
 	// togglePositionMask.
@@ -59,9 +59,9 @@ type session struct {
 
 // session returns the state for one exchange with peer, under the current topology.
 func (l *Log) session(conn *wire.Conn, peer identity.Site) *session {
-	s := &session{Log: l, conn: conn, peer: peer, upward: topology.Outranks(peer, l.Site), topology: l.Tree.Document()}
+	s := &session{Log: l, conn: conn, peer: peer, peerIsParent: topology.Outranks(peer, l.Site), topology: l.Tree.Document()}
 	child := peer
-	if s.upward {
+	if s.peerIsParent {
 		child = l.Site
 	}
 	s.routingScope = append(s.topology.Scope(child), l.Signatures.Exceptions()...)
@@ -108,7 +108,7 @@ func (s *session) handshake() (*wire.LogPlace, error) {
 	ours := helloFrame(s.togglePositionMask(held))
 	theirs := &wire.ActsFrame{}
 	// The child sends its hello first. The parent answers once it has accepted the child's version.
-	if s.upward {
+	if s.peerIsParent {
 		if err := s.conn.Write(ours); err != nil {
 			return nil, err
 		}
@@ -119,7 +119,7 @@ func (s *session) handshake() (*wire.LogPlace, error) {
 	if theirs.GetHello() == nil {
 		return nil, unexpectedFrameError(theirs)
 	}
-	if _, err = wire.CheckVersion(theirs.GetHello().GetVersion()); err == nil && !s.upward {
+	if _, err = wire.CheckVersion(theirs.GetHello().GetVersion()); err == nil && !s.peerIsParent {
 		err = s.conn.Write(ours)
 	}
 	return s.togglePositionMask(theirs.GetHello().GetHeld()), err
@@ -176,7 +176,7 @@ func (s *session) send(ctx context.Context, peerPosition *wire.LogPlace) error {
 		if err := s.walkForPeer(keys, after, func(seq uint64, a *wire.StoredAct) bool {
 			fromPeer := a.GetVia() == s.peer.String()
 			receivedInThisSession := fromPeer && seq > lastSeqBeforeSession
-			if s.concerns(a.GetAct()) && !receivedInThisSession {
+			if s.shouldSend(a.GetAct()) && !receivedInThisSession {
 				pending = append(pending, a)
 				size += len(a.GetAct().GetBody())
 			}
@@ -219,14 +219,14 @@ func (s *session) writePage(ctx context.Context, list []*wire.StoredAct, reached
 	return s.conn.Write(&wire.ActsFrame{Body: &wire.ActsFrame_Page{Page: page}})
 }
 
-// concerns reports whether an act is sent to the peer. A child gets all acts about its subtree. The parent gets all
+// shouldSend reports whether an act is sent to the peer. A child gets all acts about its subtree. The parent gets all
 // acts except those made above it.
-func (s *session) concerns(a *wire.Act) bool {
+func (s *session) shouldSend(a *wire.Act) bool {
 	switch {
 	// Acts of a Local topic never leave the site that made them.
 	case s.hasScope(a, Local):
 		return false
-	case s.upward:
+	case s.peerIsParent:
 		origin := identity.Site(a.GetOrigin())
 		return s.belongsAt(a, s.Site) && (origin == s.peer || s.topology.Carries(s.Site, origin))
 	}
@@ -243,7 +243,7 @@ func (s *session) isTrusted(a *wire.Act) bool {
 	// A site can act only on cases whose data passes, or once passed, through it. Local acts are never accepted.
 	case !s.topology.EverCarried(origin, home), s.hasScope(a, Local):
 		return false
-	case s.upward:
+	case s.peerIsParent:
 		return s.belongsAt(a, s.Site)
 	// A child may return this site's own acts, for example after this site was restored from a backup. They are
 	// recognized by their mark, a keyed digest that only this site can compute.

@@ -61,7 +61,7 @@ func (s *session) sign(ctx context.Context, list []*wire.StoredAct) ([][]byte, e
 	}
 	// The peer is the parent, and now gets signed acts. Stop accepting unsigned acts that it sends back in this site's
 	// name.
-	if err == nil && s.upward && len(list) > 0 {
+	if err == nil && s.peerIsParent && len(list) > 0 {
 		err = s.Signatures.RequireOwn(ctx, s.attestKind(), s.peer)
 	}
 	return chains, err

@@ -49,12 +49,12 @@ const (
 //
 // A seq is a sequence number in a site's log of acts. A head is the digest of the log up to that number. via is the
 // neighbouring site that an act was received from. A share identifies the acts of one county that arrived via one site
-// (see shareOf). A lasting log is one whose acts never expire (see LastingTable).
+// (see quotaKeyOf). A lasting log is one whose acts never expire (see LastingTable).
 const (
 	prefixLog          = "l" // seq → StoredAct
 	prefixCase         = "c" // topic, home, key, origin, id → seq
 	prefixExpiry       = "x" // share, expires, seq → seq
-	prefixShare        = "s" // share → bytes held
+	prefixQuotaUsage   = "s" // share → bytes held
 	prefixPeerPosition = "h" // via → seq and head, in the log of that site
 	keyEnd             = "e" // → seq and head, in this log
 	keyDroppedCount    = "d" // → number of acts dropped or evicted before they expired
@@ -65,7 +65,7 @@ const (
 )
 
 // seenUnchecked is a special value in a command's Seen list. For each new act, that list normally holds the number of
-// acts that its case had when the author read it. seenUnchecked makes checkUnchanged skip that comparison.
+// acts that its case had when the author read it. seenUnchecked makes checkAppendable skip that comparison.
 const seenUnchecked = math.MaxUint32
 
 func encodeUint64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
@@ -87,15 +87,15 @@ func originKey(a *wire.Act) []byte { return append(caseKey(caseOf(a)), a.GetOrig
 
 func actKey(s *wire.StoredAct) []byte { return append(originKey(s.GetAct()), s.GetId()...) }
 
-// shareOf returns the quota key that an act is charged to: the site it came from, and its origin truncated to county
+// quotaKeyOf returns the quota key that an act is charged to: the site it came from, and its origin truncated to county
 // level. A county therefore gains no quota by inventing sites below itself.
-func shareOf(s *wire.StoredAct) string {
+func quotaKeyOf(s *wire.StoredAct) string {
 	// The first six digits of a site code identify the county.
 	return fmt.Sprintf("%s\x00%.6s", s.GetVia(), s.GetAct().GetOrigin())
 }
 
 func expiryKey(s *wire.StoredAct, seq uint64) []byte {
-	return fmt.Appendf(nil, "%s%s%s%s", prefixExpiry, shareOf(s), encodeUint64(uint64(s.GetAct().GetExpires())),
+	return fmt.Appendf(nil, "%s%s%s%s", prefixExpiry, quotaKeyOf(s), encodeUint64(uint64(s.GetAct().GetExpires())),
 		encodeUint64(seq))
 }
 
@@ -167,7 +167,7 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	now := c.ExpiryTime().UnixNano()
 	var err error
 	if c.Kind == KindAppend {
-		err = checkUnchanged(b, &body, caseActsMax)
+		err = checkAppendable(b, &body, caseActsMax)
 	} else {
 		err = putPosition(b, prefixPeerPosition+body.GetVia(), body.GetReached())
 	}
@@ -195,9 +195,9 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, t.enforceQuota(b, body.GetVia())
 }
 
-// checkUnchanged refuses acts whose case has grown since it was read (optimistic locking), and acts whose origin
+// checkAppendable refuses acts whose case has grown since it was read (optimistic locking), and acts whose origin
 // already has maxActs acts in the case.
-func checkUnchanged(b *bbolt.Bucket, c *wire.CommandActs, maxActs int) error {
+func checkAppendable(b *bbolt.Bucket, c *wire.CommandActs, maxActs int) error {
 	if len(c.GetSeen()) != len(c.GetActs()) {
 		return errors.New("acts: not each says what it has seen")
 	}
@@ -227,15 +227,15 @@ func putAct(b *bbolt.Bucket, s *wire.StoredAct) error {
 		b.Put(actKey(s), encodeUint64(seq)),
 		b.Put(expiryKey(s, seq), encodeUint64(seq)),
 		b.Put([]byte(keyEnd), append(encodeUint64(seq), s.Head...)),
-		addToCounter(b, prefixShare+shareOf(s), len(v)),
+		addToCounter(b, prefixQuotaUsage+quotaKeyOf(s), len(v)),
 	)
 }
 
 func deleteExpired(b *bbolt.Bucket, now int64) error {
 	var expired []uint64
 	// The expiry index is ordered by time only within a share, so each share is scanned separately.
-	for share := range scanPrefix(b, []byte(prefixShare)) {
-		prefix := append([]byte(prefixExpiry), share[len(prefixShare):]...)
+	for usageKey := range scanPrefix(b, []byte(prefixQuotaUsage)) {
+		prefix := append([]byte(prefixExpiry), usageKey[len(prefixQuotaUsage):]...)
 		for k, seq := range scanPrefix(b, prefix) {
 			expires := int64(decodeUint64(k[len(prefix):]))
 			if expires > now || len(expired) == maxExpiredPerCommand {
@@ -257,18 +257,18 @@ func deleteExpired(b *bbolt.Bucket, now int64) error {
 func (t *Table) enforceQuota(b *bbolt.Bucket, via string) error {
 	for {
 		var totalBytes, largestBytes uint64
-		var largest string
-		for k, v := range scanPrefix(b, []byte(prefixShare+via+"\x00")) {
+		var largestShare string
+		for k, v := range scanPrefix(b, []byte(prefixQuotaUsage+via+"\x00")) {
 			totalBytes += decodeUint64(v)
 			if decodeUint64(v) > largestBytes {
 				largestBytes = decodeUint64(v)
-				largest = string(k[len(prefixShare):])
+				largestShare = string(k[len(prefixQuotaUsage):])
 			}
 		}
 		if totalBytes <= t.quotaBytes {
 			return nil
 		}
-		_, seq := b.Cursor().Seek([]byte(prefixExpiry + largest))
+		_, seq := b.Cursor().Seek([]byte(prefixExpiry + largestShare))
 		if err := errors.Join(deleteAct(b, decodeUint64(seq)), addToCounter(b, keyDroppedCount, 1)); err != nil {
 			return err
 		}
@@ -284,7 +284,7 @@ func deleteAct(b *bbolt.Bucket, seq uint64) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(addToCounter(b, prefixShare+shareOf(s), -len(v)), b.Delete(logKey(seq)), b.Delete(actKey(s)),
+	return errors.Join(addToCounter(b, prefixQuotaUsage+quotaKeyOf(s), -len(v)), b.Delete(logKey(seq)), b.Delete(actKey(s)),
 		b.Delete(expiryKey(s, seq)))
 }
 

@@ -29,25 +29,25 @@ func LastingKinds() []uint16 {
 }
 
 // Limits of a lasting log, the log that a [LastingTable] stores. Quotas are counted in shares, and one share is
-// lastingBytesMax bytes.
+// quotaUnitBytes bytes.
 const (
 	lastingActsMax  = 10_000    // acts of this site per case
-	lastingBytesMax = 128 << 20 // one share: the quota for this site's replicated acts
-	localShares     = 8         // quota for acts of Local topics, which never leave this site
-	// peerShares is the quota for the acts that a neighbour made itself. It exceeds the one share that they have at the
+	quotaUnitBytes  = 128 << 20 // one share: the quota for this site's replicated acts
+	localQuotaUnits = 8         // quota for acts of Local topics, which never leave this site
+	// peerQuotaUnits is the quota for the acts that a neighbour made itself. It exceeds the one share that they have at the
 	// neighbour, because this site may delete them later than the neighbour does.
-	peerShares    = 2
-	relayedShares = 16 // quota for all acts received through one neighbour
+	peerQuotaUnits    = 2
+	relayedQuotaUnits = 16 // quota for all acts received through one neighbour
 )
 
 // LastingTable is the ledger table for acts that must never be lost. An act is an action that a person takes on a case.
 // The acts in this table never expire, and stay until they are released, that is, deleted explicitly. Unlike [Table],
 // it refuses new acts when it is full instead of evicting old ones. A refused act stays with its sender, which offers
 // it again.
-type LastingTable struct{ shareBytes uint64 }
+type LastingTable struct{ unitBytes uint64 }
 
 // NewLastingTable returns the table.
-func NewLastingTable() *LastingTable { return &LastingTable{lastingBytesMax} }
+func NewLastingTable() *LastingTable { return &LastingTable{quotaUnitBytes} }
 
 // Apply applies one command. All command kinds are idempotent.
 func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
@@ -62,18 +62,18 @@ func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	b := tx.Bucket()
 	// isLocalAppend means that this site made the acts; it is unrelated to Local topics. Otherwise a neighbour sent
 	// them. In the body, Via names the site that the command came from, and Reached is a position in a log.
-	isLocalAppend := c.Kind == KindAppendLasting
+	madeHere := c.Kind == KindAppendLasting
 	var err error
 	switch {
 	case c.Kind == KindAcknowledged:
 		return nil, putPosition(b, prefixAcked+body.GetVia(), body.GetReached())
 	case c.Kind == KindRelease:
 		return nil, release(b, body.GetActs())
-	case len(body.GetActs()) > 0 && t.isFull(b, &body, isLocalAppend):
+	case len(body.GetActs()) > 0 && t.isFull(b, &body, madeHere):
 		return nil, &ledger.Refusal{Code: codeQuotaExceeded, Text: ErrQuotaExceeded.Error()}
-	case isLocalAppend:
+	case madeHere:
 		// Refuse the acts if their case has changed since it was read, or already has too many acts of this site.
-		err = checkUnchanged(b, &body, lastingActsMax)
+		err = checkAppendable(b, &body, lastingActsMax)
 	default:
 		// Record how far this site has received the neighbour's log.
 		err = putPosition(b, prefixPeerPosition+body.GetVia(), body.GetReached())
@@ -107,27 +107,27 @@ func quotaOwner(c *wire.CommandActs, s *wire.StoredAct) string {
 // isFull reports whether a quota that applies to the command is exceeded. A neighbour's own acts have a small quota,
 // and the acts that it relays for other sites count only against a larger one. A county that floods its city with acts
 // therefore reaches the small quota there, long before the city reaches the larger quota at the province.
-func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, isLocalAppend bool) bool {
+func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, madeHere bool) bool {
 	// exceeds reports whether the byte counters whose keys begin with sharePrefix add up to more than that many shares.
-	exceeds := func(sharePrefix string, shares uint64) bool {
+	exceeds := func(keyPrefix string, units uint64) bool {
 		var sum uint64
-		for _, v := range scanPrefix(b, []byte(prefixShare+sharePrefix)) {
+		for _, v := range scanPrefix(b, []byte(prefixQuotaUsage+keyPrefix)) {
 			sum += decodeUint64(v)
 		}
-		return sum > shares*t.shareBytes
+		return sum > units*t.unitBytes
 	}
-	via := c.GetVia() + "\x00"
-	if !isLocalAppend {
+	senderPrefix := c.GetVia() + "\x00"
+	if !madeHere {
 		// A counter's key is the sending site, a zero byte, and the first six digits of the site that made the act (see
-		// shareOf). The prefix peerOwnActs therefore selects the neighbour's own acts, and via all acts that it sent.
-		peerOwnActs := fmt.Sprintf("%s%.6s", via, via)
-		return exceeds(peerOwnActs, peerShares) || exceeds(via, relayedShares)
+		// quotaKeyOf). The prefix peerOwnActs therefore selects the neighbour's own acts, and via all acts that it sent.
+		peerOwnPrefix := fmt.Sprintf("%s%.6s", senderPrefix, senderPrefix)
+		return exceeds(peerOwnPrefix, peerQuotaUnits) || exceeds(senderPrefix, relayedQuotaUnits)
 	}
 	return slices.ContainsFunc(c.GetActs(), func(s *wire.StoredAct) bool {
 		if quotaOwner(c, s) == Local {
-			return exceeds(Local, localShares)
+			return exceeds(Local, localQuotaUnits)
 		}
-		return exceeds(via, 1)
+		return exceeds(senderPrefix, 1)
 	})
 }
 

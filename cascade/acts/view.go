@@ -17,15 +17,15 @@ func (l *Log) Read(cases ...Case) ([][]Act, error) {
 	out := make([][]Act, len(cases))
 	return out, l.Ledger.View(func(b *bbolt.Bucket) error {
 		for i, c := range cases {
-			for _, seq := range scanPrefix(b, caseKey(c)) {
-				s, err := decodeAct(b.Get(logKey(decodeUint64(seq))))
+			for _, encodedSeq := range scanPrefix(b, caseKey(c)) {
+				stored, err := decodeAct(b.Get(logKey(decodeUint64(encodedSeq))))
 				if err == nil {
-					err = l.unseal(s)
+					err = l.unseal(stored)
 				}
 				if err != nil {
 					return err
 				}
-				out[i] = append(out[i], l.toPublicAct(s))
+				out[i] = append(out[i], l.toPublicAct(stored))
 			}
 			slices.SortFunc(out[i], compareActs)
 		}
@@ -34,12 +34,12 @@ func (l *Log) Read(cases ...Case) ([][]Act, error) {
 }
 
 // Holds reports whether the log has any act of the case.
-func (l *Log) Holds(c Case) (held bool, err error) {
+func (l *Log) Holds(c Case) (found bool, err error) {
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
-		held = countPrefix(b, caseKey(c)) > 0
+		found = countPrefix(b, caseKey(c)) > 0
 		return nil
 	})
-	return held, err
+	return found, err
 }
 
 // filterMissing returns the decrypted acts in list that are not yet in the log.
@@ -88,15 +88,15 @@ func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act
 //
 // knownCount is the number that the caller has last seen. If the number has changed, Released calls inspect, so that
 // the caller can find out which acts are gone: held reports whether the log still has the act at a position.
-func (l *Log) Released(knownCount uint64, inspect func(held func(place uint64) bool)) (uint64, error) {
+func (l *Log) Released(lastCount uint64, inspect func(held func(place uint64) bool)) (uint64, error) {
 	err := l.Ledger.View(func(b *bbolt.Bucket) error {
-		if n := decodeUint64(b.Get([]byte(keyReleased))); n != knownCount {
-			knownCount = n
+		if n := decodeUint64(b.Get([]byte(keyReleased))); n != lastCount {
+			lastCount = n
 			inspect(func(place uint64) bool { return b.Get(logKey(place)) != nil })
 		}
 		return nil
 	})
-	return knownCount, err
+	return lastCount, err
 }
 
 // End returns the position of the newest act.
@@ -141,18 +141,18 @@ func (l *Log) position(key string) (p *wire.LogPlace, err error) {
 //
 // A position consists of a sequence number and a head, which is the digest of the log up to that number. If this log
 // has no position with the same head, resumePosition returns 0, so that the peer receives the log from its start.
-func (l *Log) resumePosition(peer identity.Site, held *wire.LogPlace) (after uint64, err error) {
+func (l *Log) resumePosition(peer identity.Site, committed *wire.LogPlace) (after uint64, err error) {
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
 		// Check the last acknowledged position first, because the act at that position may have been released from the
 		// log.
 		acked := getPosition(b, prefixAcked+peer.String())
-		if acked != nil && bytes.Equal(acked.GetHead(), held.GetHead()) {
+		if acked != nil && bytes.Equal(acked.GetHead(), committed.GetHead()) {
 			after = acked.GetSeq()
 			return nil
 		}
-		s, err := decodeAct(b.Get(logKey(held.GetSeq())))
-		if err == nil && bytes.Equal(s.GetHead(), held.GetHead()) {
-			after = held.GetSeq()
+		stored, err := decodeAct(b.Get(logKey(committed.GetSeq())))
+		if err == nil && bytes.Equal(stored.GetHead(), committed.GetHead()) {
+			after = committed.GetSeq()
 		}
 		return err
 	})

@@ -50,13 +50,13 @@ func (in *index) update(b *bbolt.Bucket) error {
 	if in.end != nil && end.GetSeq() == in.end.GetSeq() && bytes.Equal(end.GetHead(), in.end.GetHead()) {
 		return nil
 	}
-	last, err := decodeAct(b.Get(logKey(in.end.GetSeq())))
+	lastIndexed, err := decodeAct(b.Get(logKey(in.end.GetSeq())))
 	if err != nil {
 		return err
 	}
 	// Rebuild if there is no index yet, if it has grown too much, or if the last indexed act no longer matches the log,
 	// as after a restore.
-	rebuild := in.end == nil || in.addsUntilRebuild <= 0 || !bytes.Equal(last.GetHead(), in.end.GetHead())
+	rebuild := in.end == nil || in.addsUntilRebuild <= 0 || !bytes.Equal(lastIndexed.GetHead(), in.end.GetHead())
 	after := in.end.GetSeq()
 	// If the update fails part-way, the nil forces a rebuild on the next call.
 	in.end = nil
@@ -85,8 +85,8 @@ func (in *index) update(b *bbolt.Bucket) error {
 func (in *index) add(seq uint64, a *wire.StoredAct) {
 	keys := []string{keyVia(a.GetVia())}
 	// Index the act under its home site and each ancestor. Every level of the tree adds two digits to the site code.
-	for p := identity.Site(a.GetAct().GetHome()).Prefix(); len(p) >= 2; p = p[:len(p)-2] {
-		keys = append(keys, keyHome(p))
+	for prefix := identity.Site(a.GetAct().GetHome()).Prefix(); len(prefix) >= 2; prefix = prefix[:len(prefix)-2] {
+		keys = append(keys, keyHome(prefix))
 	}
 	if strings.HasPrefix(a.GetAct().GetTopic(), Down) {
 		keys = append(keys, keyDown)
@@ -128,9 +128,9 @@ func (s *session) indexKeys() []string {
 
 // walkForPeer calls f with each act after the given log position until f returns false, as Log.walk does. If the peer
 // is a child, it uses the index to skip acts that cannot concern that child.
-func (s *session) walkForPeer(keys []string, after uint64, f func(seq uint64, a *wire.StoredAct) bool) error {
-	if s.upward {
-		return s.walk(after, f)
+func (s *session) walkForPeer(keys []string, after uint64, visit func(seq uint64, a *wire.StoredAct) bool) error {
+	if s.peerIsParent {
+		return s.walk(after, visit)
 	}
 	for more := true; more; {
 		positions, err := s.index.next(s.Log, keys, after)
@@ -149,7 +149,7 @@ func (s *session) walkForPeer(keys []string, after uint64, f func(seq uint64, a 
 				if err != nil {
 					return err
 				}
-				if !f(seq, a) {
+				if !visit(seq, a) {
 					more = false
 					return nil
 				}

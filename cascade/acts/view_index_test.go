@@ -44,7 +44,7 @@ func TestSessionOfAChildReadsOnlyItsOwnActs(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := s.walk(0, func(seq uint64, a *wire.StoredAct) bool {
-			if s.concerns(a.GetAct()) {
+			if s.shouldSend(a.GetAct()) {
 				concerning = append(concerning, seq)
 			}
 			return true
