@@ -18,14 +18,17 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Append returns these errors without having written anything.
+// Append returns these errors without having written anything. ErrChanged means that the case has gained acts since the
+// draft's author read it. ErrFull means that this site has reached the limit on its acts for one case.
 var (
 	ErrChanged = errors.New("somebody else has acted on it meanwhile")
 	ErrFull    = errors.New("this site has acted on it as often as it may")
 )
 
-// Log holds a site's acts. An act is an action that a person takes on a case, and is replicated between sites. All
-// exported fields except Tree, Lasting and Signatures are required. A Log is safe for concurrent use.
+// Log holds a site's acts. An act is an action that a person takes on a case, such as an incident, and is replicated
+// between sites. The acts are stored in a table of the ledger, the site's replicated database.
+//
+// All exported fields except Tree, Lasting and Signatures are required. A Log is safe for concurrent use.
 type Log struct {
 	Site   identity.Site
 	Tree   *topology.Lineage
@@ -33,11 +36,11 @@ type Log struct {
 	Sealer *gmcrypto.Sealer
 	Logger *slog.Logger
 
-	Lasting    bool            // true if Ledger is a LastingTable, whose acts never expire
-	Signatures *attest.Service // nil: nothing is signed or verified
+	Lasting    bool            // acts never expire; set this if Ledger is a LastingTable
+	Signatures *attest.Service // signs and verifies acts; nil disables both
 
-	// sessionErrors closes the replication sessions with other sites that fail, and counts their refusals and malformed
-	// frames.
+	// sessionErrors ends failed replication sessions with other sites. It counts the sessions that were refused, and
+	// those that sent malformed frames.
 	sessionErrors wire.Endings
 	index         index
 }
@@ -45,12 +48,12 @@ type Log struct {
 // Draft is an act to be appended.
 type Draft struct {
 	Case    Case
-	Seen    []Act // the acts of the case on which this draft is based
+	Seen    []Act // the case's acts that the author had read when making the draft
 	Body    []byte
-	Expires time.Time // ignored in a lasting log
+	Expires time.Time // ignored if Log.Lasting is set
 
-	// Unjudged skips the optimistic locking check: the act is appended even if the case has changed since Seen was
-	// read.
+	// Unjudged turns off optimistic locking for this draft. The act is then appended even if the case has gained acts
+	// that are not in Seen.
 	Unjudged bool
 }
 
@@ -76,14 +79,15 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 			Expires: d.Expires.UnixNano(),
 			Body:    d.Body,
 		}
-		// Order is the act's sort key. Raise it above that of every act that the draft is based on, even if another
-		// site's clock is ahead. The min prevents overflow.
+		// Order is the key by which all sites sort the acts of a case. The new act must sort after every act in Seen,
+		// even if another site's clock is ahead. The min prevents overflow.
 		for _, seen := range d.Seen {
 			a.Order = max(a.Order, min(seen.order, math.MaxInt64-1)+1)
 		}
 		if l.Lasting {
 			a.Expires = math.MaxInt64
 		}
+		// Mark is a keyed digest by which this site later recognizes the act as its own.
 		a.Mark = l.computeMark(a)
 		if err := a.Check(); err != nil {
 			return nil, err
@@ -115,6 +119,7 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 // Refused returns the number of acts and sessions of other sites that were refused since startup.
 func (l *Log) Refused() uint64 { return l.sessionErrors.Refused() + l.sessionErrors.Malformed() }
 
+// commandKind picks one of two ledger command kinds, according to whether this log's acts expire.
 func (l *Log) commandKind(expiring, lasting uint16) uint16 {
 	if l.Lasting {
 		return lasting
@@ -134,9 +139,10 @@ func (l *Log) propose(ctx context.Context, kind uint16, c proto.Message) error {
 	return err
 }
 
-// computeMark returns the act's mark, a keyed digest by which this site later recognizes the act as its own.
+// computeMark returns the value for the act's Mark field. Only this site has the key that is needed to compute it.
 func (l *Log) computeMark(a *wire.Act) []byte { return l.Sealer.BlindIndex("act", digest(a)) }
 
+// sealContext returns the associated data that binds an encrypted body to the ID of its act.
 func sealContext(id []byte) []byte { return append([]byte("fengsui act v1"), id...) }
 
 // seal returns the act with its body encrypted. It copies field by field, so that unknown fields added by a peer, which

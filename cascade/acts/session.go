@@ -17,8 +17,10 @@ import (
 // ledger.
 const commitPause = 20 * time.Millisecond
 
-// Serve exchanges acts, the actions that people take on cases, with a child until the stream or ctx ends. The caller
-// must have authorized the child.
+// Serve exchanges acts with a child site until the stream or ctx ends. The caller must have authorized the child.
+//
+// An act is an action that a person takes on a case. Its origin is the site that made it, and its home is the site that
+// the case belongs to.
 func (l *Log) Serve(ctx context.Context, conn net.Conn, child identity.Peer) error {
 	return l.exchange(ctx, conn, child.Site)
 }
@@ -42,8 +44,11 @@ func (l *Log) Uplink(ctx context.Context, parent identity.Site, open func(contex
 }
 
 // session is one end of a stream on which two neighbouring sites exchange acts. Each side tracks its position in the
-// other's log. A position (LogPlace) is a sequence number with the head, which is the digest of the log up to that
+// other's log. A position (LogPlace) is a sequence number and a head. The head is the digest of the log up to that
 // number.
+//
+// If Log.Lasting is set, the log is a lasting log: its acts never expire. The two sides of such a log also acknowledge
+// how far they have committed each other's acts.
 type session struct {
 	*Log
 	conn         *wire.Conn
@@ -75,6 +80,7 @@ func helloFrame(held *wire.LogPlace) *wire.ActsFrame {
 
 // exchange runs one session: after the handshake, it sends and receives acts concurrently until either direction ends.
 func (l *Log) exchange(ctx context.Context, conn net.Conn, peer identity.Site) error {
+	// Cancel ctx when the topology changes.
 	ctx, unbind := l.Tree.Bind(ctx)
 	defer unbind()
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -94,6 +100,7 @@ func (l *Log) exchange(ctx context.Context, conn net.Conn, peer identity.Site) e
 	if ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
+	// End handles the session's final error. The callback builds the frame that reports the reason to the peer.
 	return l.sessionErrors.End(s.conn, peer, err, func(st *wire.Status) wire.Message {
 		return &wire.ActsFrame{Body: &wire.ActsFrame_End{End: st}}
 	})
@@ -125,8 +132,11 @@ func (s *session) handshake() (*wire.LogPlace, error) {
 	return s.togglePositionMask(theirs.GetHello().GetHeld()), err
 }
 
-// togglePositionMask XORs the head of a log position with a hash of routingScope, so a second call undoes the first. A
-// site masks positions in its own log before it sends them, and unmasks them when they come back.
+// togglePositionMask binds a log position to routingScope, by XORing its head with a hash of the scope. A second call
+// under the same scope undoes the first.
+//
+// A position in this site's log is masked before it is sent, and unmasked when the peer returns it. A position in the
+// peer's log is masked before it is stored here, and unmasked before it is returned to the peer.
 //
 // If the scope has changed in between, the unmasked position matches nothing, and the log is read again from its start.
 // That is needed because acts that were skipped or not trusted in one scope may be valid in another.
@@ -146,8 +156,8 @@ func unexpectedFrameError(f *wire.ActsFrame) error {
 	return wire.Refuse(wire.CodeMalformed, "want one hello, then pages")
 }
 
-// send streams the log to the peer. Acts that the peer sent before this session are sent back to it, because it may
-// have been restored from a backup since.
+// send streams the log to the peer. Acts that the peer sent in earlier sessions are sent back to it, because the peer
+// may have been restored from a backup since then.
 func (s *session) send(ctx context.Context, peerPosition *wire.LogPlace) error {
 	after, err := s.resumePosition(s.peer, peerPosition)
 	if err != nil {
@@ -163,8 +173,7 @@ func (s *session) send(ctx context.Context, peerPosition *wire.LogPlace) error {
 	keys := s.indexKeys()
 	for {
 		changed := s.Ledger.Watch()
-		// A lasting log is one whose acts never expire. Its sites acknowledge how far they have committed each other's
-		// log.
+		// Tell the peer how far its log has been committed here.
 		if s.Lasting {
 			if err := s.acknowledge(); err != nil {
 				return err
@@ -187,8 +196,9 @@ func (s *session) send(ctx context.Context, peerPosition *wire.LogPlace) error {
 			return err
 		}
 		after = reached.Seq
-		// In a lasting log, even an empty page is sent to advance the peer's position past its own acts. Otherwise the
-		// next session would send back acts that the peer has since removed from its log.
+		// In a lasting log, even an empty page is sent if the scan passed acts that came from the peer. The page moves
+		// the peer's position in this log past those acts. Otherwise the next session would send them back, although
+		// the peer may have removed them from its own log by then.
 		mustAdvancePeer := s.Lasting && sawPeerActs
 		if len(pending) > 0 || mustAdvancePeer {
 			if err := s.writePage(ctx, pending, reached); err != nil {
@@ -219,11 +229,13 @@ func (s *session) writePage(ctx context.Context, list []*wire.StoredAct, reached
 	return s.conn.Write(&wire.ActsFrame{Body: &wire.ActsFrame_Page{Page: page}})
 }
 
-// shouldSend reports whether an act is sent to the peer. A child gets all acts about its subtree. The parent gets all
-// acts except those made above it.
+// shouldSend reports whether an act is sent to the peer. A child gets the acts that it should store (see belongsAt),
+// which are mainly those about its subtree. The parent gets the acts that this site should store, if they were made by
+// the parent itself or within this site's subtree.
 func (s *session) shouldSend(a *wire.Act) bool {
 	switch {
-	// Acts of a Local topic never leave the site that made them.
+	// An act's topic can limit its replication. Acts whose topic has the prefix Local never leave the site that made
+	// them.
 	case s.hasScope(a, Local):
 		return false
 	case s.peerIsParent:
@@ -233,9 +245,8 @@ func (s *session) shouldSend(a *wire.Act) bool {
 	return s.belongsAt(a, s.peer)
 }
 
-// isTrusted reports whether the peer is an acceptable source for the act. The origin is the site that made the act, and
-// the home is the site that its case belongs to. Carries(a, b) reports whether b's data may pass through a; EverCarried
-// also counts past topologies.
+// isTrusted reports whether the peer is an acceptable source for the act. Carries(a, b) reports whether the data of
+// site b may pass through site a. EverCarried also counts past topologies.
 func (s *session) isTrusted(a *wire.Act) bool {
 	origin := identity.Site(a.GetOrigin())
 	home := identity.Site(a.GetHome())
@@ -250,6 +261,7 @@ func (s *session) isTrusted(a *wire.Act) bool {
 	case origin == s.Site:
 		return s.hasOwnMark(a)
 	}
+	// Otherwise a child may send only acts that were made in its subtree, about cases of its subtree.
 	return s.topology.Carries(s.peer, origin) && s.topology.Carries(s.peer, home)
 }
 

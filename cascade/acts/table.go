@@ -47,16 +47,23 @@ const (
 // These constants give the key layout of the bucket, in the form "key → value". Strings in keys end with a zero byte,
 // and numbers are 8 bytes, big-endian. The layout uses these terms:
 //
-// A seq is a sequence number in a site's log of acts. A head is the digest of the log up to that number. via is the
-// neighbouring site that an act was received from. A share identifies the acts of one county that arrived via one site
-// (see quotaKeyOf). A lasting log is one whose acts never expire (see LastingTable).
+// A seq is a sequence number in a site's log of acts. A head is the digest of the log up to that number.
+//
+// A case is identified by its topic (the kind of case), its home and its key.
+//
+// via is the neighbouring site that an act was received from.
+//
+// A share is the group of acts that come from one county and arrived via one site. Storage is accounted by share (see
+// quotaKeyOf).
+//
+// A lasting log is one whose acts never expire (see LastingTable).
 const (
 	prefixLog          = "l" // seq → StoredAct
 	prefixCase         = "c" // topic, home, key, origin, id → seq
 	prefixExpiry       = "x" // share, expires, seq → seq
 	prefixQuotaUsage   = "s" // share → bytes held
-	prefixPeerPosition = "h" // via → seq and head, in the log of that site
-	keyEnd             = "e" // → seq and head, in this log
+	prefixPeerPosition = "h" // via → seq and head up to which the log of that site has been received
+	keyEnd             = "e" // → seq and head at the end of this log
 	keyDroppedCount    = "d" // → number of acts dropped or evicted before they expired
 
 	// peer → seq and head in this log, up to which the peer has committed; used only in lasting logs
@@ -87,8 +94,8 @@ func originKey(a *wire.Act) []byte { return append(caseKey(caseOf(a)), a.GetOrig
 
 func actKey(s *wire.StoredAct) []byte { return append(originKey(s.GetAct()), s.GetId()...) }
 
-// quotaKeyOf returns the quota key that an act is charged to: the site it came from, and its origin truncated to county
-// level. A county therefore gains no quota by inventing sites below itself.
+// quotaKeyOf returns the key of the share that an act is charged to. It consists of the site that the act was received
+// from, and the county of the act's origin. A county therefore gains no quota by inventing sites below itself.
 func quotaKeyOf(s *wire.StoredAct) string {
 	// The first six digits of a site code identify the county.
 	return fmt.Sprintf("%s\x00%.6s", s.GetVia(), s.GetAct().GetOrigin())
@@ -164,11 +171,13 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, fmt.Errorf("acts: %w", err)
 	}
 	b := tx.Bucket()
+	// ExpiryTime is the time against which the command checks whether acts have expired.
 	now := c.ExpiryTime().UnixNano()
 	var err error
 	if c.Kind == KindAppend {
 		err = checkAppendable(b, &body, caseActsMax)
 	} else {
+		// Record how far the sending site's log has been received.
 		err = putPosition(b, prefixPeerPosition+body.GetVia(), body.GetReached())
 	}
 	if err != nil {
@@ -195,15 +204,15 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, t.enforceQuota(b, body.GetVia())
 }
 
-// checkAppendable refuses acts whose case has grown since it was read (optimistic locking), and acts whose origin
-// already has maxActs acts in the case.
+// checkAppendable checks new acts of this site. It refuses an act whose case has grown since the author read it
+// (optimistic locking). It also refuses an act whose origin already has maxActs acts in the case.
 func checkAppendable(b *bbolt.Bucket, c *wire.CommandActs, maxActs int) error {
 	if len(c.GetSeen()) != len(c.GetActs()) {
 		return errors.New("acts: not each says what it has seen")
 	}
 	for i, s := range c.GetActs() {
 		switch {
-		case b.Get(actKey(s)) != nil: // a retry of the same command
+		case b.Get(actKey(s)) != nil: // the act is already stored, so this is a retry and needs no checks
 		case c.Seen[i] != seenUnchecked && countPrefix(b, caseKey(caseOf(s.GetAct()))) != int(c.Seen[i]):
 			return &ledger.Refusal{Code: codeChanged, Text: ErrChanged.Error()}
 		case countPrefix(b, originKey(s.GetAct())) >= maxActs:
@@ -268,6 +277,7 @@ func (t *Table) enforceQuota(b *bbolt.Bucket, via string) error {
 		if totalBytes <= t.quotaBytes {
 			return nil
 		}
+		// The share's first entry in the expiry index is the act that expires first.
 		_, seq := b.Cursor().Seek([]byte(prefixExpiry + largestShare))
 		if err := errors.Join(deleteAct(b, decodeUint64(seq)), addToCounter(b, keyDroppedCount, 1)); err != nil {
 			return err

@@ -13,9 +13,9 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// Command kinds of [LastingTable]. KindAppendLasting adds acts that were made at this site, KindAcceptLasting adds acts
-// from a neighbour (the parent or a child site), and KindRelease deletes acts. The numbers are stored on disk and must
-// not change.
+// Command kinds of [LastingTable]. An act is an action that a person takes on a case. KindAppendLasting adds acts that
+// were made at this site, KindAcceptLasting adds acts from a neighbour (the parent or a child site), and KindRelease
+// deletes acts. The numbers are stored on disk and must not change.
 const (
 	KindAppendLasting uint16 = 600
 	KindAcceptLasting uint16 = 601
@@ -28,22 +28,20 @@ func LastingKinds() []uint16 {
 	return []uint16{KindAppendLasting, KindAcceptLasting, KindAcknowledged, KindRelease}
 }
 
-// Limits of a lasting log, the log that a [LastingTable] stores. Quotas are counted in shares, and one share is
-// quotaUnitBytes bytes.
+// Limits of a lasting log, the log that a [LastingTable] stores. Quotas are counted in units of quotaUnitBytes.
 const (
 	lastingActsMax  = 10_000    // acts of this site per case
-	quotaUnitBytes  = 128 << 20 // one share: the quota for this site's replicated acts
+	quotaUnitBytes  = 128 << 20 // this site's replicated acts have a quota of one unit
 	localQuotaUnits = 8         // quota for acts of Local topics, which never leave this site
-	// peerQuotaUnits is the quota for the acts that a neighbour made itself. It exceeds the one share that they have at the
-	// neighbour, because this site may delete them later than the neighbour does.
+	// peerQuotaUnits is the quota for the acts that a neighbour made itself. The neighbour allows itself only one unit
+	// for them. This quota is larger because this site may delete them later than the neighbour does.
 	peerQuotaUnits    = 2
 	relayedQuotaUnits = 16 // quota for all acts received through one neighbour
 )
 
-// LastingTable is the ledger table for acts that must never be lost. An act is an action that a person takes on a case.
-// The acts in this table never expire, and stay until they are released, that is, deleted explicitly. Unlike [Table],
-// it refuses new acts when it is full instead of evicting old ones. A refused act stays with its sender, which offers
-// it again.
+// LastingTable is the ledger table for acts that must never be lost. They never expire, and stay until they are
+// released, that is, deleted explicitly. Unlike [Table], it refuses new acts when it is full instead of evicting old
+// ones. A refused act stays with its sender, which offers it again.
 type LastingTable struct{ unitBytes uint64 }
 
 // NewLastingTable returns the table.
@@ -60,8 +58,8 @@ func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, fmt.Errorf("acts: %w", err)
 	}
 	b := tx.Bucket()
-	// isLocalAppend means that this site made the acts; it is unrelated to Local topics. Otherwise a neighbour sent
-	// them. In the body, Via names the site that the command came from, and Reached is a position in a log.
+	// The body's Via names the site that the command came from. Its Reached is a log position: in this site's log for
+	// KindAcknowledged, and in the neighbour's log for KindAcceptLasting.
 	madeHere := c.Kind == KindAppendLasting
 	var err error
 	switch {
@@ -105,10 +103,13 @@ func quotaOwner(c *wire.CommandActs, s *wire.StoredAct) string {
 }
 
 // isFull reports whether a quota that applies to the command is exceeded. A neighbour's own acts have a small quota,
-// and the acts that it relays for other sites count only against a larger one. A county that floods its city with acts
-// therefore reaches the small quota there, long before the city reaches the larger quota at the province.
+// and the acts that it relays for other sites count only against a larger one.
+//
+// Sites form a tree of counties, cities and a province. A county that floods its city with acts reaches the small quota
+// at the city. That happens long before the city, which relays those acts, reaches the larger quota at the province.
 func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, madeHere bool) bool {
-	// exceeds reports whether the byte counters whose keys begin with sharePrefix add up to more than that many shares.
+	// The bucket has byte counters under prefixQuotaUsage. exceeds reports whether the counters whose keys continue
+	// with keyPrefix add up to more than the given number of quota units.
 	exceeds := func(keyPrefix string, units uint64) bool {
 		var sum uint64
 		for _, v := range scanPrefix(b, []byte(prefixQuotaUsage+keyPrefix)) {
@@ -119,7 +120,8 @@ func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, madeHere boo
 	senderPrefix := c.GetVia() + "\x00"
 	if !madeHere {
 		// A counter's key is the sending site, a zero byte, and the first six digits of the site that made the act (see
-		// quotaKeyOf). The prefix peerOwnActs therefore selects the neighbour's own acts, and via all acts that it sent.
+		// quotaKeyOf). senderPrefix therefore selects all acts that the neighbour sent. Appending the neighbour's own
+		// first six digits selects the acts that it made itself.
 		peerOwnPrefix := fmt.Sprintf("%s%.6s", senderPrefix, senderPrefix)
 		return exceeds(peerOwnPrefix, peerQuotaUnits) || exceeds(senderPrefix, relayedQuotaUnits)
 	}
@@ -131,7 +133,7 @@ func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, madeHere boo
 	})
 }
 
-// release deletes those of the listed acts that are still stored, and counts them.
+// release deletes those of the listed acts that are still stored, and adds them to the stored count of released acts.
 func release(b *bbolt.Bucket, list []*wire.StoredAct) error {
 	for _, s := range list {
 		if seq := b.Get(actKey(s)); seq != nil {

@@ -11,12 +11,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Read returns the acts of each case. An act is one action that a person has taken on a case. The acts are sorted in an
-// order that is the same at every site.
+// Read returns the acts of each case. A case is something that people work on together, and an act is one action that a
+// person has taken on it. The acts are sorted in an order that is the same at every site.
 func (l *Log) Read(cases ...Case) ([][]Act, error) {
 	out := make([][]Act, len(cases))
 	return out, l.Ledger.View(func(b *bbolt.Bucket) error {
 		for i, c := range cases {
+			// The entries under a case's key are an index. Their values are the sequence numbers of its acts in the
+			// log.
 			for _, encodedSeq := range scanPrefix(b, caseKey(c)) {
 				stored, err := decodeAct(b.Get(logKey(decodeUint64(encodedSeq))))
 				if err == nil {
@@ -42,7 +44,7 @@ func (l *Log) Holds(c Case) (found bool, err error) {
 	return found, err
 }
 
-// filterMissing returns the decrypted acts in list that are not yet in the log.
+// filterMissing returns those acts in list that are not yet in the log. The acts must be decrypted. It modifies list.
 func (l *Log) filterMissing(list []*wire.Act) ([]*wire.Act, error) {
 	err := l.Ledger.View(func(b *bbolt.Bucket) error {
 		list = slices.DeleteFunc(list, func(a *wire.Act) bool { return b.Get(append(originKey(a), idOf(a)...)) != nil })
@@ -52,7 +54,7 @@ func (l *Log) filterMissing(list []*wire.Act) ([]*wire.Act, error) {
 }
 
 // Changes calls each for every act after the given position in this site's log, and returns the position of the last
-// one. Position 0 is the start.
+// one. A position is an act's sequence number in the log, and 0 is the start.
 func (l *Log) Changes(after uint64, each func(c Case, origin identity.Site)) (uint64, error) {
 	err := l.walk(after, func(seq uint64, s *wire.StoredAct) bool {
 		after = seq
@@ -62,8 +64,8 @@ func (l *Log) Changes(after uint64, each func(c Case, origin identity.Site)) (ui
 	return after, err
 }
 
-// Follow is like [Log.Changes], but passes the acts themselves, and only those of the wanted topics. It sets each act's
-// Place to the act's position in the log.
+// Follow is like [Log.Changes], but passes the acts themselves, decrypted, and only those of the wanted topics. It sets
+// each act's Place to the act's position in the log, and via to the site that it was received from.
 func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act)) (uint64, error) {
 	var unsealErr error
 	err := l.walk(after, func(seq uint64, s *wire.StoredAct) bool {
@@ -83,11 +85,12 @@ func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act
 	return after, errors.Join(err, unsealErr)
 }
 
-// Released returns the number of acts that [Log.Release] has removed from the log. This applies to lasting logs, whose
-// acts never expire by themselves.
+// Released returns the number of acts that [Log.Release] has removed from the log. Release is used with logs whose acts
+// never expire, to remove acts that the caller has stored elsewhere.
 //
-// knownCount is the number that the caller has last seen. If the number has changed, Released calls inspect, so that
-// the caller can find out which acts are gone: held reports whether the log still has the act at a position.
+// lastCount is the number that the caller has last seen. If the number has changed, Released calls inspect, so that the
+// caller can find out which acts are gone. inspect receives a function that reports whether the log still has the act
+// at a position.
 func (l *Log) Released(lastCount uint64, inspect func(held func(place uint64) bool)) (uint64, error) {
 	err := l.Ledger.View(func(b *bbolt.Bucket) error {
 		if n := decodeUint64(b.Get([]byte(keyReleased))); n != lastCount {
@@ -136,15 +139,15 @@ func (l *Log) position(key string) (p *wire.LogPlace, err error) {
 	return p, err
 }
 
-// resumePosition returns the position after which to resume sending acts to a peer. held is the position up to which
+// resumePosition returns the position after which to resume sending acts to a peer. committed is the point up to which
 // the peer has committed this log.
 //
-// A position consists of a sequence number and a head, which is the digest of the log up to that number. If this log
-// has no position with the same head, resumePosition returns 0, so that the peer receives the log from its start.
+// A wire.LogPlace consists of a position (Seq) and the digest of the log up to that position (Head). If this log has no
+// position with the peer's digest, resumePosition returns 0, so that the peer receives the log from its start.
 func (l *Log) resumePosition(peer identity.Site, committed *wire.LogPlace) (after uint64, err error) {
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
-		// Check the last acknowledged position first, because the act at that position may have been released from the
-		// log.
+		// Check the position that the peer last acknowledged first, because [Log.Release] may have removed the act at
+		// that position.
 		acked := getPosition(b, prefixAcked+peer.String())
 		if acked != nil && bytes.Equal(acked.GetHead(), committed.GetHead()) {
 			after = acked.GetSeq()

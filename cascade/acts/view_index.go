@@ -13,11 +13,12 @@ import (
 )
 
 const (
-	// acts (recorded actions on cases) that may be added before a rebuild, beyond doubling the index
+	// indexSlack is how many acts (recorded actions on cases) the index may gain before a rebuild, in addition to
+	// doubling in size.
 	indexSlack     = 1024
 	indexBatchSize = 256 // positions that a session fetches at a time
-	// keyDown is the index key for acts that are sent to every site below their case's home site, the site that owns
-	// the case.
+	// keyDown is the index key for acts whose topic begins with Down. Such acts are sent to every site below their
+	// case's home site, the site that owns the case.
 	keyDown = "down"
 )
 
@@ -97,7 +98,8 @@ func (in *index) add(seq uint64, a *wire.StoredAct) {
 	in.addsUntilRebuild--
 }
 
-// next returns the first positions greater than after that are listed under any of the keys.
+// next returns, in ascending order, up to indexBatchSize log positions that are greater than after and are listed under
+// any of the keys.
 func (in *index) next(l *Log, keys []string, after uint64) (list []uint64, _ error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -126,8 +128,9 @@ func (s *session) indexKeys() []string {
 	return keys
 }
 
-// walkForPeer calls f with each act after the given log position until f returns false, as Log.walk does. If the peer
-// is a child, it uses the index to skip acts that cannot concern that child.
+// walkForPeer calls visit with each act after the given log position until visit returns false, as Log.walk does. If
+// the peer is the parent (s.upward), it walks the whole log. If the peer is a child, it uses the index to skip acts
+// that cannot concern that child.
 func (s *session) walkForPeer(keys []string, after uint64, visit func(seq uint64, a *wire.StoredAct) bool) error {
 	if s.peerIsParent {
 		return s.walk(after, visit)
