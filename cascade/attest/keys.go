@@ -70,35 +70,35 @@ func (s *Service) loadKey(name string) (*key, error) {
 	}
 	ownDER := s.cfg.Signer.Chain()
 	ownCerts := parseChain(encodeChain(ownDER))
-	var lowerCerts [][]byte
+	var certsBelowOwn [][]byte
 	for _, c := range parseChain(record.Data) {
 		i := slices.IndexFunc(ownCerts, func(certificate *identity.Certificate) bool {
 			return certificate.Site() == c.Site() && certificate.PublicKey().Equal(c.PublicKey())
 		})
 		if i >= 0 {
-			updatedChain := append(lowerCerts, ownDER[i:]...)
+			updatedChain := append(certsBelowOwn, ownDER[i:]...)
 			if k := s.verifyChain(encodeChain(updatedChain)); k != nil {
 				return k, nil
 			}
 			break
 		}
-		lowerCerts = append(lowerCerts, c.Raw())
+		certsBelowOwn = append(certsBelowOwn, c.Raw())
 	}
 	return s.verifyChain(record.Data), nil
 }
 
 // storeKey stores a key, unless the store already has a chain for it that still verifies.
 func (s *Service) storeKey(ctx context.Context, k *key) error {
-	if held, err := s.loadKey(k.name()); held != nil || err != nil {
+	if stored, err := s.loadKey(k.name()); stored != nil || err != nil {
 		return err
 	}
-	return s.put(ctx, "key/", k.Site, k.name(),
+	return s.putWithinQuota(ctx, "key/", k.Site, k.name(),
 		fmt.Sprintf("signing key of %s recorded: %s", k.Site, k.Key.Fingerprint()), k.encoded)
 }
 
-// put stores a record about the site origin. id must begin with prefix, followed by origin. If the records with that
+// putWithinQuota stores a record about the site origin. id must begin with prefix, followed by origin. If the records with that
 // prefix have reached the limit for the origin's city or county, put drops the record and returns nil.
-func (s *Service) put(
+func (s *Service) putWithinQuota(
 	ctx context.Context, prefix string, origin identity.Site, id, auditText string, data []byte,
 ) error {
 	// The first four digits of a site code identify the city, and the first six the county.
@@ -127,7 +127,7 @@ func (s *Service) requireSignatures(ctx context.Context, kind Kind, via, origin 
 	if _, found, err := s.cfg.Store.Get(id); found || err != nil {
 		return err
 	}
-	return s.put(ctx, "required/"+via.String()+"/", origin, id,
+	return s.putWithinQuota(ctx, "required/"+via.String()+"/", origin, id,
 		fmt.Sprintf("%s of %s from %s must be signed from now on", kind, origin, via), nil)
 }
 

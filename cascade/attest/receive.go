@@ -23,11 +23,11 @@ var (
 // pageVerifier holds the state of one call of Receive. A page is one batch of items from a neighbouring site.
 type pageVerifier struct {
 	*Service
-	kind     Kind
-	via      identity.Site
-	keys     map[string]*key         // signing keys by name; nil for a key that is unknown
-	checked  map[string]error        // results of signature checks, by key, message and signature
-	unsigned map[identity.Site]error // why unsigned items of an origin are refused
+	kind             Kind
+	via              identity.Site
+	keys             map[string]*key         // signing keys by name; nil for a key that is unknown
+	checked          map[string]error        // results of signature checks, by key, message and signature
+	unsignedRefusals map[identity.Site]error // why unsigned items of an origin are refused
 	// waited is the total time that this page has waited, up to standbyWait.
 	waited time.Duration
 }
@@ -49,12 +49,12 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 		return nil
 	}
 	verifier := &pageVerifier{
-		Service:  s,
-		kind:     kind,
-		via:      via,
-		keys:     map[string]*key{},
-		checked:  map[string]error{},
-		unsigned: map[identity.Site]error{},
+		Service:          s,
+		kind:             kind,
+		via:              via,
+		keys:             map[string]*key{},
+		checked:          map[string]error{},
+		unsignedRefusals: map[identity.Site]error{},
 	}
 	for _, encoded := range chains {
 		if k := s.verifyChain(encoded); k != nil {
@@ -64,25 +64,25 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 	usedKeys := map[*key]bool{}
 	mustSign := map[identity.Site]bool{}
 	// A site is upgraded if all its nodes run a release that signs items and forwards proofs.
-	upgraded := s.cfg.Upgraded()
+	thisSiteUpgraded := s.cfg.Upgraded()
 	for i := range items {
-		it := &items[i]
-		itemProof, k, err := verifier.check(it)
-		isUnsigned := err == nil && k == nil && !it.Refused
+		item := &items[i]
+		itemProof, k, err := verifier.check(item)
+		isUnsigned := err == nil && k == nil && !item.Refused
 		if isUnsigned {
-			err = verifier.checkUnsigned(ctx, it)
+			err = verifier.checkUnsigned(ctx, item)
 		}
 		if err != nil {
 			return err
 		}
-		it.Proof = nil
+		item.Proof = nil
 		if k != nil {
-			it.Proof = itemProof.encodeForwarded(upgraded)
+			item.Proof = itemProof.encodeForwarded(thisSiteUpgraded)
 			usedKeys[k] = true
 			// flagAllNodesUpgraded shows that every node between the origin and this site forwards proofs, so later
 			// items of this origin must be signed too. A neighbour's own items need no proof.
-			if itemProof.flags&flagAllNodesUpgraded != 0 && it.Origin != via {
-				mustSign[it.Origin] = true
+			if itemProof.flags&flagAllNodesUpgraded != 0 && item.Origin != via {
+				mustSign[item.Origin] = true
 			}
 		}
 	}
@@ -99,16 +99,16 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 // check verifies an item's proof, and returns it with the key that signed it. The key is nil if the item has no proof
 // or names an unknown key, in which case it counts as unsigned. The key is also nil if the proof is invalid, in which
 // case check refuses the item.
-func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
-	if len(it.Proof) == 0 {
+func (v *pageVerifier) check(item *Item) (p proof, k *key, err error) {
+	if len(item.Proof) == 0 {
 		return p, nil, nil
 	}
-	p, proofErr := parseProof(it.Proof)
+	p, proofErr := parseProof(item.Proof)
 	if proofErr != nil {
-		v.refuse(v.kind, v.via, it, proofErr)
+		v.refuse(v.kind, v.via, item, proofErr)
 		return p, nil, nil
 	}
-	name := keyName(it.Origin, p.key)
+	name := keyName(item.Origin, p.key)
 	k, cached := v.keys[name]
 	if !cached {
 		k, err = v.loadKey(name)
@@ -118,7 +118,7 @@ func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 		return p, nil, err
 	}
 	// The items of a batch share one signature, so each result is cached.
-	msg := signedMessage(v.kind, it.Origin, p.root(it.Digest))
+	msg := signedMessage(v.kind, item.Origin, p.root(item.Digest))
 	cacheKey := name + string(msg) + string(p.signature)
 	proofErr, cached = v.checked[cacheKey]
 	if !cached {
@@ -128,7 +128,7 @@ func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 		v.checked[cacheKey] = proofErr
 	}
 	if proofErr != nil {
-		v.refuse(v.kind, v.via, it, proofErr)
+		v.refuse(v.kind, v.via, item, proofErr)
 		return p, nil, nil
 	}
 	return p, k, nil
@@ -139,34 +139,34 @@ func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 //
 //   - Their origin is known to sign, and AcceptUnsigned lists neither the origin nor the neighbour.
 //   - The neighbour is only the origin's backup parent, and the origin stays online at its usual parent for standbyWait.
-func (v *pageVerifier) checkUnsigned(ctx context.Context, it *Item) error {
-	reason, decided := v.unsigned[it.Origin]
-	unsignedAllowed := slices.Contains(v.cfg.AcceptUnsigned, it.Origin.String()) ||
+func (v *pageVerifier) checkUnsigned(ctx context.Context, item *Item) error {
+	refusal, decided := v.unsignedRefusals[item.Origin]
+	unsignedAllowed := slices.Contains(v.cfg.AcceptUnsigned, item.Origin.String()) ||
 		slices.Contains(v.cfg.AcceptUnsigned, v.via.String())
-	if !decided && it.Origin != v.via {
-		required, err := v.isSignatureRequired(v.kind, v.via, it.Origin)
+	if !decided && item.Origin != v.via {
+		required, err := v.isSignatureRequired(v.kind, v.via, item.Origin)
 		if err != nil {
 			return err
 		}
 		if required && !unsignedAllowed {
-			reason = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier release, list it in accept_unsigned and restart",
-				it.Origin, v.via)
+			refusal = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier release, list it in accept_unsigned and restart",
+				item.Origin, v.via)
 		}
 		// The origin may just have failed over, so poll until it is no longer reported online at its usual parent.
-		for reason == nil && v.cfg.Standby(v.via, it.Origin) {
+		for refusal == nil && v.cfg.Standby(v.via, item.Origin) {
 			v.waited += time.Second
 			if v.waited > standbyWait {
-				reason = errStandby
+				refusal = errStandby
 			} else if !task.Sleep(ctx, time.Second) {
 				return ctx.Err()
 			}
 		}
-		v.unsigned[it.Origin] = reason
+		v.unsignedRefusals[item.Origin] = refusal
 	}
-	if reason != nil {
-		v.refuse(v.kind, v.via, it, reason)
+	if refusal != nil {
+		v.refuse(v.kind, v.via, item, refusal)
 	} else {
-		v.acceptUnsigned(it.Origin)
+		v.acceptUnsigned(item.Origin)
 	}
 	return nil
 }

@@ -125,16 +125,16 @@ func (s *Service) Exceptions() string {
 	return strings.Join(s.cfg.AcceptUnsigned, ",")
 }
 
-func (s *Service) refuse(kind Kind, via identity.Site, it *Item, reason error) {
+func (s *Service) refuse(kind Kind, relay identity.Site, it *Item, reason error) {
 	it.Refused = true
 	s.refused.Add(1)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.lastRefusal = fmt.Sprintf("one of the %s of %s from %s was refused: %v", kind, it.Origin, via, reason)
+	s.lastRefusal = fmt.Sprintf("one of the %s of %s from %s was refused: %v", kind, it.Origin, relay, reason)
 	s.refusedAt = time.Now()
 	if time.Since(s.loggedAt) >= time.Minute {
 		s.loggedAt = time.Now()
-		s.cfg.Logger.Warn("data of another site was refused", "kind", string(kind), "origin", it.Origin, "via", via,
+		s.cfg.Logger.Warn("data of another site was refused", "kind", string(kind), "origin", it.Origin, "via", relay,
 			"error", reason, "total", s.refused.Load())
 	}
 }
