@@ -11,8 +11,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// These constants limit the stored records for each county and each city, which are identified by prefixes of the site
-// code. A site that invents sites below itself therefore uses up only the quota of its own area.
+// The first two constants limit the stored records for each county and each city. A record is a site's signing key, or
+// a requirement that a site's data be signed. Counties and cities are identified by prefixes of the site code. A site
+// that invents sites below itself therefore uses up only the quota of its own area.
 const (
 	countyRecordsMax = 512
 	cityRecordsMax   = 4096
@@ -96,8 +97,8 @@ func (s *Service) storeKey(ctx context.Context, k *key) error {
 		fmt.Sprintf("signing key of %s recorded: %s", k.Site, k.Key.Fingerprint()), k.encoded)
 }
 
-// putWithinQuota stores a record about the site origin. id must begin with prefix, followed by origin. If the records with that
-// prefix have reached the limit for the origin's city or county, put drops the record and returns nil.
+// putWithinQuota stores a record about the site origin. id must begin with prefix, followed by origin. If the records
+// with that prefix have reached the limit for the origin's city or county, it drops the record and returns nil.
 func (s *Service) putWithinQuota(
 	ctx context.Context, prefix string, origin identity.Site, id, auditText string, data []byte,
 ) error {
@@ -120,8 +121,9 @@ func requirementID(kind Kind, via, origin identity.Site) string {
 	return fmt.Sprintf("required/%s/%s/%s", via, origin, kind)
 }
 
-// requireSignatures records that items of this kind and origin must be signed when they arrive through the neighbour
-// via.
+// requireSignatures records that items of this kind and origin must be signed when they arrive through the neighbouring
+// site via. An item is a piece of data that sites exchange, such as an observation. Its origin is the site that created
+// it.
 func (s *Service) requireSignatures(ctx context.Context, kind Kind, via, origin identity.Site) error {
 	id := requirementID(kind, via, origin)
 	if _, found, err := s.cfg.Store.Get(id); found || err != nil {
@@ -148,9 +150,9 @@ func (s *Service) isSignatureRequired(kind Kind, via, origin identity.Site) (boo
 	return false, nil
 }
 
-// RequireOwn stops accepting unsigned items that the parent sends back in this site's name. It does nothing until
-// Config.Upgraded reports that all nodes of this site sign their items. Until then, a reinstalled site can still
-// receive the unsigned items of its previous installation.
+// RequireOwn requires signatures on the items that come from the parent and name this site as their origin. It does
+// nothing until Config.Upgraded reports that all nodes of this site sign their items. Until then, a reinstalled site
+// can still get back the unsigned items of its previous installation.
 func (s *Service) RequireOwn(ctx context.Context, kind Kind, parent identity.Site) error {
 	if s == nil || !s.cfg.Upgraded() {
 		return nil

@@ -20,14 +20,15 @@ var (
 	errStandby = errors.New("it is unsigned, and comes from a backup parent that is not in use")
 )
 
-// pageVerifier holds the state of one call of Receive. A page is one batch of items from a neighbouring site.
+// pageVerifier holds the state of one call of Receive. A page is one batch of items from a neighbouring site, via. An
+// item is a piece of replicated data that its origin may have signed.
 type pageVerifier struct {
 	*Service
 	kind             Kind
 	via              identity.Site
 	keys             map[string]*key         // signing keys by name; nil for a key that is unknown
 	checked          map[string]error        // results of signature checks, by key, message and signature
-	unsignedRefusals map[identity.Site]error // why unsigned items of an origin are refused
+	unsignedRefusals map[identity.Site]error // by origin: why its unsigned items are refused; nil if they are accepted
 	// waited is the total time that this page has waited, up to standbyWait.
 	waited time.Duration
 }
@@ -77,10 +78,12 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 		}
 		item.Proof = nil
 		if k != nil {
+			// The proof is valid, so keep it for the next site. Its flagAllNodesUpgraded is cleared unless this site is
+			// upgraded.
 			item.Proof = itemProof.encodeForwarded(thisSiteUpgraded)
 			usedKeys[k] = true
 			// flagAllNodesUpgraded shows that every node between the origin and this site forwards proofs, so later
-			// items of this origin must be signed too. A neighbour's own items need no proof.
+			// items of this origin must be signed too. The exception is a neighbour's own items, which need no proof.
 			if itemProof.flags&flagAllNodesUpgraded != 0 && item.Origin != via {
 				mustSign[item.Origin] = true
 			}
@@ -96,9 +99,9 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 	return err
 }
 
-// check verifies an item's proof, and returns it with the key that signed it. The key is nil if the item has no proof
-// or names an unknown key, in which case it counts as unsigned. The key is also nil if the proof is invalid, in which
-// case check refuses the item.
+// check verifies an item's proof. It has three outcomes besides an error. If the proof is valid, check returns it with
+// the key that signed it. If the item has no proof or names an unknown key, the key is nil, and the item counts as
+// unsigned. If the proof is invalid, the key is nil too, and check sets the item's Refused.
 func (v *pageVerifier) check(item *Item) (p proof, k *key, err error) {
 	if len(item.Proof) == 0 {
 		return p, nil, nil
@@ -152,7 +155,8 @@ func (v *pageVerifier) checkUnsigned(ctx context.Context, item *Item) error {
 			refusal = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier release, list it in accept_unsigned and restart",
 				item.Origin, v.via)
 		}
-		// The origin may just have failed over, so poll until it is no longer reported online at its usual parent.
+		// Standby reports whether the neighbour is only a backup parent of an origin that is online at its usual
+		// parent. The origin may just have failed over, so poll until that is no longer reported.
 		for refusal == nil && v.cfg.Standby(v.via, item.Origin) {
 			v.waited += time.Second
 			if v.waited > standbyWait {

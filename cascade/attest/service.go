@@ -32,11 +32,11 @@ type Item struct {
 	Digest [32]byte // covers all data that the origin attests
 	Proof  []byte   // nil: unsigned
 
-	Own     bool // input to Send: made by this site
-	Refused bool // set by Receive
+	Own     bool // set by the caller of Service.Send if this site created the item
+	Refused bool // set by Service.Receive if the item fails verification
 }
 
-// Signer signs with the site's key.
+// Signer signs with the site's key. Chain returns the certificate chain of that key.
 type Signer interface {
 	Sign(label gmcrypto.Label, msg []byte) ([]byte, error)
 	Chain() [][]byte
@@ -68,20 +68,22 @@ type Config struct {
 	// Upgraded reports whether all nodes of this site sign, and are not expected to be rolled back to a release that
 	// does not.
 	Upgraded func() bool
-	// Standby reports whether relay is only the backup parent of origin, and origin is online at its own parent.
+	// Standby reports whether relay is only the backup parent of origin, and origin is online at its usual parent.
+	// relay is the site that passed the data on. The origin's data should not arrive through relay in that state, and
+	// is refused if the state persists.
 	Standby func(relay, origin identity.Site) bool
 	// AcceptUnsigned lists sites that were rolled back to an earlier release. Unsigned items are accepted from them and
 	// through them.
 	AcceptUnsigned []string
 }
 
-// Service signs and verifies for one node.
+// Service signs the data that this site creates, and verifies the data of other sites. Each node has one.
 type Service struct {
 	cfg               Config
 	refused, unsigned atomic.Uint64
 
 	mu          sync.Mutex
-	verified    map[[32]byte]*key // by the digest of the chain
+	verified    map[[32]byte]*key // verified keys, by the digest of their certificate chain
 	lastRefusal string
 	refusedAt   time.Time
 	loggedAt    time.Time
@@ -104,7 +106,8 @@ func (s *Service) Refused() uint64 { return s.refused.Load() }
 // Unsigned counts the items that were accepted without a signature since the start.
 func (s *Service) Unsigned() uint64 { return s.unsigned.Load() }
 
-// Status returns the last refusal and the origins of unsigned items, both of the past day.
+// Status returns a description of the last refusal, if there was one in the past day. It also returns the sites from
+// which unsigned items were accepted in the past day.
 func (s *Service) Status() (refusal string, unsigned []identity.Site) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -115,9 +118,9 @@ func (s *Service) Status() (refusal string, unsigned []identity.Site) {
 	return refusal, slices.Sorted(maps.Keys(s.unsignedAt))
 }
 
-// Exceptions returns a string that changes whenever Config.AcceptUnsigned does. A caller keeps this string with its
-// read position in a peer's log. When the string changes, the position becomes invalid, so the peer sends the refused
-// items again.
+// Exceptions returns Config.AcceptUnsigned as one string. A caller that reads items from a peer stores this string with
+// its read position, and discards the position when the string changes. The peer then sends its items again, including
+// those that were refused under the earlier configuration.
 func (s *Service) Exceptions() string {
 	if s == nil {
 		return ""
@@ -125,6 +128,7 @@ func (s *Service) Exceptions() string {
 	return strings.Join(s.cfg.AcceptUnsigned, ",")
 }
 
+// refuse marks an item as refused and records the reason. It logs at most once a minute.
 func (s *Service) refuse(kind Kind, relay identity.Site, it *Item, reason error) {
 	it.Refused = true
 	s.refused.Add(1)
