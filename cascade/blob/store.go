@@ -22,7 +22,7 @@ import (
 
 const (
 	defaultMaxBytes = 2 << 30
-	minChargedBytes = 256 << 10 // minimum charge per file, which also bounds the number of files
+	minChargedBytes = 256 << 10 // each file counts as at least this size, which also bounds the number of files
 	partialSuffix   = ".part"
 )
 
@@ -33,14 +33,15 @@ type Config struct {
 	Sealer  *gmcrypto.Sealer
 	Leads   func() bool     // reports whether this node is the leader, which fetches for its site
 	Sources func() []Source // the nodes to ask, in order
-	// Kept returns the body of a blob that this node stores elsewhere, or nil for any other blob. Such a blob is served
-	// from that body.
+	// Kept returns the content of a blob that this node already holds outside the Store, or nil for any other blob. The
+	// Store serves such a blob from that content.
 	Kept     func(Ref) []byte
 	BytesMax int64 // total size of all blobs; 0: 2 GiB
 	Logger   *slog.Logger
 }
 
-// Store holds the blobs of one node.
+// Store holds the blobs of one node. A blob is a large file, such as an upgrade bundle, that is passed down the tree of
+// sites. A Ref identifies it by its digest and size.
 type Store struct {
 	cfg Config
 	// sessionErrors ends failed sessions and counts refusals and malformed frames.
@@ -90,6 +91,7 @@ func (s *Store) Put(r io.Reader) (Ref, error) {
 		_ = f.Close()
 		_ = os.Remove(f.Name())
 	}() // a complete file has been synced and renamed by then
+	// w encrypts the content piece by piece, and computes its digest and size.
 	w := &writer{file: f, sealer: s.cfg.Sealer, sum: gmcrypto.NewSM3()}
 	piece := new(bytes.Buffer)
 	for {
@@ -122,7 +124,8 @@ func (s *Store) commitFile(w *writer) error {
 	return s.evict()
 }
 
-// markUsed updates a blob's last-use time, and reports whether the blob exists.
+// markUsed sets a blob's modification time, which serves as the time of its last use. It reports whether the blob
+// exists.
 func (s *Store) markUsed(ref Ref) bool {
 	return os.Chtimes(s.path(ref), time.Time{}, time.Now()) == nil
 }
@@ -147,6 +150,7 @@ func (s *Store) evict() error {
 	if err != nil {
 		return err
 	}
+	// Sort the most recently used first. Once the running total exceeds the limit, every further file is removed.
 	slices.SortFunc(files, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
 	total := int64(0)
 	for _, f := range files {

@@ -17,7 +17,7 @@ import (
 
 const (
 	fetchingMax = 64 // concurrent fetches per node
-	servingMax  = 8  // concurrent transfers to one child; each costs a fetch, or a body in memory
+	servingMax  = 8  // concurrent transfers to one child site; each costs a fetch, or a body in memory
 )
 
 // Source is a node that may have a blob.
@@ -34,6 +34,7 @@ func (s *Store) Fetch(ctx context.Context, ref Ref) error {
 		return err
 	}
 	defer done()
+	// markUsed reports true if the blob is already stored.
 	if s.markUsed(ref) {
 		return nil
 	}
@@ -43,6 +44,7 @@ func (s *Store) Fetch(ctx context.Context, ref Ref) error {
 			return nil
 		}
 	}
+	// Partial downloads take up space too, so evict old files if the store is now too large.
 	return errors.Join(fmt.Errorf("fetch a blob: %w", err), s.evict())
 }
 
@@ -97,7 +99,8 @@ func (s *Store) lockFetch(ctx context.Context, ref Ref) (done func(), err error)
 	}, nil
 }
 
-// fetchFrom downloads a blob from one source, resuming a partial download if there is one.
+// fetchFrom downloads a blob from one source, resuming a partial download if there is one. Like Serve, it uses
+// wire.Bind to close the connection when ctx ends or the function returns.
 func (s *Store) fetchFrom(ctx context.Context, source Source, ref Ref) error {
 	conn, err := source.Open(ctx)
 	if err != nil {
@@ -118,6 +121,7 @@ func (s *Store) fetchFrom(ctx context.Context, source Source, ref Ref) error {
 		return errors.Join(err, os.Remove(f.Name()))
 	case err != nil:
 		return err
+	// The digest or size of the download is not the one requested.
 	case w.ref() != ref:
 		return s.discard(ref, f.Name())
 	}
@@ -162,6 +166,7 @@ func (s *Store) receive(conn *wire.Conn, w *writer, ref Ref, relay bool) error {
 func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	defer wire.Bind(ctx, conn)()
 	framed := wire.NewConn(conn)
+	// If serve fails, End sends the error to the peer as a final piece, and returns it for the local log.
 	return s.sessionErrors.End(framed, peer, s.serve(ctx, framed, peer), func(st *wire.Status) wire.Message {
 		return &wire.BlobPiece{End: st}
 	})
@@ -188,8 +193,9 @@ func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) 
 	}
 	var f *File
 	err := withKeepalive(ctx, conn, func(ctx context.Context) (err error) {
-		// Fetch on behalf of a node of the same site only if this node is the leader. Otherwise two nodes that each
-		// consider the other the leader would deadlock.
+		// If the request asks for a relay, first fetch the blob on the peer's behalf. For a peer of the same site, do
+		// so only if this node is the site's leader. Otherwise two nodes that each consider the other the leader would
+		// deadlock.
 		if request.GetRelay() && (peer.Site != s.cfg.Site || s.cfg.Leads()) {
 			if err := s.Fetch(ctx, ref); err != nil {
 				return err
@@ -204,8 +210,8 @@ func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) 
 	return errors.Join(sendPieces(conn, f, &request), f.Close())
 }
 
-// acquireSlot waits for one of a child's transfer slots. It waits instead of refusing, because a city makes requests on
-// behalf of all its counties.
+// acquireSlot waits for one of a child site's transfer slots. It waits instead of refusing, because a child may
+// legitimately make many requests: it relays them for all the sites below it.
 func (s *Store) acquireSlot(ctx context.Context, conn *wire.Conn, child identity.Site) (release func(), err error) {
 	s.mu.Lock()
 	if s.serving[child] == nil {
