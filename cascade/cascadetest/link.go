@@ -31,9 +31,9 @@ type Link struct {
 	conns        map[net.Conn]bool
 	opened       int
 	serveResults []error
-	// up and down are the bytes that a new stream may carry in each direction; negative means no limit
-	up        int64
-	down      int64
+	// upLimit and down are the bytes that a new stream may carry in each direction; negative means no limit
+	upLimit   int64
+	downLimit int64
 	bytesUp   atomic.Int64
 	bytesDown atomic.Int64
 }
@@ -41,7 +41,7 @@ type Link struct {
 // NewLink returns a link whose streams are handled by serve.
 func NewLink(serve Serve) *Link {
 	ctx, cancel := context.WithCancel(context.Background())
-	return &Link{ctx: ctx, cancel: cancel, serve: serve, conns: map[net.Conn]bool{}, up: -1, down: -1}
+	return &Link{ctx: ctx, cancel: cancel, serve: serve, conns: map[net.Conn]bool{}, upLimit: -1, downLimit: -1}
 }
 
 // Open opens a stream, as uplink.Open would.
@@ -59,8 +59,8 @@ func (l *Link) Open(ctx context.Context) (net.Conn, error) {
 	l.conns[child] = true
 	l.conns[parent] = true
 	bounded := &boundedConn{Conn: child, link: l}
-	bounded.up.Store(l.up)
-	bounded.down.Store(l.down)
+	bounded.upRemaining.Store(l.upLimit)
+	bounded.downRemaining.Store(l.downLimit)
 	if l.frozen {
 		return bounded, nil // the other end is never read
 	}
@@ -137,8 +137,8 @@ func (l *Link) SetServe(serve Serve) {
 func (l *Link) LimitBytes(up, down int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.up = up
-	l.down = down
+	l.upLimit = up
+	l.downLimit = down
 }
 
 // Carried returns the number of bytes sent up and down so far.
@@ -168,8 +168,8 @@ func (l *Link) Close() {
 // boundedConn is the child's end of a stream. It counts bytes, and breaks at the limits set by LimitBytes.
 type boundedConn struct {
 	net.Conn
-	link     *Link
-	up, down atomic.Int64
+	link                       *Link
+	upRemaining, downRemaining atomic.Int64
 }
 
 // consumeBudget subtracts up to n bytes from left. It returns the number of bytes that may pass, and whether that is
@@ -192,7 +192,7 @@ func consumeBudget(left *atomic.Int64, n int) (int, bool) {
 
 // Write implements net.Conn.
 func (c *boundedConn) Write(p []byte) (int, error) {
-	n, complete := consumeBudget(&c.up, len(p))
+	n, complete := consumeBudget(&c.upRemaining, len(p))
 	w, err := c.Conn.Write(p[:n])
 	c.link.bytesUp.Add(int64(w))
 	if err == nil && !complete {
@@ -204,15 +204,15 @@ func (c *boundedConn) Write(p []byte) (int, error) {
 
 // Read implements net.Conn.
 func (c *boundedConn) Read(p []byte) (int, error) {
-	n, complete := consumeBudget(&c.down, len(p))
+	n, complete := consumeBudget(&c.downRemaining, len(p))
 	if n == 0 && !complete {
 		_ = c.Close()
 		return 0, io.ErrUnexpectedEOF
 	}
 	r, err := c.Conn.Read(p[:n])
 	// After a short read, give the unused bytes back to the budget, if there is a limit.
-	if unused := n - r; unused > 0 && c.down.Load() >= 0 {
-		c.down.Add(int64(unused))
+	if unused := n - r; unused > 0 && c.downRemaining.Load() >= 0 {
+		c.downRemaining.Add(int64(unused))
 	}
 	c.link.bytesDown.Add(int64(r))
 	return r, err
