@@ -31,7 +31,8 @@ type Link struct {
 	conns        map[net.Conn]bool
 	opened       int
 	serveResults []error
-	// upLimit and down are the bytes that a new stream may carry in each direction; negative means no limit
+	// upLimit and downLimit are the bytes that a new stream may carry to the parent and to the child, respectively. A
+	// negative value means no limit.
 	upLimit   int64
 	downLimit int64
 	bytesUp   atomic.Int64
@@ -172,8 +173,8 @@ type boundedConn struct {
 	upRemaining, downRemaining atomic.Int64
 }
 
-// consumeBudget subtracts up to n bytes from left. It returns the number of bytes that may pass, and whether that is
-// all n.
+// consumeBudget subtracts up to n bytes from left, which is negative if there is no limit. It returns the number of
+// bytes that may pass, and whether all n may pass.
 func consumeBudget(left *atomic.Int64, n int) (int, bool) {
 	for {
 		have := left.Load()
