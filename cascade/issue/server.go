@@ -45,7 +45,7 @@ type Server struct {
 	stats struct{ sessions, documents, states atomic.Uint64 }
 	// sessionErrors ends failed sessions and counts refusals and malformed frames.
 	sessionErrors wire.Endings
-	index         index
+	documentIndex index
 	limiter       *rate.Limiter
 }
 
@@ -135,7 +135,7 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 // numbered log of state changes. The reply tells it, in the field Mark, up to which position that log is committed
 // here.
 func (ss *serverSession) handshake() error {
-	version := uint32(0)
+	protocolVersion := uint32(0)
 	// The child's list of versions may span several hello frames. The last frame has More unset.
 	for {
 		var up wire.IssueUp
@@ -146,9 +146,9 @@ func (ss *serverSession) handshake() error {
 		if hello == nil {
 			return wire.Refuse(wire.CodeMalformed, "hello: another frame came")
 		}
-		if version == 0 {
+		if protocolVersion == 0 {
 			var err error
-			version, err = wire.CheckVersion(hello.GetVersion())
+			protocolVersion, err = wire.CheckVersion(hello.GetVersion())
 			if err != nil {
 				return err
 			}
@@ -168,7 +168,7 @@ func (ss *serverSession) handshake() error {
 			return err
 		}
 		return ss.conn.Write(&wire.IssueDown{
-			Body: &wire.IssueDown_Welcome{Welcome: &wire.IssueWelcome{Version: version, Mark: committedPosition}},
+			Body: &wire.IssueDown_Welcome{Welcome: &wire.IssueWelcome{Version: protocolVersion, Mark: committedPosition}},
 		})
 	}
 }
@@ -182,11 +182,11 @@ func (ss *serverSession) writeLoop(ctx context.Context) error {
 			ss.seenRevision = 0
 			ss.topologyDoc = latest
 		}
-		list, err := ss.index.current(ss.cfg.Ledger)
+		listing, err := ss.documentIndex.current(ss.cfg.Ledger)
 		if err != nil {
 			return err
 		}
-		due, err := ss.dueDocuments(list.since(ss.seenRevision))
+		due, err := ss.dueDocuments(listing.since(ss.seenRevision))
 		if err != nil {
 			return err
 		}
@@ -199,19 +199,19 @@ func (ss *serverSession) writeLoop(ctx context.Context) error {
 			}
 			// Send a pending acknowledgement between documents, so that it does not wait for the whole list.
 			select {
-			case through := <-ss.acks:
-				if err := ss.acknowledge(through); err != nil {
+			case logPosition := <-ss.acks:
+				if err := ss.acknowledge(logPosition); err != nil {
 					return err
 				}
 			default:
 			}
 		}
-		ss.seenRevision = list.revision
+		ss.seenRevision = listing.revision
 		select {
 		// The channel signals that the list of documents has changed.
-		case <-list.outdated:
-		case through := <-ss.acks:
-			if err := ss.acknowledge(through); err != nil {
+		case <-listing.outdated:
+		case logPosition := <-ss.acks:
+			if err := ss.acknowledge(logPosition); err != nil {
 				return err
 			}
 		case <-ctx.Done():
@@ -228,15 +228,15 @@ func (ss *serverSession) writeLoop(ctx context.Context) error {
 func (ss *serverSession) dueDocuments(changed []*wire.StoredDocument) (due []*wire.StoredDocument, _ error) {
 	store := Store{Ledger: ss.cfg.Ledger, Sealer: ss.cfg.Sealer}
 	for _, d := range changed {
-		h := d.GetHeader()
-		childVersion := ss.childVersions[KeyOf(h)]
+		header := d.GetHeader()
+		childVersion := ss.childVersions[KeyOf(header)]
 		// Skip a version that the child already has, and a document whose issuer is not an ancestor of the child.
-		if h.GetVersion() <= childVersion || !ss.cfg.Tree.Above(siteOf(h.GetIssuer()), ss.peer.Site) {
+		if header.GetVersion() <= childVersion || !ss.cfg.Tree.Above(toSite(header.GetIssuer()), ss.peer.Site) {
 			continue
 		}
 		childHasOlder := childVersion > 0
-		if baseVersion := TermsOf(h).Base; baseVersion > childVersion {
-			info, err := store.DocumentInfo(KeyOf(h))
+		if baseVersion := TermsOf(header).Base; baseVersion > childVersion {
+			info, err := store.DocumentInfo(KeyOf(header))
 			if err != nil {
 				return nil, err
 			}
@@ -247,7 +247,7 @@ func (ss *serverSession) dueDocuments(changed []*wire.StoredDocument) (due []*wi
 				}
 			}
 		}
-		if childHasOlder || shouldForward(ss.cfg.Tree, h, ss.peer.Site) {
+		if childHasOlder || shouldForward(ss.cfg.Tree, header, ss.peer.Site) {
 			due = append(due, d)
 		}
 	}
@@ -257,10 +257,10 @@ func (ss *serverSession) dueDocuments(changed []*wire.StoredDocument) (due []*wi
 // sendDocument sends one document. It reads the body in a single transaction, because committing a newer version may
 // delete it.
 func (ss *serverSession) sendDocument(d *wire.StoredDocument) (err error) {
-	h := proto.CloneOf(d.GetHeader()) // all sessions share d
+	header := proto.CloneOf(d.GetHeader()) // all sessions share d
 	var body []byte
-	h.Detached = ss.fetchesBlobs && h.GetBodySize() > wire.DocumentChunkBytes
-	if !h.Detached {
+	header.Detached = ss.fetchesBlobs && header.GetBodySize() > wire.DocumentChunkBytes
+	if !header.Detached {
 		body, err = readBody(ss.cfg.Ledger, ss.cfg.Sealer, d)
 		if err != nil {
 			return err
@@ -269,10 +269,10 @@ func (ss *serverSession) sendDocument(d *wire.StoredDocument) (err error) {
 	// A small body travels inside the header. A large one follows in chunks, unless the child fetches it itself
 	// (Detached).
 	if len(body) <= wire.DocumentChunkBytes {
-		h.Body = body
+		header.Body = body
 		body = nil
 	}
-	if err := ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_Document{Document: h}}); err != nil {
+	if err := ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_Document{Document: header}}); err != nil {
 		return err
 	}
 	for i := uint32(0); len(body) > 0; i++ {
@@ -283,7 +283,7 @@ func (ss *serverSession) sendDocument(d *wire.StoredDocument) (err error) {
 		}
 		body = body[n:]
 	}
-	ss.childVersions[KeyOf(h)] = h.GetVersion()
+	ss.childVersions[KeyOf(header)] = header.GetVersion()
 	ss.stats.documents.Add(1)
 	return nil
 }
@@ -335,25 +335,25 @@ func (ss *serverSession) handleResult(ctx context.Context, r *wire.DocumentResul
 
 // handleReport commits the states of the child's subtree and queues an acknowledgement for the writer.
 func (ss *serverSession) handleReport(ctx context.Context, r *wire.StateReport) error {
-	c := &wire.CommandStates{Child: string(ss.peer.Site), Log: r.GetLog(), Through: r.GetThrough()}
+	cmd := &wire.CommandStates{Child: string(ss.peer.Site), Log: r.GetLog(), Through: r.GetThrough()}
 	for i, s := range r.GetStates() {
 		// Carried reports whether the second site's data may pass through the first site now, or was allowed to in the
 		// past. Carries, which is used below, considers only the current tree.
-		if !ss.cfg.Tree.EverCarried(ss.peer.Site, siteOf(s.GetSite())) {
+		if !ss.cfg.Tree.EverCarried(ss.peer.Site, toSite(s.GetSite())) {
 			return wire.Refuse(wire.CodeOutOfScope, "report.states[%d].site: %s is not in the subtree of %s", i,
 				s.GetSite(), ss.peer.Site)
 		}
 		// After a move in the tree, a child also reports on documents of its former parent and on sites that are no
 		// longer below it. Those states are skipped.
-		if ss.cfg.Tree.Contains(siteOf(s.GetIssuer()), ss.cfg.Site) &&
-			ss.cfg.Tree.Carries(ss.peer.Site, siteOf(s.GetSite())) {
-			c.States = append(c.States, sealState(ss.cfg.Sealer, s))
+		if ss.cfg.Tree.Contains(toSite(s.GetIssuer()), ss.cfg.Site) &&
+			ss.cfg.Tree.Carries(ss.peer.Site, toSite(s.GetSite())) {
+			cmd.States = append(cmd.States, sealState(ss.cfg.Sealer, s))
 		}
 	}
-	if err := ss.commit(ctx, c); err != nil {
+	if err := ss.commit(ctx, cmd); err != nil {
 		return err
 	}
-	ss.stats.states.Add(uint64(len(c.GetStates())))
+	ss.stats.states.Add(uint64(len(cmd.GetStates())))
 	select {
 	case ss.acks <- r.GetThrough():
 		return nil
@@ -362,8 +362,8 @@ func (ss *serverSession) handleReport(ctx context.Context, r *wire.StateReport) 
 	}
 }
 
-func (ss *serverSession) acknowledge(through uint64) error {
-	return ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_StateAck{StateAck: &wire.StateAck{Through: through}}})
+func (ss *serverSession) acknowledge(logPosition uint64) error {
+	return ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_StateAck{StateAck: &wire.StateAck{Through: logPosition}}})
 }
 
 func (ss *serverSession) commit(ctx context.Context, c *wire.CommandStates) error {
@@ -381,8 +381,8 @@ func (ss *serverSession) commit(ctx context.Context, c *wire.CommandStates) erro
 // reserveSend reserves a document's bytes from the rate limiter and returns how long to wait before sending it.
 func (s *Server) reserveSend(d *wire.StoredDocument) time.Duration {
 	size := headerBytes
-	if body := d.GetHeader().GetBodySize(); body <= wire.DocumentChunkBytes {
-		size += int(body)
+	if bodySize := d.GetHeader().GetBodySize(); bodySize <= wire.DocumentChunkBytes {
+		size += int(bodySize)
 	}
 	return s.limiter.ReserveN(time.Now(), size).Delay()
 }

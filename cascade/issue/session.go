@@ -104,22 +104,22 @@ func (s *session) sendResults(ctx context.Context) error {
 // handshake sends the document versions that this site has. It returns the position up to which the parent has received
 // this site's state log. That log records the changes in the state of documents, such as applied or refused.
 func (s *session) handshake() (parentPosition uint64, err error) {
-	have, logID, lastChange, err := readHelloState(s.cfg.Ledger, s.cfg.Tree, s.cfg.Site)
+	unsentVersions, logID, lastChange, err := readHelloState(s.cfg.Ledger, s.cfg.Tree, s.cfg.Site)
 	if err != nil {
 		return 0, err
 	}
 	// A long list of versions is split over several hello frames. At least one frame is always sent.
 	for {
-		n := min(len(have), wire.HelloVersionsMax)
+		n := min(len(unsentVersions), wire.HelloVersionsMax)
 		h := &wire.IssueHello{
 			Version: wire.Version,
-			Have:    have[:n],
+			Have:    unsentVersions[:n],
 			Log:     logID[:],
 			Last:    lastChange,
 			Blobs:   s.cfg.Blobs != nil,
 		}
-		have = have[n:]
-		h.More = len(have) > 0
+		unsentVersions = unsentVersions[n:]
+		h.More = len(unsentVersions) > 0
 		if err := s.conn.Write(&wire.IssueUp{Body: &wire.IssueUp_Hello{Hello: h}}); err != nil {
 			return 0, err
 		}

@@ -49,15 +49,15 @@ const (
 //	h document                   held version(8), encrypted reason
 //	l label                      site codes, separated by spaces
 const (
-	prefixDocument = 'd'
-	prefixPiece    = 'p'
-	prefixStaged   = 'b'
-	prefixState    = 's'
-	prefixChange   = 'c'
-	prefixMark     = 'm'
-	prefixLog      = 'g'
-	prefixHold     = 'h'
-	prefixLabel    = 'l'
+	prefixDocument      = 'd'
+	prefixPiece         = 'p'
+	prefixStaged        = 'b'
+	prefixState         = 's'
+	prefixChange        = 'c'
+	prefixChildPosition = 'm'
+	prefixLog           = 'g'
+	prefixHold          = 'h'
+	prefixLabel         = 'l'
 )
 
 var keyLog = []byte{prefixLog}
@@ -122,9 +122,9 @@ func stateKey(k Key, site, node string) []byte {
 
 func changeKey(n uint64) []byte { return binary.BigEndian.AppendUint64([]byte{prefixChange}, n) }
 
-func applyStage(b *bbolt.Bucket, at time.Time, body []byte) error {
+func applyStage(b *bbolt.Bucket, at time.Time, payload []byte) error {
 	var c wire.CommandStage
-	if err := proto.Unmarshal(body, &c); err != nil {
+	if err := proto.Unmarshal(payload, &c); err != nil {
 		return fmt.Errorf("stage command: %w", err)
 	}
 	if len(c.GetBodyId()) != wire.IDBytes || len(c.GetSealed()) == 0 {
@@ -185,9 +185,9 @@ func dropBody(b *bbolt.Bucket, bodyID []byte) error {
 
 // applyCommit stores a new version of a document and returns an encoded CommitResult. If the document applies to this
 // site, it also records the state "received".
-func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, body []byte) ([]byte, error) {
+func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, payload []byte) ([]byte, error) {
 	var c wire.CommandCommit
-	if err := proto.Unmarshal(body, &c); err != nil {
+	if err := proto.Unmarshal(payload, &c); err != nil {
 		return nil, fmt.Errorf("commit command: %w", err)
 	}
 	doc := c.GetDocument()
@@ -226,7 +226,7 @@ func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, body []byte)
 	if err := putDocument(b, key, doc, c.GetSealed(), at); err != nil {
 		return nil, err
 	}
-	if Concerns(doc.GetHeader(), siteOf(c.GetSite())) {
+	if Concerns(doc.GetHeader(), toSite(c.GetSite())) {
 		received := &wire.DocumentState{
 			Issuer: string(key.Issuer), Kind: key.Kind, Name: key.Name, Version: doc.GetHeader().GetVersion(),
 			Site: c.GetSite(), State: wire.StateReceived, At: at.UnixNano(),
@@ -286,9 +286,9 @@ func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]
 
 // applyStates stores the states in a command. If they come from a child, it also advances the child's mark, the
 // position up to which the child's change log is committed here.
-func applyStates(b *bbolt.Bucket, commandID [16]byte, body []byte) error {
+func applyStates(b *bbolt.Bucket, commandID [16]byte, payload []byte) error {
 	var c wire.CommandStates
-	if err := proto.Unmarshal(body, &c); err != nil {
+	if err := proto.Unmarshal(payload, &c); err != nil {
 		return fmt.Errorf("states command: %w", err)
 	}
 	if c.GetChild() != "" && len(c.GetLog()) != wire.IDBytes {
@@ -307,12 +307,12 @@ func applyStates(b *bbolt.Bucket, commandID [16]byte, body []byte) error {
 	if c.GetChild() == "" {
 		return nil
 	}
-	mark, err := committedPositionOf(b, siteOf(c.GetChild()))
+	committed, err := committedPositionOf(b, toSite(c.GetChild()))
 	if err != nil {
 		return err
 	}
 	// Within the same change log, the mark only moves forward.
-	if bytes.Equal(mark.GetLog(), c.GetLog()) && mark.GetThrough() >= c.GetThrough() {
+	if bytes.Equal(committed.GetLog(), c.GetLog()) && committed.GetThrough() >= c.GetThrough() {
 		return nil
 	}
 	v, err := proto.MarshalOptions{Deterministic: true}.Marshal(&wire.StateMark{
@@ -322,7 +322,7 @@ func applyStates(b *bbolt.Bucket, commandID [16]byte, body []byte) error {
 	if err != nil {
 		return fmt.Errorf("encoding mark: %w", err)
 	}
-	if err := b.Put(append([]byte{prefixMark}, c.GetChild()...), v); err != nil {
+	if err := b.Put(append([]byte{prefixChildPosition}, c.GetChild()...), v); err != nil {
 		return fmt.Errorf("writing mark: %w", err)
 	}
 	return nil

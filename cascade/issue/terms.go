@@ -41,14 +41,14 @@ func Concerns(d *wire.Document, site identity.Site) bool { return AppliesTo(nil,
 // isTargeted reports whether site is in the subtree of the document's issuer and, if the document has targets, in the
 // subtree of one of them.
 func isTargeted(tree *topology.Lineage, d *wire.Document, site identity.Site) bool {
-	containsSite := func(s string) bool { return tree.Contains(siteOf(s), site) }
+	containsSite := func(s string) bool { return tree.Contains(toSite(s), site) }
 	return containsSite(d.GetIssuer()) &&
 		(len(d.GetTargets()) == 0 || slices.ContainsFunc(d.GetTargets(), containsSite))
 }
 
 // shouldForward reports whether a child needs the document, either for itself or for a site reached through it.
 func shouldForward(tree *topology.Lineage, d *wire.Document, child identity.Site) bool {
-	reachedThroughChild := func(s string) bool { return tree.Carries(child, siteOf(s)) }
+	reachedThroughChild := func(s string) bool { return tree.Carries(child, toSite(s)) }
 	if selectedSites := TermsOf(d).Sites; len(selectedSites) > 0 &&
 		!slices.ContainsFunc(selectedSites, reachedThroughChild) {
 		return false
@@ -109,7 +109,7 @@ func (d *DocumentInfo) Advance(p *wire.Progress) (Draft, error) {
 func ReissueDraft(d *wire.Document, body []byte) Draft {
 	draft := Draft{Kind: d.GetKind(), Name: d.GetName(), Body: body, Terms: TermsOf(d)}
 	for _, t := range d.GetTargets() {
-		draft.Targets = append(draft.Targets, siteOf(t))
+		draft.Targets = append(draft.Targets, toSite(t))
 	}
 	return draft
 }

@@ -17,7 +17,7 @@ import (
 // says whether a site or node has applied a document. The results are copies, which stay valid after the
 // transaction ends.
 
-func siteOf(s string) identity.Site { return identity.Site(s) }
+func toSite(s string) identity.Site { return identity.Site(s) }
 
 func parseDocument(v []byte) (*wire.StoredDocument, error) {
 	d := &wire.StoredDocument{}
@@ -205,7 +205,7 @@ func changeLogOf(b *bbolt.Bucket) (log [16]byte, last uint64, err error) {
 // here.
 func committedPositionOf(b *bbolt.Bucket, child identity.Site) (*wire.StateMark, error) {
 	m := &wire.StateMark{}
-	if err := proto.Unmarshal(b.Get(append([]byte{prefixMark}, child...)), m); err != nil {
+	if err := proto.Unmarshal(b.Get(append([]byte{prefixChildPosition}, child...)), m); err != nil {
 		return nil, fmt.Errorf("mark of %s: %w", child, err)
 	}
 	return m, nil

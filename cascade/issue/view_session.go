@@ -50,9 +50,9 @@ func readCommittedPosition(l *ledger.Handle, child identity.Site, logID []byte) 
 		if b == nil {
 			return nil
 		}
-		m, err := committedPositionOf(b, child)
-		if err == nil && bytes.Equal(m.GetLog(), logID) {
-			through = m.GetThrough()
+		committed, err := committedPositionOf(b, child)
+		if err == nil && bytes.Equal(committed.GetLog(), logID) {
+			through = committed.GetThrough()
 		}
 		return err
 	})
@@ -71,7 +71,7 @@ func readHelloState(
 			return err
 		}
 		for _, d := range docs {
-			if h := d.GetHeader(); tree.Above(siteOf(h.GetIssuer()), site) {
+			if h := d.GetHeader(); tree.Above(toSite(h.GetIssuer()), site) {
 				have = append(have, &wire.DocumentVersion{
 					Issuer:  h.GetIssuer(),
 					Kind:    h.GetKind(),
@@ -98,7 +98,7 @@ func readChanges(
 	report := &wire.StateReport{}
 	through := after
 	err := l.View(func(b *bbolt.Bucket) error {
-		list, end, err := changesAfter(b, after, wire.ReportStatesMax)
+		list, lastExamined, err := changesAfter(b, after, wire.ReportStatesMax)
 		if err != nil || b == nil {
 			return err
 		}
@@ -109,7 +109,7 @@ func readChanges(
 		report.Log = logID[:]
 		size := 0
 		for _, stored := range list {
-			if !tree.Above(siteOf(stored.GetState().GetIssuer()), site) {
+			if !tree.Above(toSite(stored.GetState().GetIssuer()), site) {
 				through = stored.GetChange()
 				continue
 			}
@@ -126,7 +126,7 @@ func readChanges(
 			report.States = append(report.States, state)
 			through = stored.GetChange()
 		}
-		through = end
+		through = lastExamined
 		report.Through = through
 		return nil
 	})

@@ -60,8 +60,8 @@ func (s Store) readInfo(b *bbolt.Bucket, key Key) (d *DocumentInfo, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if version, sealed, held := holdOf(b, key); held {
-		reason, err := s.Sealer.Open(nil, sealed, holdKey(key))
+	if version, sealedReason, held := holdOf(b, key); held {
+		reason, err := s.Sealer.Open(nil, sealedReason, holdKey(key))
 		if err != nil {
 			return nil, fmt.Errorf("decrypting the reason for holding %s: %w", key, err)
 		}
@@ -111,7 +111,7 @@ func documentKeys(b *bbolt.Bucket) (list []Key) {
 	// Compact merges the versions of one document.
 	for k, _ := cur.Seek([]byte{prefixDocument}); len(k) > 8 && k[0] == prefixDocument; k, _ = cur.Next() {
 		parts := strings.Split(string(k[1:]), "\x00")
-		list = append(list, Key{siteOf(parts[0]), parts[1], parts[2]})
+		list = append(list, Key{toSite(parts[0]), parts[1], parts[2]})
 	}
 	return slices.Compact(list)
 }
