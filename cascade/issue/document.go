@@ -18,7 +18,8 @@ import (
 // Label is the domain-separation label of document signatures (see gmcrypto.Label).
 const Label gmcrypto.Label = "fengsui document v1"
 
-// Key identifies a document across all its versions.
+// Key identifies a document across all its versions. A document is a signed policy, such as a rule set, that a site
+// (the issuer) sends to the sites below it.
 type Key struct {
 	Issuer identity.Site
 	Kind   string // "ruleset", "indicators", "blocklist" …
@@ -38,9 +39,11 @@ func KeyOf(d interface {
 	return Key{identity.Site(d.GetIssuer()), d.GetKind(), d.GetName()}
 }
 
-// Digest returns the hash that the issuer signs: SM3 over every field up to the body's digest, and over the terms (the
-// conditions on where and when the document is in force) if there are any. Variable-length fields are length-prefixed,
-// so no two documents have the same encoding.
+// Digest returns the hash that the issuer signs. It is SM3 over the document's key, version, targets and creation time,
+// and the size and digest of its body. If the document has terms (conditions on where and when it is in force), they
+// are covered too.
+//
+// Variable-length fields are length-prefixed, so no two documents have the same encoding.
 func Digest(d *wire.Document) [32]byte {
 	appendString := func(b []byte, s string) []byte {
 		return append(binary.BigEndian.AppendUint32(b, uint32(len(s))), s...)
@@ -56,7 +59,9 @@ func Digest(d *wire.Document) [32]byte {
 	b = binary.BigEndian.AppendUint64(b, uint64(d.GetCreated()))
 	b = binary.BigEndian.AppendUint64(b, d.GetBodySize())
 	b = appendString(b, string(d.GetBodyDigest()))
-	if len(d.GetTerms()) > 0 { // a site that does not support terms rejects the document instead of ignoring them
+	// Because the terms are signed, a site that does not support them computes a different digest and rejects the
+	// document.
+	if len(d.GetTerms()) > 0 { // omitted if empty
 		b = appendString(b, string(d.GetTerms()))
 	}
 	return gmcrypto.SM3(b)
@@ -131,16 +136,21 @@ type Sealer interface {
 	Open(dst, sealed, aad []byte) ([]byte, error)
 }
 
+// pieceAAD returns the additional authenticated data for one encrypted piece of a document's body. It binds the piece
+// to the body and to its position there.
 func pieceAAD(bodyID []byte, index uint32) []byte {
 	return binary.BigEndian.AppendUint32(append([]byte("issue body "), bodyID...), index)
 }
 
+// reasonAAD returns the additional authenticated data for the encrypted Reason of a state. It binds the text to its
+// document, site and node.
 func reasonAAD(s *wire.DocumentState) []byte {
 	return fmt.Appendf(nil, "issue reason %s %s %s %s %s", s.GetIssuer(), s.GetKind(), s.GetName(), s.GetSite(),
 		s.GetNode())
 }
 
-// sealState returns the stored form of a document's state at one site or node. The reason is encrypted in that form.
+// sealState returns the stored form of a document's state at one site or node. The state's Reason, the text that
+// explains it, is encrypted in that form.
 func sealState(s Sealer, state *wire.DocumentState) *wire.StoredState {
 	stored := proto.CloneOf(state)
 	stored.Reason = ""

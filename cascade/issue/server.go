@@ -45,6 +45,8 @@ type Server struct {
 	stats struct{ sessions, documents, states atomic.Uint64 }
 	// sessionErrors ends failed sessions and counts refusals and malformed frames.
 	sessionErrors wire.Endings
+	// documentIndex caches the list of documents for all sessions. Its revision lets each session find the changes
+	// since it last read the list.
 	documentIndex index
 	limiter       *rate.Limiter
 }
@@ -89,7 +91,7 @@ type serverSession struct {
 	childVersions map[Key]uint64 // versions the child has or was sent; owned by handshake, then by the writer
 	fetchesBlobs  bool           // the child fetches large bodies itself
 
-	seenRevision uint64             // last index revision that the writer has processed
+	seenRevision uint64             // last revision of documentIndex that the writer has processed
 	topologyDoc  *topology.Document // the topology for which seenRevision is valid
 }
 
@@ -131,9 +133,10 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	})
 }
 
-// handshake reads the child's hello frames, which list the document versions that the child has. The child also keeps a
-// numbered log of state changes. The reply tells it, in the field Mark, up to which position that log is committed
-// here.
+// handshake reads the child's hello frames, which list the document versions that the child has, and sends the reply.
+//
+// The child keeps a numbered log of the state changes that it reports. The field Mark of the reply tells the child up
+// to which position that log is committed here, so that it can resume from there.
 func (ss *serverSession) handshake() error {
 	protocolVersion := uint32(0)
 	// The child's list of versions may span several hello frames. The last frame has More unset.
@@ -146,6 +149,7 @@ func (ss *serverSession) handshake() error {
 		if hello == nil {
 			return wire.Refuse(wire.CodeMalformed, "hello: another frame came")
 		}
+		// The protocol version is taken from the first hello frame.
 		if protocolVersion == 0 {
 			var err error
 			protocolVersion, err = wire.CheckVersion(hello.GetVersion())
@@ -220,8 +224,9 @@ func (ss *serverSession) writeLoop(ctx context.Context) error {
 	}
 }
 
-// dueDocuments selects the versions to send to the child. A child that has an older version gets the new one even if it
-// is no longer a recipient, or it would apply the older version forever.
+// dueDocuments selects the versions to send to the child. shouldForward decides whether the child or a site below it is
+// a recipient. A child that has an older version gets the new one even if it is no longer a recipient, because it would
+// otherwise apply the older version forever.
 //
 // A version's terms can delay its effect, for example until a start time or a later wave of a roll-out. The terms then
 // name a base version, which is in force in the meantime. The base version is sent first.
@@ -254,8 +259,8 @@ func (ss *serverSession) dueDocuments(changed []*wire.StoredDocument) (due []*wi
 	return due, nil
 }
 
-// sendDocument sends one document. It reads the body in a single transaction, because committing a newer version may
-// delete it.
+// sendDocument sends one document. readBody reads the whole body in a single ledger transaction, because committing a
+// newer version may delete that body.
 func (ss *serverSession) sendDocument(d *wire.StoredDocument) (err error) {
 	header := proto.CloneOf(d.GetHeader()) // all sessions share d
 	var body []byte
@@ -333,18 +338,19 @@ func (ss *serverSession) handleResult(ctx context.Context, r *wire.DocumentResul
 	return ss.commit(ctx, &wire.CommandStates{States: []*wire.StoredState{sealState(ss.cfg.Sealer, state)}})
 }
 
-// handleReport commits the states of the child's subtree and queues an acknowledgement for the writer.
+// handleReport commits the states of the child's subtree and queues an acknowledgement for the writer. r.Log identifies
+// the child's log of state changes, and r.Through is the last position in it that the report covers.
 func (ss *serverSession) handleReport(ctx context.Context, r *wire.StateReport) error {
 	cmd := &wire.CommandStates{Child: string(ss.peer.Site), Log: r.GetLog(), Through: r.GetThrough()}
 	for i, s := range r.GetStates() {
-		// Carried reports whether the second site's data may pass through the first site now, or was allowed to in the
-		// past. Carries, which is used below, considers only the current tree.
+		// A report may name only sites whose data passes through the child now, or was allowed to in the past.
 		if !ss.cfg.Tree.EverCarried(ss.peer.Site, toSite(s.GetSite())) {
 			return wire.Refuse(wire.CodeOutOfScope, "report.states[%d].site: %s is not in the subtree of %s", i,
 				s.GetSite(), ss.peer.Site)
 		}
 		// After a move in the tree, a child also reports on documents of its former parent and on sites that are no
-		// longer below it. Those states are skipped.
+		// longer below it. Those states are skipped. A state is kept if its issuer is this site or a site above, and
+		// its site's data currently passes through the child.
 		if ss.cfg.Tree.Contains(toSite(s.GetIssuer()), ss.cfg.Site) &&
 			ss.cfg.Tree.Carries(ss.peer.Site, toSite(s.GetSite())) {
 			cmd.States = append(cmd.States, sealState(ss.cfg.Sealer, s))

@@ -141,7 +141,7 @@ func (s *session) handshake() (parentPosition uint64, err error) {
 	if _, err := wire.CheckVersion(welcome.GetVersion()); err != nil {
 		return 0, err
 	}
-	// The mark is the position up to which the parent has committed this site's state log.
+	// GetMark returns the position up to which the parent has committed this site's state log.
 	if welcome.GetMark() > lastChange {
 		// The parent is ahead of the local log, so the log was truncated (by restoring a backup) and its numbers refer
 		// to different changes. Resend the whole log.
@@ -178,8 +178,9 @@ func (s *session) read(ctx context.Context) error {
 // document that fails verification is rejected, and the session continues. A failure to commit ends the session, so
 // that the parent sends the document again.
 func (s *session) handleDocument(ctx context.Context, d *wire.Document) (err error) {
-	// A body arrives in one of three ways: in chunks after the header, inside the header, or as a separate blob
-	// (detached). In the last two cases, postpone hands the document to fetchPostponed if it cannot be committed yet.
+	// A body arrives in one of three ways: in chunks after the header, inside the header, or not at all, because it
+	// must be fetched as a separate blob (detached). In the last two cases, the document may have to wait for its body
+	// or for an earlier version. postpone then hands it to the goroutine that runs fetchPostponed.
 	chunksFollow := !d.GetDetached() && uint64(len(d.GetBody())) != d.GetBodySize()
 	if chunksFollow {
 		d.Body, err = s.readChunks(d)

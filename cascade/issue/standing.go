@@ -16,8 +16,9 @@ type Place struct {
 	Site identity.Site
 	Tree *topology.Lineage
 	Now  time.Time
-	// Runs returns the version of a document that is in force at Site. The field is nil if Site is not the local site,
-	// because this site does not know which versions other sites enforce or have pinned.
+	// Runs returns the version of a document that is in force at Site. The field is nil unless Site is the local site,
+	// because this site does not know which versions other sites enforce. Holds and dependencies on other documents are
+	// therefore evaluated only if Runs is set.
 	Runs func(Key) uint64
 }
 
@@ -27,7 +28,8 @@ type Standing struct {
 	Key
 	Newest   *wire.Document
 	Versions []*wire.StoredDocument // candidates to enforce; the node uses the first one that it can apply
-	// why the newest version is not in force: waiting, held or ended; zero if it is the first of Versions
+	// State and Reason say why the newest version is not in force: it is waiting, held or ended. State is zero if
+	// nothing keeps the newest version out of force.
 	State  wire.State
 	Reason string
 	Next   time.Time // when the result next changes through time alone; zero: never
@@ -133,9 +135,11 @@ func (d *DocumentInfo) rolloutReached(document *wire.Document, r *wire.Rollout, 
 		return true
 	}
 	if newest := TermsOf(d.Newest()); r.GetId() != newest.Rollout.GetId() {
-		// This version belongs to an earlier roll-out, which is not recorded as finished. The newest version names its
-		// fallback version in Base. If Base is this version, the earlier roll-out did finish, and only its progress
-		// document has not arrived yet. Otherwise the roll-out was abandoned.
+		// This version belongs to an earlier roll-out, which is not recorded as finished. Either that roll-out was
+		// abandoned, or it did finish and its progress document has not arrived yet.
+		//
+		// The newest version tells the two cases apart, because it names its fallback version in Base. If Base is this
+		// version, the earlier roll-out finished.
 		return document.GetVersion() == newest.Base
 	}
 	wave := WaveOf(r, site)

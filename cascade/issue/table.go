@@ -15,6 +15,9 @@ import (
 )
 
 // Command kinds of the table. The numbers are a file format.
+//
+// A document has a header and a body, which is stored in encrypted pieces. Pieces that do not fit into the commit
+// command are staged, which means that earlier commands store them.
 const (
 	KindStage  uint16 = 300 // a piece of a body that does not fit into one command
 	KindCommit uint16 = 301 // a document
@@ -30,8 +33,8 @@ const (
 	commandVersion = 1
 	historyMax     = 8             // versions stored per document, including the newest
 	stagedBodyTTL  = 2 * time.Hour // lifetime of the pieces of an uncommitted body
-	// maxVersionsAhead is how far a reported version may exceed the stored one. The limit keeps a child from exhausting
-	// the version numbers.
+	// maxVersionsAhead is how far a reported version may exceed the stored one. A report beyond that is ignored, so
+	// that a child site cannot exhaust the version numbers.
 	maxVersionsAhead = 1 << 20
 )
 
@@ -184,7 +187,7 @@ func dropBody(b *bbolt.Bucket, bodyID []byte) error {
 }
 
 // applyCommit stores a new version of a document and returns an encoded CommitResult. If the document applies to this
-// site, it also records the state "received".
+// site (Concerns), it also records the state "received".
 func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, payload []byte) ([]byte, error) {
 	var c wire.CommandCommit
 	if err := proto.Unmarshal(payload, &c); err != nil {
@@ -261,6 +264,7 @@ func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]
 	if err != nil {
 		return err
 	}
+	// The terms are the conditions under which the version was issued.
 	terms := TermsOf(doc.GetHeader())
 	// A mandatory version or a withdrawal ends any hold that pins this site to an older version.
 	if terms.Mandatory || terms.Withdrawn {
@@ -284,8 +288,9 @@ func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]
 	return nil
 }
 
-// applyStates stores the states in a command. If they come from a child, it also advances the child's mark, the
-// position up to which the child's change log is committed here.
+// applyStates stores the states in a command. If they come from a child site, it also records the position up to which
+// the child's change log is committed here. That position is stored as a StateMark, in which Log is the ID of the
+// change log and Through is the number of the last committed change.
 func applyStates(b *bbolt.Bucket, commandID [16]byte, payload []byte) error {
 	var c wire.CommandStates
 	if err := proto.Unmarshal(payload, &c); err != nil {
@@ -311,7 +316,7 @@ func applyStates(b *bbolt.Bucket, commandID [16]byte, payload []byte) error {
 	if err != nil {
 		return err
 	}
-	// Within the same change log, the mark only moves forward.
+	// Within the same change log, the position only moves forward.
 	if bytes.Equal(committed.GetLog(), c.GetLog()) && committed.GetThrough() >= c.GetThrough() {
 		return nil
 	}
@@ -338,6 +343,7 @@ func putState(b *bbolt.Bucket, commandID [16]byte, s *wire.StoredState) error {
 	if err != nil {
 		return err
 	}
+	// Ignore a state whose version is implausibly far ahead.
 	if state.GetVersion() > newest.GetHeader().GetVersion()+maxVersionsAhead {
 		return nil
 	}
@@ -346,7 +352,8 @@ func putState(b *bbolt.Bucket, commandID [16]byte, s *wire.StoredState) error {
 	if err != nil {
 		return err
 	}
-	// Limit the number of documents that are known only from state reports.
+	// Limit the number of documents that are known only from state reports. Once wire.DocumentsMax distinct documents
+	// have states, a first report about a document that is not stored here is ignored.
 	if newest == nil && old == nil && countDocuments(b, prefixState) >= wire.DocumentsMax {
 		return nil
 	}

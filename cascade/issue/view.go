@@ -13,9 +13,13 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The functions in this file read documents (versioned policies) and their states within one transaction. A state
-// says whether a site or node has applied a document. The results are copies, which stay valid after the
-// transaction ends.
+// The functions in this file read documents (versioned policies) and their states from a bbolt bucket, within one
+// transaction. A state says whether a site or node has applied a document. The results are copies, which stay valid
+// after the transaction ends. The exported functions treat a nil bucket as empty.
+//
+// Each key in the bucket begins with one byte for the type of record, such as prefixDocument or prefixState. For these
+// two types, the document's issuer, kind and name follow. Replacing the first byte of a document's prefix therefore
+// gives the prefix of its states.
 
 func toSite(s string) identity.Site { return identity.Site(s) }
 
@@ -108,7 +112,8 @@ func newestOf(b *bbolt.Bucket, key Key) (*wire.StoredDocument, error) {
 	return parseDocument(last)
 }
 
-// Body decrypts the body of a stored document. A nil bucket or a missing piece is an error.
+// Body returns the decrypted body of a stored document. A body is stored in numbered pieces, each encrypted on its own.
+// A missing piece is an error, even if the bucket is nil.
 func Body(b *bbolt.Bucket, s Sealer, d *wire.StoredDocument) ([]byte, error) {
 	body := make([]byte, 0, min(d.GetHeader().GetBodySize(), wire.DocumentBodyBytesMax))
 	for i := range d.GetPieces() {
@@ -121,6 +126,7 @@ func Body(b *bbolt.Bucket, s Sealer, d *wire.StoredDocument) ([]byte, error) {
 				d.GetHeader().GetVersion(), i)
 		}
 		var err error
+		// Open appends the decrypted piece to body.
 		body, err = s.Open(body, sealed, pieceAAD(d.GetBodyId(), i))
 		if err != nil {
 			return nil, fmt.Errorf("body of %s version %d: piece %d: %w", KeyOf(d.GetHeader()),
@@ -201,8 +207,8 @@ func changeLogOf(b *bbolt.Bucket) (log [16]byte, last uint64, err error) {
 	return [16]byte(v), binary.BigEndian.Uint64(v[16:]), nil
 }
 
-// committedPositionOf returns the ID of a child site's change log and the position up to which that log is committed
-// here.
+// committedPositionOf returns how much of a child site's change log has been committed here. The result, a
+// wire.StateMark, holds the ID of that log and the position reached in it. It is empty if nothing has been committed.
 func committedPositionOf(b *bbolt.Bucket, child identity.Site) (*wire.StateMark, error) {
 	m := &wire.StateMark{}
 	if err := proto.Unmarshal(b.Get(append([]byte{prefixChildPosition}, child...)), m); err != nil {

@@ -12,11 +12,12 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The functions in this file read the ledger for the sessions between sites and for the publisher. Each uses one
-// transaction.
+// readHighest returns the highest known version of a document.
 //
-// A document is a policy that a site issues to the sites below. A state says how a node has handled a document. Each
-// site numbers the changes of its states in a change log, which it reports to its parent.
+// Like the other functions in this file, it reads the ledger in one transaction, on behalf of the sessions between
+// sites or of the publisher. A document is a policy that a site issues to the sites below. A state says how a node has
+// handled a document. Each site numbers the changes of its states in a change log, which it reports to its parent. A
+// position is the number of a change in that log.
 
 func readHighest(l *ledger.Handle, key Key) (version uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
@@ -119,6 +120,8 @@ func readChanges(
 				return err
 			}
 			size += proto.Size(state)
+			// The report is full, so it ends before this state. It always holds at least one state, so that reporting
+			// makes progress.
 			if size > reportBytesMax && len(report.GetStates()) > 0 {
 				report.Through = through
 				return nil
@@ -126,6 +129,7 @@ func readChanges(
 			report.States = append(report.States, state)
 			through = stored.GetChange()
 		}
+		// All states fit, so the report covers every change that changesAfter examined.
 		through = lastExamined
 		report.Through = through
 		return nil

@@ -44,8 +44,8 @@ func (s Store) States(key Key) (list []*wire.DocumentState, err error) {
 	return list, err
 }
 
-// DocumentInfo returns a document's versions, roll-out progress and hold (a pin to one version at this site). The
-// result has no versions if the document does not exist.
+// DocumentInfo returns a document's versions, the progress of its roll-out to the sites below, and its hold. A hold
+// pins the document to one version at this site. The result has no versions if the document does not exist.
 func (s Store) DocumentInfo(key Key) (d *DocumentInfo, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
 		d, err = s.readInfo(b, key)
@@ -73,18 +73,19 @@ func (s Store) readInfo(b *bbolt.Bucket, key Key) (d *DocumentInfo, err error) {
 		return nil, err
 	}
 	d.ProgressVersion = progress.GetHeader().GetVersion()
+	// If there is no progress document, the body is empty. A read error is returned at the end, together with d.
 	body, err := Body(b, s.Sealer, progress)
 	if proto.Unmarshal(body, d.Progress) != nil {
-		// treat undecodable progress as none, so that it neither advances the roll-out nor fails the read of other
-		// documents
+		// Treat undecodable progress as none, so that it neither advances the roll-out nor fails the read of other
+		// documents.
 		d.Progress.Reset()
 	}
 	return d, err
 }
 
 // EvaluateTerms returns a Standing for every document whose kind is wanted. A document's terms are the issuer's
-// conditions on where and when a version is in force. Its Standing says which versions meet them at the site and time
-// in place.
+// conditions on where and when a version is in force. place gives the site and the time for which to evaluate them. A
+// Standing lists the versions that may be enforced there and then.
 func (s Store) EvaluateTerms(place Place, wanted func(kind string) bool) (all []Standing, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
 		for _, key := range documentKeys(b) {
@@ -99,7 +100,8 @@ func (s Store) EvaluateTerms(place Place, wanted func(kind string) bool) (all []
 		}
 		return nil
 	})
-	// A document that is marked as a default gives way to a nearer site's document of the same kind and name.
+	// If a document is marked as a default, a document of the same kind and name overrides it, provided that its issuer
+	// is nearer in the site tree.
 	applyOverrides(all, place.Tree)
 	return all, err
 }
@@ -119,12 +121,13 @@ func documentKeys(b *bbolt.Bucket) (list []Key) {
 // FindBody returns the body with the digest and size in ref, from any stored version of any document, or nil if there
 // is none.
 func (s Store) FindBody(ref blob.Ref) (body []byte) {
-	// Only large bodies are fetched by digest, as blobs. A small body is never returned, because a child site could
-	// guess the content of a short list meant for other sites, and request it by its digest.
+	// Only large bodies are transferred between sites by digest, as blobs. A small body is never returned. Otherwise a
+	// child site could guess the content of a short list that is meant for other sites, and confirm the guess by
+	// requesting its digest.
 	if ref.Size <= wire.DocumentChunkBytes {
 		return nil
 	}
-	_ = s.Ledger.View(func(b *bbolt.Bucket) error { // on an error the caller fetches the body instead
+	_ = s.Ledger.View(func(b *bbolt.Bucket) error { // on an error, body is nil and the caller downloads it instead
 		cur := b.Cursor()
 		for k, v := cur.Seek([]byte{prefixDocument}); len(k) > 0 && k[0] == prefixDocument; k, v = cur.Next() {
 			// Searching the encoded record for the digest avoids decoding every document.
