@@ -159,7 +159,7 @@ func (s store) applyAccept(now int64, body []byte) ([]byte, error) {
 				return nil, err
 			}
 		}
-		result = appendEnds(appendStream(result, stream.Lane), stream.Ends)
+		result = appendBranches(appendStream(result, stream.Lane), stream.Ends)
 	}
 	// The new entries were added to open runs. A run is a range of the journal that is archived as one file after it is
 	// closed. Close the largest run if the open runs have grown too large.
@@ -198,7 +198,7 @@ func DecodeAccepted(value []byte, class wire.Class, offers int) (*Accepted, erro
 		a.Outcomes = append(a.Outcomes, Outcome(r.u8("outcome")))
 	}
 	for r.err == nil && r.off < len(value) {
-		a.Lanes = append(a.Lanes, StreamEnds{Lane: readStream(&r, class), Ends: readEnds(&r)})
+		a.Lanes = append(a.Lanes, StreamEnds{Lane: readStream(&r, class), Ends: readBranches(&r)})
 	}
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("the answer to %d offers cannot be read: %w", offers, err)

@@ -200,9 +200,9 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	if own.origin != "" && own.origin != batch.Origin {
 		return nil, fmt.Errorf("own records are of %s here, not of %s", own.origin, batch.Origin)
 	}
-	key := append([]byte{byte(batch.Class)}, batch.Process[:]...)
+	markKey := append([]byte{byte(batch.Class)}, batch.Process[:]...)
 	var mark Mark
-	if v := s.get(bucketMarks, key); v != nil {
+	if v := s.get(bucketLastBatches, markKey); v != nil {
 		mark = Mark(binary.BigEndian.Uint64(v))
 	}
 	newMark, verdict := mark.Take(batch.Number)
@@ -212,11 +212,11 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 		return Answer{Verdict: verdict, First: uint64(mark) + 1}.encode(), nil
 	case verdict == Taken && batch.Lost > 0:
 		// The batch stands in for records that its node lost.
-		err := errors.Join(s.appendLost(own, batch, c), s.putMark(key, newMark, c))
+		err := errors.Join(s.appendLost(own, batch, c), s.putMark(markKey, newMark, c))
 		return Answer{Verdict: verdict}.encode(), err
 	case verdict == Taken && batch.Records == 0:
 		// An empty batch only consumes its number.
-		return Answer{Verdict: verdict}.encode(), s.putMark(key, newMark, c)
+		return Answer{Verdict: verdict}.encode(), s.putMark(markKey, newMark, c)
 	case verdict != Taken:
 		// The batch is a duplicate of one that was accepted before.
 		return Answer{Verdict: verdict}.encode(), nil
@@ -232,7 +232,7 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 		return nil, err
 	}
 	// closeLargestRun closes a run only if the open runs together have become too large.
-	if err := errors.Join(s.putMark(key, newMark, c), s.closeLargestRun()); err != nil {
+	if err := errors.Join(s.putMark(markKey, newMark, c), s.closeLargestRun()); err != nil {
 		return nil, err
 	}
 	return Answer{Verdict: Taken, Epoch: own.epoch, First: e.First}.encode(), nil
@@ -298,7 +298,7 @@ func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 		var expired [][]byte
 		const maxDeletions = 4
 		classPrefix := key[:1]
-		err := s.each(bucketMarks, classPrefix, func(k, v []byte) (bool, error) {
+		err := s.each(bucketLastBatches, classPrefix, func(k, v []byte) (bool, error) {
 			// The value holds the mark and then the time of its last update, 8 bytes each.
 			updatedAt := int64(binary.BigEndian.Uint64(v[8:]))
 			if c.ExpiryTime().UnixNano()-updatedAt > int64(markRetention) {
@@ -310,12 +310,12 @@ func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 			return err
 		}
 		for _, k := range expired {
-			if err := s.Bucket.Bucket(bucketMarks).Delete(k); err != nil {
+			if err := s.Bucket.Bucket(bucketLastBatches).Delete(k); err != nil {
 				return fmt.Errorf("forgetting a process: %w", err)
 			}
 		}
 	}
-	return s.put(bucketMarks, key,
+	return s.put(bucketLastBatches, key,
 		binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, uint64(mark)), uint64(at)))
 }
 
@@ -324,11 +324,11 @@ func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 //
 // seen is the hash of the stream's ranges as the sender last saw them. An entry that continues no range is accepted
 // only if that hash is current.
-func (s store) appendToStream(stream *StreamState, e *Entry, seen Hash, at int64) (bool, error) {
+func (s store) appendToStream(stream *StreamState, e *Entry, senderRangesHash Hash, at int64) (bool, error) {
 	if e.First > math.MaxInt64 {
 		return false, nil
 	}
-	ends, taken := stream.Ends.Take(e.Link(), seen)
+	ends, taken := stream.Ends.Take(e.Link(), senderRangesHash)
 	if !taken {
 		return false, nil
 	}
@@ -382,7 +382,7 @@ func AboveBody(class wire.Class, before uint64, streams map[Stream]Ends) []byte 
 	b := binary.BigEndian.AppendUint64([]byte{byte(class)}, before)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(streams)))
 	for streamID, delivered := range streams {
-		b = appendEnds(appendStream(b, streamID), delivered[:min(len(delivered), PiecesMax)])
+		b = appendBranches(appendStream(b, streamID), delivered[:min(len(delivered), PiecesMax)])
 	}
 	return b
 }
@@ -403,7 +403,7 @@ func (s store) applyParentProgress(body []byte) error {
 	var updated []*StreamState
 	for n := int(r.u16("lanes")); n > 0 && r.err == nil; n-- {
 		streamID := readStream(&r, class.Class)
-		delivered := readEnds(&r)
+		delivered := readBranches(&r)
 		stream, err := s.streamState(streamID)
 		if err != nil {
 			return err

@@ -113,8 +113,8 @@ func (c *Codec) Form(records []Record) (*Batch, error) {
 // addSalts generates a random salt for every part that needs one and has none yet. The salt keeps anyone who has only a
 // withheld part's hash from guessing the content.
 func addSalts(records []Record) {
-	n := 0
-	each := func(f func(p *Part)) {
+	totalBytes := 0
+	forEachUnsalted := func(f func(p *Part)) {
 		for i := range records {
 			for j := range records[i].Parts {
 				if p := &records[i].Parts[j]; p.Tag.salted() && p.withheld == nil && p.salt == nil {
@@ -123,10 +123,10 @@ func addSalts(records []Record) {
 			}
 		}
 	}
-	each(func(*Part) { n += saltBytes })
-	random := make([]byte, n)
+	forEachUnsalted(func(*Part) { totalBytes += saltBytes })
+	random := make([]byte, totalBytes)
 	_, _ = rand.Read(random) // never fails
-	each(func(p *Part) {
+	forEachUnsalted(func(p *Part) {
 		p.salt = random[:saltBytes:saltBytes]
 		random = random[saltBytes:]
 	})

@@ -33,27 +33,27 @@ type Ends []Link
 func (e Ends) Hash() Hash {
 	b := make([]byte, 0, 1+len(e)*80)
 	b = append(b, hashEnds)
-	for _, s := range e {
-		b = binary.BigEndian.AppendUint64(b, s.First)
-		b = append(b, s.Before[:]...)
-		b = binary.BigEndian.AppendUint64(b, s.Last)
-		b = append(b, s.After[:]...)
+	for _, branch := range e {
+		b = binary.BigEndian.AppendUint64(b, branch.First)
+		b = append(b, branch.Before[:]...)
+		b = binary.BigEndian.AppendUint64(b, branch.Last)
+		b = append(b, branch.After[:]...)
 	}
 	return gmcrypto.SM3(b)
 }
 
 // Last returns the highest sequence number held.
 func (e Ends) Last() (last uint64) {
-	for _, s := range e {
-		last = max(last, s.Last)
+	for _, branch := range e {
+		last = max(last, branch.Last)
 	}
 	return last
 }
 
 // Records returns the total number of records in the branches. Sequence numbers where branches overlap count twice.
 func (e Ends) Records() (n uint64) {
-	for _, s := range e {
-		n += s.Records()
+	for _, branch := range e {
+		n += branch.Records()
 	}
 	return n
 }
@@ -66,14 +66,14 @@ func (e Ends) Records() (n uint64) {
 //
 // Take returns the resulting ends, which are the protocol's only acknowledgement. It does not modify e.
 func (e Ends) Take(l Link, expectedEndsHash Hash) (Ends, bool) {
-	at := slices.IndexFunc(e, func(link Link) bool { return link.Last+1 == l.First && link.After == l.Before })
+	extended := slices.IndexFunc(e, func(branch Link) bool { return branch.Last+1 == l.First && branch.After == l.Before })
 	switch {
 	case l.First == 0 || l.Last < l.First:
 		return e, false
-	case at >= 0:
+	case extended >= 0:
 		out := slices.Clone(e)
-		out[at].Last, out[at].After = l.Last, l.After
-		return out.mergeWithNext(at), true
+		out[extended].Last, out[extended].After = l.Last, l.After
+		return out.mergeWithNext(extended), true
 	case len(e) < BranchesMax && expectedEndsHash == e.Hash():
 		out := append(slices.Clone(e), l)
 		return out.mergeWithNext(len(out) - 1), true
@@ -85,18 +85,18 @@ func (e Ends) Take(l Link, expectedEndsHash Hash) (Ends, bool) {
 // delivered ranges.
 func (e Ends) With(l Link) Ends {
 	out := make(Ends, 0, len(e)+1)
-	for _, p := range e {
+	for _, branch := range e {
 		switch {
-		case p.First <= l.First && l.Last <= p.Last:
+		case branch.First <= l.First && l.Last <= branch.Last:
 			return e
-		case p.Last+1 == l.First && p.After == l.Before:
-			l.First, l.Before = p.First, p.Before
-		case l.Last+1 == p.First && l.After == p.Before:
-			l.Last, l.After = p.Last, p.After
-		case l.First <= p.First && p.Last <= l.Last:
+		case branch.Last+1 == l.First && branch.After == l.Before:
+			l.First, l.Before = branch.First, branch.Before
+		case l.Last+1 == branch.First && l.After == branch.Before:
+			l.Last, l.After = branch.Last, branch.After
+		case l.First <= branch.First && branch.Last <= l.Last:
 			// l covers this branch and replaces it.
 		default:
-			out = append(out, p)
+			out = append(out, branch)
 		}
 	}
 	out = append(out, l)
@@ -106,8 +106,8 @@ func (e Ends) With(l Link) Ends {
 // HasOverlap reports whether any branches overlap. That means that two copies of the origin, the site that produces the
 // stream, have both continued it.
 func (e Ends) HasOverlap() bool {
-	for i, s := range e {
-		if e[i+1:].Overlaps(s) {
+	for i, branch := range e {
+		if e[i+1:].Overlaps(branch) {
 			return true
 		}
 	}
@@ -117,18 +117,18 @@ func (e Ends) HasOverlap() bool {
 // Spans reports whether one branch covers all sequence numbers of l. It does not check that they belong to the same
 // chain; see DeliveryStateOf.
 func (e Ends) Spans(l Link) bool {
-	return slices.ContainsFunc(e, func(link Link) bool { return link.First <= l.First && l.Last <= link.Last })
+	return slices.ContainsFunc(e, func(branch Link) bool { return branch.First <= l.First && l.Last <= branch.Last })
 }
 
 // Overlaps reports whether any branch overlaps l.
 func (e Ends) Overlaps(l Link) bool {
-	return slices.ContainsFunc(e, func(link Link) bool { return link.First <= l.Last && l.First <= link.Last })
+	return slices.ContainsFunc(e, func(branch Link) bool { return branch.First <= l.Last && l.First <= branch.Last })
 }
 
 // mergeWithNext merges the branch at index i with the branch that begins where it ends, if there is one, and sorts the
 // branches.
 func (e Ends) mergeWithNext(i int) Ends {
-	next := slices.IndexFunc(e, func(link Link) bool { return link.First == e[i].Last+1 && link.Before == e[i].After })
+	next := slices.IndexFunc(e, func(branch Link) bool { return branch.First == e[i].Last+1 && branch.Before == e[i].After })
 	if next >= 0 {
 		e[i].Last, e[i].After = e[next].Last, e[next].After
 		e = slices.Delete(e, next, next+1)
@@ -176,10 +176,10 @@ func DeliveryStateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) 
 // isSameBranch reports whether exactly one local branch spans l, and that branch reaches seq.
 func isSameBranch(mine Ends, l Link, seq uint64) bool {
 	overlapping := 0
-	for _, s := range mine {
-		if s.First <= seq && l.First <= s.Last {
+	for _, branch := range mine {
+		if branch.First <= seq && l.First <= branch.Last {
 			overlapping++
-			if l.First < s.First || seq > s.Last {
+			if l.First < branch.First || seq > branch.Last {
 				return false
 			}
 		}

@@ -55,12 +55,12 @@ func (s store) eachEpoch(
 // checkEpoch checks a range of a stream that begins at sequence number first. before is the hash of the stream's chain
 // just before the range. known reports whether the stream's epoch is registered. validStart is false only if first is 1
 // or less and before is not the genesis hash of the epoch.
-func (s store) checkEpoch(stream Stream, first uint64, before Hash) (known, validStart bool, err error) {
+func (s store) checkEpoch(stream Stream, first uint64, hashBefore Hash) (known, validStart bool, err error) {
 	validStart = first > 1
 	err = s.eachEpoch(stream.Origin, func(epoch uint32, epochID Hash, _ int64, _ []byte) bool {
 		if epoch == stream.Epoch {
 			known = true
-			validStart = validStart || before == Genesis(stream.Origin, stream.Epoch, stream.Class, epochID)
+			validStart = validStart || hashBefore == Genesis(stream.Origin, stream.Epoch, stream.Class, epochID)
 		}
 		return epoch <= stream.Epoch // epochs are in ascending order, so stop at the first later one
 	})
@@ -81,11 +81,11 @@ func (s store) putEpoch(grant *Signed, at int64) error {
 // checkEpochBudget refuses a new epoch if its origin has too many, or has registered too many recently; the caller may
 // retry later. For the first epoch of an origin, it also limits the number of children of the granting site. That limit
 // does not apply if enrolled is set, because a child that is enrolled at this site was invited by an operator.
-func (s store) checkEpochBudget(grant *Signed, at int64, enrolled bool) error {
+func (s store) checkEpochBudget(grant *Signed, registeredNow int64, enrolled bool) error {
 	count, recent := 0, 0
 	err := s.eachEpoch(grant.Origin, func(_ uint32, _ Hash, registeredAt int64, _ []byte) bool {
 		count++
-		if at-registeredAt < int64(maxEpochBurst*time.Minute) {
+		if registeredNow-registeredAt < int64(maxEpochBurst*time.Minute) {
 			recent++
 		}
 		return true
@@ -128,15 +128,15 @@ func (s store) checkChildBudget(parent identity.Site) error {
 
 // beginEpoch starts a new epoch of this site, with a number that it has never used and an epoch ID derived from the
 // command's ID and time.
-func (s store) beginEpoch(own ownSite, at time.Time, commandID [16]byte) (ownSite, error) {
+func (s store) beginEpoch(site ownSite, at time.Time, commandID [16]byte) (ownSite, error) {
 	// The epoch number is the Unix time in seconds, clamped to 32 bits, or the previous number plus one if that is
 	// higher.
 	unixSeconds := uint32(min(max(at.Unix(), 1), math.MaxUint32-1))
-	own.epoch = max(own.epoch+1, unixSeconds)
+	site.epoch = max(site.epoch+1, unixSeconds)
 	timestamp := binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))
-	own.epochID = gmcrypto.SM3([]byte{hashEpochID}, commandID[:], timestamp)
-	if err := s.put(bucketEpochs, epochKey(own.origin, own.epoch, own.epochID), timestamp); err != nil {
-		return own, err
+	site.epochID = gmcrypto.SM3([]byte{hashEpochID}, commandID[:], timestamp)
+	if err := s.put(bucketEpochs, epochKey(site.origin, site.epoch, site.epochID), timestamp); err != nil {
+		return site, err
 	}
-	return own, s.putOwnSite(own)
+	return site, s.putOwnSite(site)
 }

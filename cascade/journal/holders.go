@@ -98,12 +98,12 @@ func TrimmedBody(r RunRef, segment Hash, voters int, stretches []Stretch) []byte
 	return appendStretches(append(append(appendRunRef(nil, r), segment[:]...), byte(voters)), stretches)
 }
 
-// trim applies a KindTrim or KindTrimmed command to run. KindTrim records the replacement segment in run.Next, and
+// applyTrim applies a KindTrim or KindTrimmed command to run. KindTrim records the replacement segment in run.Next, and
 // KindTrimmed makes it the run's segment.
 //
 // A run cannot be trimmed while an operator has protected it from deletion (run.Held, which is unrelated to
 // run.Holders). Its records must exist only in the segment (run.Dropped), and the segment must not have expired.
-func (s store) trim(kind uint16, run *Run, r *reader) error {
+func (s store) applyTrim(kind uint16, run *Run, r *reader) error {
 	segment := r.hash("segment")
 	switch {
 	case run.Held:

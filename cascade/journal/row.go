@@ -124,9 +124,9 @@ func readOutline(r *reader) (o Outline) {
 	o.From, o.To, o.Level = int64(r.u64("from")), int64(r.u64("to")), r.u8("level")
 	copy(o.Process[:], r.take(ProcessBytes, "process"))
 	// These 8 bytes hold the 48 bits of Low and the top 16 bits of High. The rest of High follows.
-	n := r.u64("ids")
-	o.Low = n >> 16
-	o.High = (n&0xffff)<<32 | uint64(r.u32("ids"))
+	lowAndTopOfHigh := r.u64("ids")
+	o.Low = lowAndTopOfHigh >> 16
+	o.High = (lowAndTopOfHigh&0xffff)<<32 | uint64(r.u32("ids"))
 	if r.err == nil && (o.Records == 0 || o.Records > BatchRecordsMax || o.Size > BatchBytesMax) {
 		r.fail("a batch of %d records, %d bytes", o.Records, o.Size)
 	}

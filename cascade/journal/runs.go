@@ -169,8 +169,8 @@ func entryKey(position uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{prefixEntry}, position)
 }
 
-func headKey(l Stream, last uint64) []byte {
-	return binary.BigEndian.AppendUint64(appendStream([]byte{prefixHead}, l), last)
+func headKey(stream Stream, last uint64) []byte {
+	return binary.BigEndian.AppendUint64(appendStream([]byte{prefixHead}, stream), last)
 }
 
 // addEntry appends an entry to its class's journal and sets its position. The caller must update the stream's state.

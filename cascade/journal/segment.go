@@ -87,7 +87,7 @@ func ShedBody(r RunRef, by identity.Site, reason string, stretches []Stretch) []
 func appendStretches(b []byte, stretches []Stretch) []byte {
 	b = binary.BigEndian.AppendUint32(b, uint32(len(stretches)))
 	for _, s := range stretches {
-		b = appendEnds(appendStream(b, s.Lane), Ends{s.Link})
+		b = appendBranches(appendStream(b, s.Lane), Ends{s.Link})
 	}
 	return b
 }
@@ -95,7 +95,7 @@ func appendStretches(b []byte, stretches []Stretch) []byte {
 func readStretches(r *reader, class wire.Class) (list []Stretch) {
 	for n := r.u32("stretches"); n > 0 && r.err == nil; n-- {
 		stream := readStream(r, class)
-		ends := readEnds(r)
+		ends := readBranches(r)
 		if r.err == nil && len(ends) != 1 {
 			r.fail("a stretch of %d pieces", len(ends))
 		}
@@ -174,7 +174,7 @@ func (s store) applyRunCommand(kind uint16, at int64, body []byte) error {
 			return fmt.Errorf("shed %s: %w", ref, err)
 		}
 	case KindTrim, KindTrimmed:
-		if err := s.trim(kind, run, &r); err != nil {
+		if err := s.applyTrim(kind, run, &r); err != nil {
 			return fmt.Errorf("trim %s: %w", ref, err)
 		}
 	}
@@ -236,7 +236,7 @@ func (s store) shed(run *Run, at int64, r *reader) error {
 // addGaps appends as many gaps as are needed to cover missing, because one gap covers at most GapRecordsMax records.
 // The last gap ends at the real chain head. The heads between the gaps are synthesized, because the real ones may have
 // been deleted with the records.
-func (s store) addGaps(l Stream, missing Link, gap Gap, at int64) error {
+func (s store) addGaps(stream Stream, missing Link, gap Gap, at int64) error {
 	for first, before := missing.First, missing.Before; first <= missing.Last; {
 		g := gap
 		n := min(missing.Last-first+1, GapRecordsMax)
@@ -244,7 +244,7 @@ func (s store) addGaps(l Stream, missing Link, gap Gap, at int64) error {
 		if first+n <= missing.Last { // another gap follows, so synthesize the head as if for a batch with a zero root
 			g.After = Next(before, first, int(n), at, Hash{})
 		}
-		e := &Entry{Lane: l, First: first, Before: before, Ingest: at, Outline: Outline{Records: int(n)}, Gap: &g}
+		e := &Entry{Lane: stream, First: first, Before: before, Ingest: at, Outline: Outline{Records: int(n)}, Gap: &g}
 		if err := s.addEntry(e, at); err != nil {
 			return err
 		}
@@ -256,24 +256,24 @@ func (s store) addGaps(l Stream, missing Link, gap Gap, at int64) error {
 
 // subtractRanges returns the parts of l that lie outside the covered ranges. The result takes its hashes from the ends
 // of those ranges, so they must belong to the same hash chain as l. That was verified when the ranges were recorded.
-func subtractRanges(l Link, covered Ends) (rest []Link) {
+func subtractRanges(remaining Link, covered Ends) (uncovered []Link) {
 	covered = slices.Clone(covered)
 	slices.SortFunc(covered, func(a, b Link) int { return cmp.Compare(a.First, b.First) })
-	for _, p := range covered {
+	for _, coveredRange := range covered {
 		switch {
-		case p.Last < l.First:
+		case coveredRange.Last < remaining.First:
 			continue // this range ends before the remaining part
-		case p.First > l.Last: // this range and all later ones begin after the remaining part
-			return append(rest, l)
+		case coveredRange.First > remaining.Last: // this range and all later ones begin after the remaining part
+			return append(uncovered, remaining)
 		default:
-			if p.First > l.First {
-				rest = append(rest, Link{First: l.First, Before: l.Before, Last: p.First - 1, After: p.Before})
+			if coveredRange.First > remaining.First {
+				uncovered = append(uncovered, Link{First: remaining.First, Before: remaining.Before, Last: coveredRange.First - 1, After: coveredRange.Before})
 			}
-			if p.Last >= l.Last {
-				return rest
+			if coveredRange.Last >= remaining.Last {
+				return uncovered
 			}
-			l.First, l.Before = p.Last+1, p.After
+			remaining.First, remaining.Before = coveredRange.Last+1, coveredRange.After
 		}
 	}
-	return append(rest, l)
+	return append(uncovered, remaining)
 }

@@ -25,9 +25,9 @@ const (
 	StatementReceipt byte = 3 // a receipt: the parent holds the stream up to this sequence number, with this head
 )
 
-// labels gives each kind of statement its own signature domain, so that a signature of one kind is not valid for
+// signatureLabels gives each kind of statement its own signature domain, so that a signature of one kind is not valid for
 // another.
-var labels = map[byte]gmcrypto.Label{
+var signatureLabels = map[byte]gmcrypto.Label{
 	StatementGrant:   "fengsui grant v1",
 	StatementHead:    "fengsui head v1",
 	StatementReceipt: "fengsui receipt v1",
@@ -79,7 +79,7 @@ func readStatement(r *reader) (s Statement) {
 	s.Seq = r.u64("sequence")
 	s.Head = r.hash("head")
 	s.At = int64(r.u64("clock"))
-	if r.err == nil && (labels[s.Kind] == "" || s.Epoch == 0) {
+	if r.err == nil && (signatureLabels[s.Kind] == "" || s.Epoch == 0) {
 		r.fail("a statement of kind %d about %s", s.Kind, s.Lane)
 	}
 	return s
@@ -90,7 +90,7 @@ func (s Statement) Sign(by Signer) (*Signed, error) {
 	digest := gmcrypto.SM3(s.bytes())
 	for {
 		chain := by.Chain()
-		sig, err := by.Sign(labels[s.Kind], digest[:])
+		sig, err := by.Sign(signatureLabels[s.Kind], digest[:])
 		if err != nil {
 			return nil, fmt.Errorf("signing a statement about %s: %w", s.Lane, err)
 		}
@@ -127,7 +127,7 @@ func (s *Signed) Verify(trust Verifier) error {
 		return fmt.Errorf("%s is not authorized to make statements about %s", s.By, s.Lane)
 	}
 	digest := gmcrypto.SM3(s.bytes())
-	if err := peer.Key.Verify(labels[s.Kind], digest[:], s.Signature); err != nil {
+	if err := peer.Key.Verify(signatureLabels[s.Kind], digest[:], s.Signature); err != nil {
 		return fmt.Errorf("signature of %s: %w", s.By, err)
 	}
 	return nil
@@ -195,15 +195,15 @@ const maxStatementsPerStream = 16
 //
 // enrolled means that the grants are for children that an operator has invited to this site. Such grants are exempt
 // from OriginsMax, the limit on the number of children to which one site may grant epochs.
-func (s store) applyAttest(at int64, body []byte, enrolled bool) error {
+func (s store) applyAttest(committedAt int64, body []byte, enrolled bool) error {
 	r := reader{b: body}
 	var list []*Signed
 	for n := int(r.u16("statements")); n > 0 && r.err == nil; n-- {
-		one, err := DecodeSigned(r.take(int(r.u32("length")), "statement"))
+		decoded, err := DecodeSigned(r.take(int(r.u32("length")), "statement"))
 		if err != nil {
 			return err
 		}
-		list = append(list, one)
+		list = append(list, decoded)
 	}
 	if err := r.end(); err != nil {
 		return fmt.Errorf("vouch: %w", err)
@@ -212,14 +212,14 @@ func (s store) applyAttest(at int64, body []byte, enrolled bool) error {
 		// A grant for an epoch that is not stored yet must stay within the limits on the number of epochs.
 		if signed.Kind == StatementGrant &&
 			s.get(bucketEpochs, epochKey(signed.Origin, signed.Epoch, signed.Head)) == nil {
-			if err := s.checkEpochBudget(signed, at, enrolled); err != nil {
+			if err := s.checkEpochBudget(signed, committedAt, enrolled); err != nil {
 				return err
 			}
 		}
 	}
 	for _, signed := range list {
 		if signed.Kind == StatementGrant {
-			if err := s.putEpoch(signed, at); err != nil {
+			if err := s.putEpoch(signed, committedAt); err != nil {
 				return err
 			}
 			continue
@@ -242,7 +242,9 @@ func AttestBody(list ...*Signed) []byte {
 	return b
 }
 
-func statementKeyPrefix(kind byte, l Stream) []byte { return append([]byte{kind}, streamKey(l)...) }
+func statementKeyPrefix(kind byte, stream Stream) []byte {
+	return append([]byte{kind}, streamKey(stream)...)
+}
 
 // encodeStored returns the storage format of a signed statement, which refers to its certificate chain by hash. It
 // stores the chain if it is new.
@@ -265,9 +267,9 @@ func (s store) readStored(b []byte) (*Signed, error) {
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("a stored statement: %w", err)
 	}
-	c := reader{b: append([]byte(nil), s.get(bucketChains, chainHash[:])...)}
-	signed.Chain = readChain(&c)
-	if err := c.end(); err != nil {
+	chainReader := reader{b: append([]byte(nil), s.get(bucketChains, chainHash[:])...)}
+	signed.Chain = readChain(&chainReader)
+	if err := chainReader.end(); err != nil {
 		return nil, fmt.Errorf("certificates of a stored statement: %w", err)
 	}
 	return signed, nil

@@ -18,15 +18,15 @@ import (
 // origin's records of one class in one epoch. A head is the hash of a stream up to some sequence number, and a branch
 // is an unbroken range of a stream. A run is a range of a class's journal that is archived as one file.
 var (
-	bucketStreams    = []byte("lanes")   // class, origin, epoch → branches and counts
-	bucketEpochs     = []byte("lives")   // origin, epoch, epoch ID → the parent's signed grant of the epoch
-	bucketMarks      = []byte("marks")   // class, ID of the sending process → number of its last accepted batch
-	bucketClasses    = []byte("classes") // class → ClassState
-	bucketRuns       = []byte("runs")    // class, run → the run's metadata, kept after its records are deleted
-	bucketData       = []byte("data")    // class, run                  → a bucket with the entries of the run
-	bucketStatements = []byte("vouched") // kind, stream, sequence → signed statements
-	bucketChains     = []byte("chains")  // SM3 → certificate chain of a signer
-	keyOwnSite       = []byte("own")     // this site's code, epoch and epoch ID
+	bucketStreams     = []byte("lanes")   // class, origin, epoch → branches and counts
+	bucketEpochs      = []byte("lives")   // origin, epoch, epoch ID → the parent's signed grant of the epoch
+	bucketLastBatches = []byte("marks")   // class, ID of the sending process → number of its last accepted batch
+	bucketClasses     = []byte("classes") // class → ClassState
+	bucketRuns        = []byte("runs")    // class, run → the run's metadata, kept after its records are deleted
+	bucketData        = []byte("data")    // class, run                  → a bucket with the entries of the run
+	bucketStatements  = []byte("vouched") // kind, stream, sequence → signed statements
+	bucketChains      = []byte("chains")  // SM3 → certificate chain of a signer
+	keyOwnSite        = []byte("own")     // this site's code, epoch and epoch ID
 )
 
 // store wraps the table's bucket with accessors for its contents.
@@ -45,33 +45,33 @@ func (s store) subBucket(name []byte) (*bbolt.Bucket, error) {
 	return b, nil
 }
 
-func (s store) get(name, key []byte) []byte {
+func (s store) get(bucketName, key []byte) []byte {
 	if s.Bucket == nil {
 		return nil
 	}
-	if b := s.Bucket.Bucket(name); b != nil {
+	if b := s.Bucket.Bucket(bucketName); b != nil {
 		return b.Get(key)
 	}
 	return nil
 }
 
-func (s store) put(name, key, value []byte) error {
-	b, err := s.subBucket(name)
+func (s store) put(bucketName, key, value []byte) error {
+	b, err := s.subBucket(bucketName)
 	if err != nil {
 		return err
 	}
 	if err := b.Put(key, value); err != nil {
-		return fmt.Errorf("writing %s: %w", name, err)
+		return fmt.Errorf("writing %s: %w", bucketName, err)
 	}
 	return nil
 }
 
 // each calls f for the rows whose key begins with prefix, in order, until f returns false or fails.
-func (s store) each(name, prefix []byte, f func(key, value []byte) (bool, error)) error {
+func (s store) each(bucketName, prefix []byte, f func(key, value []byte) (bool, error)) error {
 	if s.Bucket == nil {
 		return nil
 	}
-	b := s.Bucket.Bucket(name)
+	b := s.Bucket.Bucket(bucketName)
 	if b == nil {
 		return nil
 	}
@@ -143,23 +143,23 @@ func (s *LaneState) Delivered() uint64 {
 // Pending returns the number of records that are still to be delivered: produced = delivered + shed + pending.
 func (s *LaneState) Pending() uint64 { return s.Produced() - s.Delivered() - s.Shed }
 
-func streamKey(l Stream) []byte { return appendStream([]byte{byte(l.Class)}, l) }
+func streamKey(stream Stream) []byte { return appendStream([]byte{byte(stream.Class)}, stream) }
 
-// appendEnds encodes a list of branches: their count, and then each one's first sequence number, the head before it,
+// appendBranches encodes a list of branches: their count, and then each one's first sequence number, the head before it,
 // its last sequence number and the head after it.
-func appendEnds(b []byte, e Ends) []byte {
-	b = append(b, byte(len(e)))
-	for _, s := range e {
-		b = binary.BigEndian.AppendUint64(b, s.First)
-		b = append(b, s.Before[:]...)
-		b = binary.BigEndian.AppendUint64(b, s.Last)
-		b = append(b, s.After[:]...)
+func appendBranches(b []byte, branches Ends) []byte {
+	b = append(b, byte(len(branches)))
+	for _, branch := range branches {
+		b = binary.BigEndian.AppendUint64(b, branch.First)
+		b = append(b, branch.Before[:]...)
+		b = binary.BigEndian.AppendUint64(b, branch.Last)
+		b = append(b, branch.After[:]...)
 	}
 	return b
 }
 
-// readEnds decodes the output of appendEnds. The strings passed to a reader name the fields in error messages.
-func readEnds(r *reader) (e Ends) {
+// readBranches decodes the output of appendBranches. The strings passed to a reader name the fields in error messages.
+func readBranches(r *reader) (e Ends) {
 	for n := int(r.u8("strands")); n > 0 && r.err == nil; n-- {
 		e = append(e, Link{
 			First:  r.u64("first"),
@@ -171,9 +171,9 @@ func readEnds(r *reader) (e Ends) {
 	return e
 }
 
-func (s store) streamState(l Stream) (*StreamState, error) {
-	state := &StreamState{Lane: l}
-	v := s.get(bucketStreams, streamKey(l))
+func (s store) streamState(stream Stream) (*StreamState, error) {
+	state := &StreamState{Lane: stream}
+	v := s.get(bucketStreams, streamKey(stream))
 	if v == nil {
 		return state, nil
 	}
@@ -182,7 +182,7 @@ func (s store) streamState(l Stream) (*StreamState, error) {
 
 func (s *LaneState) read(v []byte) error {
 	r := reader{b: v}
-	s.Ends, s.Above = readEnds(&r), readEnds(&r)
+	s.Ends, s.Above = readBranches(&r), readBranches(&r)
 	s.Shed, s.Bytes, s.At = r.u64("shed"), r.u64("bytes"), int64(r.u64("at"))
 	s.Disputed, s.Excused = r.u64("disputed"), r.u8("excused") == 1
 	if err := r.end(); err != nil {
@@ -193,7 +193,7 @@ func (s *LaneState) read(v []byte) error {
 
 func (s store) putStream(state *StreamState) error {
 	// The capacity is enough for the usual case of one branch in each list.
-	v := appendEnds(appendEnds(make([]byte, 0, 199), state.Ends), state.Above)
+	v := appendBranches(appendBranches(make([]byte, 0, 199), state.Ends), state.Above)
 	for _, n := range []uint64{state.Shed, state.Bytes, uint64(state.At), state.Disputed} {
 		v = binary.BigEndian.AppendUint64(v, n)
 	}

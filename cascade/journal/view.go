@@ -47,8 +47,8 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error)
 		//
 		// c.Above is the position before which the parent holds everything of the class. If it has reached the end of
 		// the journal (c.Next), every branch has been delivered, and stream.Above is corrected accordingly.
-		c, err := ClassOf(b, stream.Class)
-		if err == nil && c.Above == c.Next {
+		classState, err := ClassOf(b, stream.Class)
+		if err == nil && classState.Above == classState.Next {
 			stream.Above = stream.Ends
 		}
 		return true, err
@@ -57,7 +57,9 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error)
 }
 
 // StreamOf returns the state of one stream. For an unknown stream, its branches and counts are zero.
-func StreamOf(b *bbolt.Bucket, l Stream) (*StreamState, error) { return store{b}.streamState(l) }
+func StreamOf(b *bbolt.Bucket, stream Stream) (*StreamState, error) {
+	return store{b}.streamState(stream)
+}
 
 // ClassOf returns the current positions in the journal of a class.
 func ClassOf(b *bbolt.Bucket, class wire.Class) (*ClassState, error) { return store{b}.class(class) }
@@ -152,9 +154,9 @@ func CheckChildGrant(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16
 
 // Statements returns the retained signed statements about a stream, oldest first. kind is StatementGrant, StatementHead
 // or StatementReceipt.
-func Statements(b *bbolt.Bucket, kind byte, l Stream) (list []*Signed, err error) {
+func Statements(b *bbolt.Bucket, kind byte, stream Stream) (list []*Signed, err error) {
 	s := store{b}
-	err = s.each(bucketStatements, statementKeyPrefix(kind, l), func(_, v []byte) (bool, error) {
+	err = s.each(bucketStatements, statementKeyPrefix(kind, stream), func(_, v []byte) (bool, error) {
 		signed, err := s.readStored(v)
 		list = append(list, signed)
 		return true, err
@@ -196,13 +198,13 @@ type Page struct {
 // one.
 func Read(b *bbolt.Bucket, class wire.Class, from uint64, maxBytes int) (*Page, error) {
 	s := store{b}
-	state, err := s.class(class)
+	classState, err := s.class(class)
 	if err != nil {
 		return nil, err
 	}
 	page := &Page{Next: max(from, 1)}
-	for page.Next < state.Next && maxBytes > 0 {
-		run, err := s.findRun(state, page.Next)
+	for page.Next < classState.Next && maxBytes > 0 {
+		run, err := s.findRun(classState, page.Next)
 		if err != nil {
 			return nil, err
 		}
@@ -226,7 +228,7 @@ func Read(b *bbolt.Bucket, class wire.Class, from uint64, maxBytes int) (*Page, 
 			maxBytes -= len(v)
 		}
 	}
-	page.End = page.Next >= state.Next
+	page.End = page.Next >= classState.Next
 	return page, nil
 }
 
@@ -245,16 +247,16 @@ func isEntryKey(k []byte) bool { return len(k) > 0 && k[0] == prefixEntry }
 // ReadBack returns entries of a class before a position, newest first. A position of 0 means the end of the journal.
 func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, maxBytes int) (*Page, error) {
 	s := store{b}
-	state, err := s.class(class)
+	classState, err := s.class(class)
 	if err != nil {
 		return nil, err
 	}
-	if before == 0 || before > state.Next {
-		before = state.Next
+	if before == 0 || before > classState.Next {
+		before = classState.Next
 	}
 	page := &Page{Next: before}
 	for page.Next > 1 && maxBytes > 0 {
-		run, err := s.findRun(state, page.Next-1)
+		run, err := s.findRun(classState, page.Next-1)
 		if err != nil || run == nil {
 			return nil, fmt.Errorf("journal of %s: no run holds position %d (%w)", class.Word(), page.Next-1, err)
 		}
@@ -282,30 +284,30 @@ func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, maxBytes int) (*
 // Place returns the position of the batch that ends at the given sequence number and head (chain hash) of a stream, if
 // it is still in the replicated state. It searches the runs from the newest to the oldest. If the batch is not found,
 // position is 0, and hasArchived reports whether some runs exist only as segments.
-func Place(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (position uint64, hasArchived bool, err error) {
+func Place(b *bbolt.Bucket, stream Stream, seq uint64, head Hash) (position uint64, hasArchived bool, err error) {
 	if b == nil || b.Bucket(bucketData) == nil {
 		return 0, false, nil
 	}
-	key := headKey(l, seq)
+	key := headKey(stream, seq)
 	runs := b.Bucket(bucketData).Cursor()
-	k, _ := runs.Seek(runKey(l.Class, math.MaxUint64)) // past all runs of the class
+	k, _ := runs.Seek(runKey(stream.Class, math.MaxUint64)) // past all runs of the class
 	if k == nil {
 		k, _ = runs.Last()
 	} else {
 		k, _ = runs.Prev()
 	}
 	oldestInState := uint64(0)
-	for ; len(k) > 0 && k[0] == byte(l.Class); k, _ = runs.Prev() {
+	for ; len(k) > 0 && k[0] == byte(stream.Class); k, _ = runs.Prev() {
 		oldestInState = binary.BigEndian.Uint64(k[1:])
 		c := b.Bucket(bucketData).Bucket(k).Cursor()
 		// An index key ends with the entry's position, and its value is the head after the entry.
-		for indexKey, after := c.Seek(key); bytes.HasPrefix(indexKey, key); indexKey, after = c.Next() {
-			if Hash(after) == head {
+		for indexKey, headAfterEntry := c.Seek(key); bytes.HasPrefix(indexKey, key); indexKey, headAfterEntry = c.Next() {
+			if Hash(headAfterEntry) == head {
 				return binary.BigEndian.Uint64(indexKey[len(key):]), false, nil
 			}
 		}
 	}
-	state, err := store{b}.class(l.Class)
+	classState, err := store{b}.class(stream.Class)
 	if err != nil {
 		return 0, false, err
 	}
@@ -313,27 +315,27 @@ func Place(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (position uint64, h
 	// the state although some have closed.
 	noneInState := oldestInState == 0
 	if noneInState {
-		return 0, state.Run > 1, nil
+		return 0, classState.Run > 1, nil
 	}
 	return 0, oldestInState > 1, nil
 }
 
 // Following returns the entry that follows the given sequence number and head of a stream, if it is still in the state.
 // For sequence number 0 it returns the stream's first entry.
-func Following(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (*Entry, error) {
+func Following(b *bbolt.Bucket, stream Stream, seq uint64, head Hash) (*Entry, error) {
 	if b == nil || b.Bucket(bucketData) == nil {
 		return nil, nil
 	}
 	data := b.Bucket(bucketData)
-	streamPrefix := appendStream([]byte{prefixHead}, l)
+	streamPrefix := appendStream([]byte{prefixHead}, stream)
 	runs := data.Cursor()
-	for run, _ := runs.Seek([]byte{byte(l.Class)}); len(run) > 0 && run[0] == byte(l.Class); run, _ = runs.Next() {
-		entries := data.Bucket(run)
+	for runID, _ := runs.Seek([]byte{byte(stream.Class)}); len(runID) > 0 && runID[0] == byte(stream.Class); runID, _ = runs.Next() {
+		entries := data.Bucket(runID)
 		c := entries.Cursor()
-		for k, _ := c.Seek(headKey(l, seq+1)); bytes.HasPrefix(k, streamPrefix); k, _ = c.Next() {
+		for k, _ := c.Seek(headKey(stream, seq+1)); bytes.HasPrefix(k, streamPrefix); k, _ = c.Next() {
 			// After the prefix, the key holds the entry's last sequence number and then its position.
 			position := binary.BigEndian.Uint64(k[len(streamPrefix)+8:])
-			e, err := readRow(l.Class, position, bytes.Clone(entries.Get(entryKey(position))))
+			e, err := readRow(stream.Class, position, bytes.Clone(entries.Get(entryKey(position))))
 			if err != nil {
 				return nil, err
 			}
@@ -352,15 +354,15 @@ func Following(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (*Entry, error)
 // BytesFrom estimates the size of a class's journal from a position on, in the state and in segments.
 func BytesFrom(b *bbolt.Bucket, class wire.Class, position uint64) (total uint64, err error) {
 	s := store{b}
-	state, err := s.class(class)
-	if err != nil || position >= state.Next {
+	classState, err := s.class(class)
+	if err != nil || position >= classState.Next {
 		return 0, err
 	}
-	first, err := s.findRun(state, position)
-	if err != nil || first == nil {
+	firstRun, err := s.findRun(classState, position)
+	if err != nil || firstRun == nil {
 		return 0, err
 	}
-	runs, err := Runs(b, class, first.Number)
+	runs, err := Runs(b, class, firstRun.Number)
 	for _, r := range runs {
 		size := r.Bytes
 		// A dropped run has left the state and exists only as a segment file, whose size is r.Size.
@@ -378,27 +380,27 @@ func BytesFrom(b *bbolt.Bucket, class wire.Class, position uint64) (total uint64
 
 // HeadConflicts reports whether head conflicts with the local chain: a batch that ends at seq has a different head. It
 // returns false if that cannot be decided, because seq is in a gap, has been archived, or may belong to another branch.
-func HeadConflicts(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (bool, error) {
-	state, err := store{b}.streamState(l)
-	if err != nil || b == nil || b.Bucket(bucketData) == nil || state.Ends.HasOverlap() {
+func HeadConflicts(b *bbolt.Bucket, stream Stream, seq uint64, head Hash) (bool, error) {
+	streamState, err := store{b}.streamState(stream)
+	if err != nil || b == nil || b.Bucket(bucketData) == nil || streamState.Ends.HasOverlap() {
 		return false, err
 	}
 	data := b.Bucket(bucketData)
-	key := headKey(l, seq)
+	key := headKey(stream, seq)
 	runs := data.Cursor()
-	for run, _ := runs.Seek([]byte{byte(l.Class)}); len(run) > 0 && run[0] == byte(l.Class); run, _ = runs.Next() {
-		entries := data.Bucket(run)
-		k, after := entries.Cursor().Seek(key)
+	for runID, _ := runs.Seek([]byte{byte(stream.Class)}); len(runID) > 0 && runID[0] == byte(stream.Class); runID, _ = runs.Next() {
+		entries := data.Bucket(runID)
+		k, headAfterEntry := entries.Cursor().Seek(key)
 		if !bytes.HasPrefix(k, key) {
 			continue
 		}
 		position := binary.BigEndian.Uint64(k[len(key):])
-		e, err := readRow(l.Class, position, bytes.Clone(entries.Get(entryKey(position))))
+		e, err := readRow(stream.Class, position, bytes.Clone(entries.Get(entryKey(position))))
 		if err != nil {
 			return false, err
 		}
 		isBatch := e.Gap == nil
-		return isBatch && Hash(after) != head, nil
+		return isBatch && Hash(headAfterEntry) != head, nil
 	}
 	return false, nil
 }
