@@ -12,18 +12,22 @@ import (
 // Offer is a batch, or a gap (a placeholder for discarded records), that a child site sends to its parent.
 //
 // Every offer belongs to a stream: the hash chain of the records that one site, the origin, produced in one class and
-// one epoch. An epoch is a period of the origin's history, and a new one begins when the origin loses its ledger.
-// [Ends] lists the branches (unbroken ranges) of a stream that a site holds. Seen is the hash of the parent's Ends as
-// the child last saw them.
+// one epoch. An epoch is a period of the origin's history, and a new one begins when the origin loses its ledger. The
+// type Lane, whose alias is Stream, identifies a stream, and so do the fields with that name.
+//
+// A site may hold only parts of a stream. Each unbroken range of it is called a branch, and [Ends] lists the branches
+// that a site holds.
+//
+// Seen is the hash of the parent's Ends as the child last saw them. The parent accepts an offer that continues none of
+// its branches only if Seen is current. That shows that the child knew exactly which branches the parent holds.
 type Offer struct {
 	Entry
 	Seen Hash
 }
 
 // NewOffer returns the offer for a batch that the parent has received from a child. first is the sequence number of the
-// batch's first record, before is the hash of the stream's chain before that record, and ingest is the time when the
-// origin's ledger accepted the batch. sealed is the batch, encrypted for the parent's ledger. The Lane field of an
-// entry identifies its stream.
+// batch's first record, and before is the hash of the stream's chain before that record. ingest is the time when the
+// origin's ledger accepted the batch. sealed is the batch, encrypted for the parent's ledger.
 func NewOffer(stream Stream, first uint64, before Hash, ingest int64, b *Batch, sealed []byte, seen Hash) *Offer {
 	return &Offer{
 		// The outline is the metadata of the batch that can be read without decrypting it.
@@ -65,7 +69,8 @@ func AcceptBody(child identity.Site, class wire.Class, offers []*Offer) []byte {
 	b = binary.BigEndian.AppendUint16(b, uint16(len(offers)))
 	for _, o := range offers {
 		b = append(b, o.Seen[:]...)
-		// Reserve 4 bytes for the length of the entry, and fill them in after encoding it.
+		// Reserve 4 bytes for the length of the entry, and fill them in after encoding it. A row is an entry in its
+		// storage format.
 		lengthOffset := len(b)
 		b = o.appendRow(append(b, 0, 0, 0, 0))
 		binary.BigEndian.PutUint32(b[lengthOffset:], uint32(len(b)-lengthOffset-4))
@@ -79,10 +84,10 @@ type Outcome uint8
 // Outcomes of an offer.
 const (
 	OfferTaken   Outcome = 1
-	OfferSkipped Outcome = 2 // duplicate, conflicting or out of order; the returned branches show which
+	OfferSkipped Outcome = 2 // duplicate, conflicting or out of order; compare with Accepted.Lanes
 	OfferUnknown Outcome = 3 // the epoch is not registered at this site
 	OfferForeign Outcome = 4 // the offer does not start from the initial hash of the registered epoch's stream
-	OfferHalted  Outcome = 5 // the stream is disputed; see LaneState.Halted
+	OfferHalted  Outcome = 5 // the stream accepts nothing until an operator resolves a hash conflict
 )
 
 // Accepted is the result of a KindAccept command. It has an outcome for each offer. Lanes lists the branches of every
@@ -154,6 +159,7 @@ func (s store) applyAccept(now int64, body []byte) ([]byte, error) {
 		result = append(result, byte(outcome))
 	}
 	for _, stream := range streamsInOrder {
+		// A stream without branches has accepted nothing, so it is not stored.
 		if len(stream.Ends) > 0 {
 			if err := s.putStream(stream); err != nil {
 				return nil, err
@@ -161,8 +167,8 @@ func (s store) applyAccept(now int64, body []byte) ([]byte, error) {
 		}
 		result = appendBranches(appendStream(result, stream.Lane), stream.Ends)
 	}
-	// The new entries were added to open runs. A run is a range of the journal that is archived as one file after it is
-	// closed. Close the largest run if the open runs have grown too large.
+	// The new entries were added to open runs. A run is a range of the journal. It is open while entries are added to
+	// it, and is archived as one file after it is closed. Close the largest run if the open runs have grown too large.
 	return result, s.closeLargestRun()
 }
 

@@ -14,10 +14,11 @@ import (
 
 // Command kinds of the journal table. The numbers are stored on disk and must not change.
 //
-// The journal keeps records in streams. A stream is the hash chain of the records of one class (a priority category)
-// that one site, the origin, produced in one epoch. An epoch is a period in which the site numbers its records
-// consecutively; the site begins a new one after a restore, for example. A head is the hash of a chain up to some
-// sequence number. A gap is an entry that stands in for lost or discarded records.
+// The journal keeps records in streams. A stream is a hash chain. It holds the records of one class (a priority
+// category) that one site, the origin, produced in one epoch. An epoch is a period in which the site numbers its
+// records consecutively; the site begins a new one after a restore, for example. A head is the hash of a chain up to
+// some sequence number. An entry of a stream is either a batch of records or a gap, which stands in for lost or
+// discarded records.
 //
 // The kinds from KindClose on manage a run, which is a range of entries that is archived as one segment file.
 // segment.go describes the lifecycle of a run.
@@ -26,23 +27,25 @@ const (
 	KindAccept   uint16 = 211 // accepts batches and gaps from a child
 	KindAbove    uint16 = 212 // records which entries the parent holds
 	KindNewEpoch uint16 = 213 // begins a new epoch
-	KindAttest   uint16 = 214 // stores signed statements: grants of epochs, heads, and the parent's receipts
-	// appends a record that the ledger creates itself, in the transaction of the action that it describes
+	KindAttest   uint16 = 214 // stores signed statements: grants (see KindGrant), heads, and the parent's receipts
+	// KindNote appends a record that the ledger creates itself, in the same transaction as the action that the record
+	// describes.
 	KindNote   uint16 = 215
 	KindHalt   uint16 = 216 // halts a stream whose origin signed a head that differs from the local one
 	KindResume uint16 = 217 // resumes a halted stream at an operator's request
-	// KindGrant stores a grant, the statement by which a parent recognizes an epoch of a child. Unlike KindAttest, it
-	// accepts the grant for an enrolled child even if this site has already granted epochs to OriginsMax sites.
+	// KindGrant stores a grant, the statement by which a parent recognizes an epoch of a child. KindAttest can store
+	// grants too, but only for up to OriginsMax sites. KindGrant accepts the grant for an enrolled child even beyond
+	// that limit.
 	KindGrant uint16 = 218
 	// The following kinds manage a run and its segment file.
 	KindClose   uint16 = 220 // closes a run
 	KindSealed  uint16 = 221 // records the segment that a run was written to
-	KindHeld    uint16 = 222 // records which nodes hold a segment
+	KindHeld    uint16 = 222 // records which nodes store a copy of a segment
 	KindDrop    uint16 = 223 // drops a run's entries from the replicated state
 	KindExpire  uint16 = 224 // ends a run's retention
 	KindShed    uint16 = 225 // discards a run
-	KindHold    uint16 = 226 // places or releases an operator's hold on a run
-	KindTrim    uint16 = 227 // announces a trimmed segment for a run
+	KindHold    uint16 = 226 // places or releases an operator's hold, which keeps a run from expiring or being discarded
+	KindTrim    uint16 = 227 // announces a trimmed segment, in which gaps replace the records that one site delivered
 	KindTrimmed uint16 = 228 // replaces a run's segment with the trimmed one
 
 	commandFormat = 1 // newest command version that this release can apply
@@ -97,9 +100,9 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, fmt.Errorf("command kind %d does not belong to the journal", c.Kind)
 }
 
-// Formed is a batch of records as a node proposes it to the ledger. It is encrypted, and numbered by the process (one
-// execution of the node's program) that formed it. The embedded Outline is the metadata that can be read without
-// decrypting Sealed.
+// Formed is an encrypted batch of records, as a node proposes it to the ledger. It is numbered by the process that
+// created it, where a process is one execution of the node's program. The embedded Outline is the metadata that can be
+// read without decrypting Sealed.
 type Formed struct {
 	Origin  identity.Site
 	Class   wire.Class
@@ -157,9 +160,14 @@ func DecodeFormed(b []byte) (*Formed, error) {
 	return f, nil
 }
 
-// Answer is the result of a KindAppend command. If the verdict is Taken, the batch was accepted, and Epoch and First
-// give the epoch and sequence number of its first record. If the verdict is Early, earlier batches of the process are
-// missing, and First is the batch number that the site expects next.
+// Answer is the result of a KindAppend command. Its meaning depends on the verdict.
+//
+// Taken means that the batch was accepted. Epoch and First then give the epoch and sequence number of its first record.
+//
+// Recognised means that the batch is a duplicate of one that was accepted before.
+//
+// Early means that earlier batches of the process are missing. First is then the batch number that the site expects
+// next.
 type Answer struct {
 	Verdict Verdict
 	Epoch   uint32
@@ -182,8 +190,9 @@ func (a Answer) encode() []byte {
 	return binary.BigEndian.AppendUint64(b, a.First)
 }
 
-// markRetention is how long the Mark (the last accepted batch number) of an inactive process is kept. It exceeds the
-// age up to which a spooled batch may still be proposed, so that a duplicate is still recognized.
+// markRetention is how long the Mark of an inactive process is kept. A Mark is the number of the last batch that was
+// accepted from a process, and it is how duplicates are recognized. The retention therefore exceeds the age up to which
+// a spooled batch may still be proposed.
 const markRetention = 13 * 30 * 24 * time.Hour
 
 // applyAppend appends one of this site's own batches, provided that its number is the next one expected from its
@@ -205,6 +214,8 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	if v := s.get(bucketLastBatches, markKey); v != nil {
 		mark = Mark(binary.BigEndian.Uint64(v))
 	}
+	// Take compares the batch number with the mark. The switch handles every batch that adds no records. An accepted
+	// batch with records is appended after it.
 	newMark, verdict := mark.Take(batch.Number)
 	switch {
 	// The batch arrived before an earlier one of its process.
@@ -268,9 +279,11 @@ func (s store) appendOwn(own ownSite, class wire.Class, e *Entry, at int64) erro
 	if err != nil {
 		return err
 	}
-	// Lane is the ID of the stream, and Before is the head that precedes e. Ends lists the unbroken ranges of the
-	// stream that this site holds. e starts the stream if there is no range yet, and otherwise continues the first
-	// range.
+	// Fill in the ID of the stream (Lane), the time of arrival (Ingest), the first sequence number, and the head that
+	// precedes e (Before).
+	//
+	// stream.Ends lists the unbroken ranges of the stream that this site holds. If there is no range yet, e starts the
+	// stream. Otherwise e continues the first range, whose final head is After.
 	e.Lane = stream.Lane
 	e.Ingest = at
 	e.First = 1
@@ -290,7 +303,7 @@ func (s store) appendOwn(own ownSite, class wire.Class, e *Entry, at int64) erro
 }
 
 // putMark stores a process's mark. For a new process it also deletes marks that have been inactive for longer than
-// markRetention. Process IDs begin with the start time, so the oldest come first.
+// markRetention. Process IDs begin with the start time, so the search meets the oldest marks first.
 func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 	at := c.At.UnixNano()
 	// This is the first batch of the process in this class. Delete up to four expired marks of the class.
@@ -322,8 +335,8 @@ func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 // appendToStream adds e to the journal if the stream accepts it, and reports whether it did. It updates stream in
 // memory; the caller must store it.
 //
-// seen is the hash of the stream's ranges as the sender last saw them. An entry that continues no range is accepted
-// only if that hash is current.
+// senderRangesHash is the hash of the stream's ranges as the sender last saw them. An entry that continues no range is
+// accepted only if that hash is current, which shows that the sender knew the entry to be missing here.
 func (s store) appendToStream(stream *StreamState, e *Entry, senderRangesHash Hash, at int64) (bool, error) {
 	if e.First > math.MaxInt64 {
 		return false, nil
@@ -345,8 +358,8 @@ func (s store) appendToStream(stream *StreamState, e *Entry, senderRangesHash Ha
 	return true, nil
 }
 
-// NewEpochBody returns the body of a KindNewEpoch command. The command makes the site begin a new epoch, unless its
-// current epoch is already later than leaving. The command's result is the current epoch.
+// NewEpochBody returns the body of a KindNewEpoch command. leaving is the epoch that the site wants to end. The command
+// begins a new epoch, unless the site has already moved past that one. The command's result is the current epoch.
 func NewEpochBody(origin identity.Site, leaving uint32) []byte {
 	return appendStream(nil, Stream{Origin: origin, Epoch: leaving})
 }
@@ -376,8 +389,8 @@ func (s store) applyNewEpoch(c *ledger.Command) ([]byte, error) {
 }
 
 // AboveBody returns the body of a KindAbove command, which records how much the parent holds. The parent holds all
-// records of the class whose journal position is less than before. It also holds the ranges that streams lists for each
-// stream.
+// records of the class whose position in this site's journal is below the parameter before. In addition, streams gives
+// the ranges of each stream that the parent holds.
 func AboveBody(class wire.Class, before uint64, streams map[Stream]Ends) []byte {
 	b := binary.BigEndian.AppendUint64([]byte{byte(class)}, before)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(streams)))
@@ -401,6 +414,8 @@ func (s store) applyParentProgress(body []byte) error {
 	}
 	class.Above = min(r.u64("position"), class.Next)
 	var updated []*StreamState
+	// The body continues with a count of streams, and the ID and delivered ranges of each. Streams of which this site
+	// holds nothing are ignored.
 	for n := int(r.u16("lanes")); n > 0 && r.err == nil; n-- {
 		streamID := readStream(&r, class.Class)
 		delivered := readBranches(&r)

@@ -8,9 +8,9 @@ import (
 
 // Archive reads entries that have been moved from the replicated state to segment files.
 type Archive interface {
-	// Around returns, in order, the entry at position and the entries that are stored together with it in the segment.
-	// run must be a dropped run: a range of entries that has been archived as one segment file and removed from the
-	// replicated state. If the entries cannot be read, the error is an *UnreadableError that gives their range.
+	// Around returns the entry at position, together with the entries that its segment file stores next to it, in
+	// order. run is a range of entries. It must have been archived as one segment file and removed from the replicated
+	// state. If the entries cannot be read, the error is an *UnreadableError that gives their range.
 	Around(ctx context.Context, run *Run, position uint64) ([]*Entry, error)
 	// Holds reports whether a segment contains a batch of the stream that ends at seq with the given head. A head is
 	// the hash of the stream's chain up to that sequence number.
@@ -32,7 +32,8 @@ func (u *UnreadableError) Error() string {
 // Unwrap returns the cause.
 func (u *UnreadableError) Unwrap() error { return u.Err }
 
-// Records decrypts a batch and decodes its records. Errors name the entry's stream, e.Lane.
+// Records decrypts a batch with s and decodes its records. An entry holds its records either compressed and encrypted,
+// or as they are in e.plain. e.Lane is the entry's stream, and e.First is the sequence number of its first record.
 func (c *Codec) Records(e *Entry, s Sealer) ([]Record, error) {
 	var list []Record
 	var err error
@@ -83,6 +84,7 @@ func (c *Codec) Body(e *Entry, s Sealer) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The header has 9 bytes: the kind and the time received.
 	return append(e.appendBodyHeader(make([]byte, 0, 9+len(plain))), plain...), nil
 }
 
@@ -103,6 +105,10 @@ func (e *Entry) PackedBody(s Sealer) (header, packed []byte, err error) {
 
 // Restore rebuilds an entry from its body in a segment. It recomputes the entry's Outline, which is the metadata that
 // is derived from the records, such as their root hash and time range.
+//
+// The other arguments are the fields that the segment stores itself. position is the index of the entry's first record
+// among all records of its class at this site, and first is that record's sequence number in the stream. before is the
+// chain's head before the entry. ingest is the time at which the site of origin accepted the entry.
 func (c *Codec) Restore(stream Stream, position, first uint64, before Hash, ingest int64, body []byte) (*Entry, error) {
 	r := reader{b: body}
 	kind := r.u8("kind")

@@ -33,7 +33,8 @@ type Batch struct {
 // The creator and every receiver compute it from the records.
 //
 // Root is the root hash of the records, which represents them in the hash chain. A record ID consists of the ID of the
-// creating process and a counter, so Process, Low and High describe the range of the batch's IDs.
+// creating process (one run of the program) and a counter. Process, Low and High thus describe the range of the batch's
+// IDs.
 type Outline struct {
 	Root     Hash
 	Records  int
@@ -103,6 +104,7 @@ func (c *Codec) Form(records []Record) (*Batch, error) {
 	addSalts(records)
 	s := getScratch()
 	defer s.release()
+	// s is a set of reusable buffers, so the compressed result is cloned below.
 	s.plain = appendRecords(slices.Grow(s.plain[:0], size), records)
 	s.packed = c.enc.EncodeAll(s.plain, s.packed[:0])
 	b := &Batch{Outline: s.outline(records), Packed: bytes.Clone(s.packed)}

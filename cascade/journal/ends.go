@@ -9,12 +9,15 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// BranchesMax is the maximum number of branches (see Ends) of one stream that a site holds. A child site does not open
-// the last branch with its newest records, so that one branch remains available for sending older records.
+// BranchesMax is the maximum number of branches (see Ends) of one stream that a site holds. A stream is a sequence of
+// records from one site, linked by a hash chain.
+//
+// A child site may send its newest records ahead of older ones, which opens a new branch at its parent. It does so only
+// if the parent then still has a free branch for the older records.
 const BranchesMax = wire.BranchesMax
 
-// Link is an unbroken range of a stream's hash chain: a batch, a gap, or a whole branch. Each of its two ends is a
-// sequence number with the matching head (the chain's hash at that point).
+// Link is an unbroken range of a stream's hash chain: a batch of records, a gap (a placeholder for discarded records),
+// or a whole branch. Each of its two ends is a sequence number with the matching head (the chain's hash at that point).
 type Link struct {
 	First  uint64 // sequence of the first record
 	Before Hash   // the head before it
@@ -32,6 +35,7 @@ type Ends []Link
 // Hash returns a digest of the ends, which through their heads covers all records in the branches.
 func (e Ends) Hash() Hash {
 	b := make([]byte, 0, 1+len(e)*80)
+	// The leading tag distinguishes this hash from the journal's other hashes.
 	b = append(b, hashEnds)
 	for _, branch := range e {
 		b = binary.BigEndian.AppendUint64(b, branch.First)
@@ -81,14 +85,15 @@ func (e Ends) Take(l Link, expectedEndsHash Hash) (Ends, bool) {
 	return e, false
 }
 
-// With returns e with l merged in. All ranges must come from one site's own chains. A sender uses it to track the
-// delivered ranges.
+// With returns e with l merged in. A sender uses it to track the ranges that it has delivered. It performs none of the
+// checks of Take, so l and the branches must all come from the sender's own chains.
 func (e Ends) With(l Link) Ends {
 	out := make(Ends, 0, len(e)+1)
 	for _, branch := range e {
 		switch {
 		case branch.First <= l.First && l.Last <= branch.Last:
 			return e
+		// In this case and the next, the branch adjoins l, so l grows to include it.
 		case branch.Last+1 == l.First && branch.After == l.Before:
 			l.First, l.Before = branch.First, branch.Before
 		case l.Last+1 == branch.First && l.After == branch.Before:
@@ -155,8 +160,10 @@ const (
 )
 
 // DeliveryStateOf returns the delivery state of l, given this site's branches (mine) and those that the parent reported
-// (theirs). has reports whether this site holds the given head at the given sequence number. Sequence numbers alone
-// prove nothing: the parent holds l only if one of its branches ends at a head of the local branch that contains l.
+// (theirs). has reports whether this site holds the given head at the given sequence number.
+//
+// Sequence numbers alone prove nothing, because the parent may hold different records under the same numbers. The state
+// is therefore Uncertain if a branch of the parent overlaps l but cannot be shown to contain it.
 func DeliveryStateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) bool) DeliveryState {
 	state := Missing
 	for _, their := range theirs {
@@ -173,7 +180,8 @@ func DeliveryStateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) 
 	return state
 }
 
-// isSameBranch reports whether exactly one local branch spans l, and that branch reaches seq.
+// isSameBranch reports whether the sequence numbers from l.First to seq all lie in one local branch, and no other local
+// branch overlaps them.
 func isSameBranch(mine Ends, l Link, seq uint64) bool {
 	overlapping := 0
 	for _, branch := range mine {

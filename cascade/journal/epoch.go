@@ -11,14 +11,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// An epoch is one run of sequence numbers of an origin, the site that produces the records. A parent recognizes a
-// child's epoch by signing a grant. The epoch ID is a hash that distinguishes two epochs with the same number; error
-// messages call an epoch a "life".
+// The origin of a record is the site that produced it. An epoch is one unbroken period of an origin's history; a
+// restore begins a new one. A parent recognizes a child's epoch by signing a statement called a grant. The epoch ID is
+// a hash that distinguishes two epochs with the same number. Error messages call an epoch a "life".
 //
 // These limits bound the stored state, however many epochs and sites a malicious child invents.
 const (
 	EpochsMax     = 256 // epochs per origin
-	maxEpochBurst = 8   // epochs that one origin may register in a window of the same number of minutes
+	maxEpochBurst = 8   // is both a count and a number of minutes: an origin may register 8 epochs in 8 minutes
 	// origins to which one site may grant epochs; enforced only by the sites above the granting site
 	OriginsMax = 256
 )
@@ -52,9 +52,11 @@ func (s store) eachEpoch(
 	})
 }
 
-// checkEpoch checks a range of a stream that begins at sequence number first. before is the hash of the stream's chain
-// just before the range. known reports whether the stream's epoch is registered. validStart is false only if first is 1
-// or less and before is not the genesis hash of the epoch.
+// checkEpoch checks a range of a stream that begins at sequence number first. hashBefore is the hash of the stream's
+// chain just before the range. known reports whether the stream's epoch is registered.
+//
+// validStart reports whether the range begins correctly. A range at the start of the stream must follow the genesis
+// (initial) hash of the epoch. For any later range, validStart is true.
 func (s store) checkEpoch(stream Stream, first uint64, hashBefore Hash) (known, validStart bool, err error) {
 	validStart = first > 1
 	err = s.eachEpoch(stream.Origin, func(epoch uint32, epochID Hash, _ int64, _ []byte) bool {
@@ -78,9 +80,11 @@ func (s store) putEpoch(grant *Signed, at int64) error {
 		append(binary.BigEndian.AppendUint64(nil, uint64(at)), row...))
 }
 
-// checkEpochBudget refuses a new epoch if its origin has too many, or has registered too many recently; the caller may
-// retry later. For the first epoch of an origin, it also limits the number of children of the granting site. That limit
-// does not apply if enrolled is set, because a child that is enrolled at this site was invited by an operator.
+// checkEpochBudget refuses a new epoch if its origin has too many epochs, or has registered too many recently. In the
+// latter case the caller may retry later.
+//
+// For the first epoch of an origin, it also limits the number of children of the granting site. enrolled means that the
+// origin is enrolled at this site. An operator has invited such a child, so the limit on children does not apply to it.
 func (s store) checkEpochBudget(grant *Signed, registeredNow int64, enrolled bool) error {
 	count, recent := 0, 0
 	err := s.eachEpoch(grant.Origin, func(_ uint32, _ Hash, registeredAt int64, _ []byte) bool {
@@ -126,8 +130,9 @@ func (s store) checkChildBudget(parent identity.Site) error {
 	return err
 }
 
-// beginEpoch starts a new epoch of this site, with a number that it has never used and an epoch ID derived from the
-// command's ID and time.
+// beginEpoch starts a new epoch of this site. site holds this site's code and current epoch, and is returned with the
+// new epoch. That epoch has a number that the site has never used, and an epoch ID derived from the ID and time of the
+// ledger command.
 func (s store) beginEpoch(site ownSite, at time.Time, commandID [16]byte) (ownSite, error) {
 	// The epoch number is the Unix time in seconds, clamped to 32 bits, or the previous number plus one if that is
 	// higher.

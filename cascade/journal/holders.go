@@ -30,6 +30,7 @@ func HeldBody(node string, has bool, runs ...RunRef) []byte {
 // trimmed segment is a copy with some records removed (see TrimBody), and is later to replace the original.
 func HeldNextBody(node string, r RunRef) []byte { return heldBody(node, nextSegmentHeld, []RunRef{r}) }
 
+// heldBody encodes a KindHeld command: the node, the segment state, and the list of runs.
 func heldBody(node string, status byte, runs []RunRef) []byte {
 	b := append(appendStr8(nil, node), status)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(runs)))
@@ -114,6 +115,7 @@ func (s store) applyTrim(kind uint16, run *Run, r *reader) error {
 		run.Next = File{Segment: segment, Size: r.u64("size")}
 		return r.end()
 	default:
+		// The command is KindTrimmed.
 		voters, trimmed := int(r.u8("voters")), readStretches(r, run.Class)
 		if err := r.end(); err != nil {
 			return err
@@ -136,9 +138,11 @@ func (s store) applyTrim(kind uint16, run *Run, r *reader) error {
 	}
 }
 
-// countDiscarded counts the trimmed records that the parent site does not hold, and adds them to their stream's Shed
-// counter. In a stretch, Lane identifies the stream and Link is the range of records. A stream's Above lists the ranges
-// that the parent holds.
+// countDiscarded counts the trimmed records that the parent site has not received, and which are therefore lost. It
+// adds them to their stream's Shed counter. A stream is the hash chain of one class of records from one site.
+//
+// A stretch is an unbroken range of one stream: Lane identifies the stream, and Link is the range. A stream's Above
+// lists the ranges that the parent has.
 func (s store) countDiscarded(trimmed []Stretch) error {
 	for _, stretch := range trimmed {
 		stream, err := s.streamState(stretch.Lane)

@@ -55,7 +55,8 @@ func (p *Part) digest() Hash {
 	return gmcrypto.SM3(p.salt, p.Data)
 }
 
-// Record is one event, as its origin recorded it.
+// Record is one event, as its origin recorded it. The origin is the site at which the event happened. It links its
+// records into a hash chain, against which other sites verify them.
 type Record struct {
 	ID    ID
 	At    int64  // event time, ns since 1970 UTC, by the origin's clock

@@ -9,9 +9,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Lane identifies a stream: the hash chain of the records of one class that one site, the origin, produced in one
-// epoch. An epoch is a span of time in which the origin's chain continues without starting over. The head of a chain is
-// its hash at a given point.
+// Lane identifies a stream. A stream is a hash chain of the records of one class (a priority category) that one site,
+// the origin, produced in one epoch. An epoch is a span of time in which the origin's chain continues without starting
+// over. The head of a chain is its hash at a given point.
 type Lane struct {
 	Origin identity.Site
 	Epoch  uint32 // the second in which the epoch began, by the origin's clock
@@ -25,7 +25,8 @@ type Stream = Lane
 // String formats the stream as origin/epoch/class, for logs and errors.
 func (l Lane) String() string { return fmt.Sprintf("%s/%d/%s", l.Origin, l.Epoch, l.Class.Word()) }
 
-// Entry is a batch of records, or a gap, as it is stored in a site's journal.
+// Entry is a batch of records, or a gap, as it is stored in a site's journal. Its encoded form in the database is
+// called a row.
 type Entry struct {
 	Lane            // the stream
 	Position uint64 // index of its first record among all records of the class, in the order this site accepted them
@@ -36,7 +37,7 @@ type Entry struct {
 	Outline         // the batch's unencrypted metadata; for a gap, only Records is set
 	Gap      *Gap   // nil for a batch
 	sealed   []byte
-	plain    []byte // unencrypted records, set instead of sealed (see rowPlain, and archive segments)
+	plain    []byte // unencrypted records, set instead of sealed for a rowPlain row or an entry read from an archive segment
 }
 
 // Gap is a placeholder for discarded records. It keeps the chain unbroken, and lets reconciliation show which site
@@ -95,9 +96,10 @@ func (e *Entry) Packed(s Sealer) ([]byte, error) {
 }
 
 const (
+	// The first byte of a row is its kind.
 	rowBatch = 1
 	rowGap   = 2
-	rowPlain = 3 // an unencrypted batch: the ledger created it and has no key; secrets in it are already encrypted
+	rowPlain = 3 // an unencrypted batch that the ledger created without access to a key; its secrets are already encrypted
 
 	reasonBytesMax  = 200
 	sealOverheadMax = 512 // bytes that encryption may add
@@ -113,7 +115,8 @@ func appendOutline(b []byte, o *Outline) []byte {
 	b = binary.BigEndian.AppendUint64(b, uint64(o.To))
 	b = append(b, o.Level)
 	b = append(b, o.Process[:]...)
-	// Low and High have 48 bits each, and are packed into 12 bytes.
+	// Low and High are the lowest and highest counter among the record IDs. They have 48 bits each, and are packed into
+	// 12 bytes: first Low with the top 16 bits of High, and then the other 32 bits of High.
 	b = binary.BigEndian.AppendUint64(b, o.Low<<16|o.High>>32)
 	return binary.BigEndian.AppendUint32(b, uint32(o.High))
 }

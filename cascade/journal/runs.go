@@ -12,18 +12,24 @@ import (
 // Limits at which a run, a range of journal entries that is archived as one file, is closed. They depend only on
 // replicated state, so a run closes at the same entry on every node.
 const (
-	// a gap (a range of lost records) counts as one record; otherwise every large gap would close a run
+	// RunRecordsMax limits a run's Weight. A gap, which is a range of lost records, counts as one record there.
+	// Otherwise every large gap would close a run.
 	RunRecordsMax = 131_072
 	RunBytesMax   = 16 << 20
 	RunTimeMax    = 30 * 24 * time.Hour
-	openBytesMax  = 96 << 20 // all open runs together; the largest closes first
+	openBytesMax  = 96 << 20 // limits all open runs together; if it is exceeded, the largest run is closed
 	holdersMax    = 16
 )
 
-// Run describes a contiguous range of the journal of one record class. It is open while entries are added, and is
-// archived as one segment file after it closes. An entry is a batch of records, or a gap that stands for lost records.
+// Run describes a contiguous range of the journal of one record class. The journal is a sequence of entries. An entry
+// is a batch of records, or a gap that stands for lost records. A record's position is its index among all records of
+// the class.
 //
-// A segment can later be trimmed: it is rewritten with gaps in place of the records that one site delivered.
+// A run is open while entries are added, and its entries are then in the replicated state. After it closes, it is
+// archived as one file, called a segment.
+//
+// A segment can later be trimmed: it is rewritten with gaps in place of the records that one site delivered. Next, Past
+// and Given track this.
 type Run struct {
 	Class   wire.Class
 	Number  uint64
@@ -36,15 +42,15 @@ type Run struct {
 	Closed  bool
 	Dropped bool // its entries were removed from the state and exist only in the segment
 	Expired bool // the segment may be deleted too
-	Held    bool // an operator has placed a hold, so the run may neither expire nor be discarded; unrelated to Holders
+	Held    bool // an operator has ordered the run to be retained, so it may neither expire nor be discarded
 	// Sealed is set once the run has been written to a segment file.
 	Sealed  bool
 	Segment Hash     // digest of the segment's file
 	Size    uint64   // of the segment's file
-	Holders []string // nodes that have the segment on their disk
-	Next    File     // a trimmed segment that replaces Segment once a majority of nodes have it
-	Past    Hash     // the segment that trimming has replaced, which is to be removed
-	Given   uint64   // number of records that trimming has given up and replaced with gaps
+	Holders []string // nodes that store a copy of the segment, at most holdersMax
+	Next    File     // the trimmed segment that replaces Segment once a majority of nodes have it
+	Past    Hash     // digest of the untrimmed segment that Segment has replaced; its file is to be removed
+	Given   uint64   // number of records that trimming has replaced with gaps
 }
 
 // File describes a segment file and the nodes that hold it.
@@ -157,9 +163,11 @@ func (s store) run(class wire.Class, number uint64) (*Run, error) {
 	return readRun(key, v)
 }
 
-// Key prefixes in a run's bucket. Entries are keyed by position. Chain heads are keyed by stream and last sequence
-// number. A stream is the hash chain of one site's records of one class, and a head is the chain's hash up to some
-// record.
+// Key prefixes in a run's bucket, which holds the run's entries and an index of chain heads. Entries are keyed by
+// position.
+//
+// A stream is one site's records of one class, which are linked in a hash chain. A head is the chain's hash up to some
+// record. Heads are keyed by the stream and that record's sequence number.
 const (
 	prefixEntry = 'n'
 	prefixHead  = 'x'
@@ -173,14 +181,18 @@ func headKey(stream Stream, last uint64) []byte {
 	return binary.BigEndian.AppendUint64(appendStream([]byte{prefixHead}, stream), last)
 }
 
-// addEntry appends an entry to its class's journal and sets its position. The caller must update the stream's state.
+// addEntry appends an entry to its class's journal and sets its position. at is the time at which the entry is
+// accepted. addEntry starts a new run if the entry does not fit in the open one. The caller must update the stream's
+// state.
 func (s store) addEntry(e *Entry, at int64) error {
 	classState, err := s.class(e.Class)
 	if err != nil {
 		return err
 	}
+	// classState.Next is the position of the next record, and classState.Run is the number of the open run.
 	e.Position = classState.Next
 	e.Received = at
+	// row is the entry's stored form. Its bulk is e.sealed, the encrypted records.
 	const rowHeaderEstimate = 200
 	row := e.appendRow(make([]byte, 0, rowHeaderEstimate+len(e.sealed)))
 	run, err := s.run(e.Class, classState.Run)
@@ -213,8 +225,8 @@ func (s store) addEntry(e *Entry, at int64) error {
 	// Positions only increase, so pages fill from the left and need little free space.
 	b.FillPercent = 0.9
 	headAfter := e.After()
-	// The index maps the entry's stream (e.Lane), last sequence number and position to the chain's head after the
-	// entry.
+	// Index the chain's head after this entry. The key consists of the entry's stream (e.Lane), the sequence number of
+	// its last record, and its position.
 	indexKey := binary.BigEndian.AppendUint64(headKey(e.Lane, e.First+uint64(e.Records)-1), e.Position)
 	if err := errors.Join(b.Put(entryKey(e.Position), row), b.Put(indexKey, headAfter[:])); err != nil {
 		return fmt.Errorf("writing position %d of %s: %w", e.Position, e.Class.Word(), err)

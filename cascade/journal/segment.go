@@ -12,11 +12,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Lifecycle of a run (a range of the journal that is archived as one segment file). The leader proposes each step after
-// the files that it needs are durable.
+// A run is a range of the journal that is archived as one segment file. It passes through the following steps. The
+// leader proposes each step after the files that it needs are durable.
 //
-//	open ──close──▶ closed ──sealed──▶ has a segment ──held by a majority──▶ ──drop──▶ only the segment ──expire──▶ only this row
-//	                                                                            shed: gaps replace undelivered records
+// First, the run is closed, and accepts no more entries. It is then sealed (KindSealed), which means written to a
+// segment. Once a majority of the nodes hold the segment, KindDrop removes the run's entries from the replicated state.
+// Finally, KindExpire ends the retention of the segment, and only the run's metadata remains.
+//
+// A run can also be shed (KindShed), which means discarded early. Records that were not yet delivered to the parent
+// site are then replaced by gaps. A gap is a placeholder that keeps the hash chain of the records unbroken.
 //
 // The records that one site delivered can be removed from a run that it shares with others. KindTrim announces a
 // segment with gaps in their place. Once a majority holds that segment, KindTrimmed makes it the run's segment.
@@ -41,7 +45,8 @@ func appendRunRef(b []byte, r RunRef) []byte {
 func CloseBody(r RunRef) []byte { return appendRunRef(nil, r) }
 
 // SealedBody returns the body of a KindSealed command, which records that a closed run has been written to the segment
-// with that digest. A later command can replace the segment only while fewer than a majority of voters hold it.
+// with that digest. voters is the number of the site's voting nodes. A later command can replace the segment only while
+// no majority of the voters holds it.
 func SealedBody(r RunRef, segment Hash, size uint64, voters int) []byte {
 	b := append(appendRunRef(nil, r), segment[:]...)
 	return append(binary.BigEndian.AppendUint64(b, size), byte(voters))
@@ -196,7 +201,7 @@ func (s store) checkCanExpire(run *Run, at int64, top bool) error {
 		return fmt.Errorf(
 			"its newest record is %d days old; T/DSAG 003-2025 §6.2 c wants history and logs kept for 6 months",
 			(at-run.Newest)/int64(24*time.Hour))
-	// The parent holds all records before position class.Above.
+	// class.Above is the position before which the parent (the site above) has all records.
 	case !top && class.Above < run.End():
 		return errors.New("the parent does not have all of it yet")
 	}
@@ -218,7 +223,7 @@ func (s store) shed(run *Run, at int64, r *reader) error {
 		if err != nil {
 			return err
 		}
-		// Above lists the ranges that the parent holds, and Shed counts discarded records.
+		// stream.Above lists the ranges that the parent has. stream.Shed counts the discarded records.
 		for _, missing := range subtractRanges(stretch.Link, stream.Above) {
 			if err := s.addGaps(stretch.Lane, missing, gap, at); err != nil {
 				return err
@@ -254,8 +259,9 @@ func (s store) addGaps(stream Stream, missing Link, gap Gap, at int64) error {
 	return nil
 }
 
-// subtractRanges returns the parts of l that lie outside the covered ranges. The result takes its hashes from the ends
-// of those ranges, so they must belong to the same hash chain as l. That was verified when the ranges were recorded.
+// subtractRanges returns the parts of remaining that lie outside the covered ranges. The result takes its hashes from
+// the ends of those ranges, so they must belong to the same hash chain as remaining. That was verified when the ranges
+// were recorded.
 func subtractRanges(remaining Link, covered Ends) (uncovered []Link) {
 	covered = slices.Clone(covered)
 	slices.SortFunc(covered, func(a, b Link) int { return cmp.Compare(a.First, b.First) })

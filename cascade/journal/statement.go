@@ -16,7 +16,8 @@ import (
 
 // These are the kinds of statements. The numbers are stored on disk and must not change.
 //
-// A stream is the hash chain of the records that one site (the origin) has produced in one class and one epoch. An
+// A stream is the hash chain of the records that one site (the origin) has produced in one class and one epoch. The
+// type Lane, and its alias Stream, identify a stream. A class is a kind of record, such as alerts or incidents. An
 // epoch is a period of a site's history; a restore begins a new one. A head is the hash of a chain up to a sequence
 // number.
 const (
@@ -25,8 +26,8 @@ const (
 	StatementReceipt byte = 3 // a receipt: the parent holds the stream up to this sequence number, with this head
 )
 
-// signatureLabels gives each kind of statement its own signature domain, so that a signature of one kind is not valid for
-// another.
+// signatureLabels gives each kind of statement its own signature domain, so that a signature of one kind is not valid
+// for another.
 var signatureLabels = map[byte]gmcrypto.Label{
 	StatementGrant:   "fengsui grant v1",
 	StatementHead:    "fengsui head v1",
@@ -104,8 +105,8 @@ func (s Statement) Sign(by Signer) (*Signed, error) {
 // Verify checks that the site named in the statement has signed it. The certificate must lead to a trusted root, and
 // have been valid at the statement's time.
 //
-// For a grant or a receipt, Verify accepts any site of a higher tier than the origin as the signer. Only the topology
-// shows whether that site really was the origin's parent.
+// For a grant or a receipt, Verify accepts as the signer any site whose tier, its level in the hierarchy of sites, is
+// above the origin's. Only the topology shows whether that site really was the origin's parent.
 func (s *Signed) Verify(trust Verifier) error {
 	chain := make([]*identity.Certificate, 0, len(s.Chain))
 	for i, der := range s.Chain {
@@ -190,8 +191,8 @@ func DecodeSigned(b []byte) (*Signed, error) {
 // maxStatementsPerStream is the number of most recent statements of each kind that are kept for a stream.
 const maxStatementsPerStream = 16
 
-// applyAttest stores signed statements, which the proposer has already verified. Each certificate chain is stored only
-// once.
+// applyAttest applies a KindAttest command, whose body is built by AttestBody. It stores the signed statements, which
+// the node that proposed the command has already verified. Each certificate chain is stored only once.
 //
 // enrolled means that the grants are for children that an operator has invited to this site. Such grants are exempt
 // from OriginsMax, the limit on the number of children to which one site may grant epochs.

@@ -11,12 +11,18 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Buckets of the journal's table. Each comment gives key → value; DESIGN.md has the byte layouts. They use these terms:
+// These are the buckets of the journal's table. Each comment gives key → value; DESIGN.md has the byte layouts. The
+// comments in this file use these terms:
 //
-// A class is a category of records, such as alerts. The origin is the site that produced a record. An epoch is one span
-// of the origin's numbering of records, identified by its start time and a random ID. A stream is the hash chain of one
-// origin's records of one class in one epoch. A head is the hash of a stream up to some sequence number, and a branch
-// is an unbroken range of a stream. A run is a range of a class's journal that is archived as one file.
+// A class is a category of records, such as alerts. A site keeps one journal for each class, and a position is a
+// record's number in that journal. A run is a range of positions that is archived as one file.
+//
+// The origin is the site that produced a record. An epoch is a period in which the origin numbers its records without
+// starting over. It is identified by its start time and a random ID.
+//
+// A stream is the hash chain of one origin's records of one class in one epoch. A head is the hash of a stream up to
+// some sequence number. A branch is an unbroken range of a stream, and has the type Link. The type Ends is a list of
+// branches.
 var (
 	bucketStreams     = []byte("lanes")   // class, origin, epoch → branches and counts
 	bucketEpochs      = []byte("lives")   // origin, epoch, epoch ID → the parent's signed grant of the epoch
@@ -24,12 +30,13 @@ var (
 	bucketClasses     = []byte("classes") // class → ClassState
 	bucketRuns        = []byte("runs")    // class, run → the run's metadata, kept after its records are deleted
 	bucketData        = []byte("data")    // class, run                  → a bucket with the entries of the run
-	bucketStatements  = []byte("vouched") // kind, stream, sequence → signed statements
+	bucketStatements  = []byte("vouched") // kind of statement, stream, sequence → signed statements about the stream
 	bucketChains      = []byte("chains")  // SM3 → certificate chain of a signer
 	keyOwnSite        = []byte("own")     // this site's code, epoch and epoch ID
 )
 
-// store wraps the table's bucket with accessors for its contents.
+// store wraps the table's bucket with accessors for its contents. In a read transaction the bucket may be nil, which
+// reads as an empty table.
 type store struct{ *bbolt.Bucket }
 
 // subBucket returns the named bucket. A missing bucket is created in a write transaction, and is nil in a read
@@ -91,6 +98,7 @@ type ownSite struct {
 	epochID Hash
 }
 
+// ownSite returns this site's code and epoch, or the zero value if none is stored yet.
 func (s store) ownSite() (o ownSite, err error) {
 	if s.Bucket == nil {
 		return o, nil
@@ -115,7 +123,7 @@ func (s store) putOwnSite(o ownSite) error {
 	return nil
 }
 
-// LaneState is a site's state for one stream. Lane is the older name for a stream.
+// LaneState is a site's state for one stream. The embedded Lane identifies the stream.
 type LaneState struct {
 	Lane         // the stream
 	Ends  Ends   // the branches of the stream that this site holds
@@ -128,13 +136,14 @@ type LaneState struct {
 	Excused  bool   // an operator resumed the stream despite the dispute
 }
 
-// StreamState is the usual name of LaneState. The type keeps its older name, because exported structs embed it.
+// StreamState is the preferred name of LaneState. The type itself cannot be renamed, because exported structs embed it.
 type StreamState = LaneState
 
 // Produced returns the number of records that the stream is known to have. Records of overlapping branches all count.
 func (s *LaneState) Produced() uint64 { return s.Ends.Records() }
 
-// Delivered returns the number of records that the parent holds. It may be too low, but never too high.
+// Delivered returns the number of records that the parent holds, not counting the shed ones. It may be too low, but
+// never too high.
 func (s *LaneState) Delivered() uint64 {
 	n := min(s.Above.Records(), s.Produced())
 	return n - min(n, s.Shed)
@@ -145,8 +154,8 @@ func (s *LaneState) Pending() uint64 { return s.Produced() - s.Delivered() - s.S
 
 func streamKey(stream Stream) []byte { return appendStream([]byte{byte(stream.Class)}, stream) }
 
-// appendBranches encodes a list of branches: their count, and then each one's first sequence number, the head before it,
-// its last sequence number and the head after it.
+// appendBranches encodes a list of branches: their count, and then each one's first sequence number, the head before
+// it, its last sequence number and the head after it.
 func appendBranches(b []byte, branches Ends) []byte {
 	b = append(b, byte(len(branches)))
 	for _, branch := range branches {
@@ -158,7 +167,8 @@ func appendBranches(b []byte, branches Ends) []byte {
 	return b
 }
 
-// readBranches decodes the output of appendBranches. The strings passed to a reader name the fields in error messages.
+// readBranches decodes the output of appendBranches. The strings passed to a reader only name the fields in error
+// messages. There, "strands" means branches, "life" the epoch ID, and "lane" a stream.
 func readBranches(r *reader) (e Ends) {
 	for n := int(r.u8("strands")); n > 0 && r.err == nil; n-- {
 		e = append(e, Link{
@@ -171,6 +181,7 @@ func readBranches(r *reader) (e Ends) {
 	return e
 }
 
+// streamState returns the stored state of a stream, or an empty state for an unknown stream.
 func (s store) streamState(stream Stream) (*StreamState, error) {
 	state := &StreamState{Lane: stream}
 	v := s.get(bucketStreams, streamKey(stream))

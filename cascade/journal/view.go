@@ -16,18 +16,24 @@ import (
 // The functions below read the journal table's bucket within one transaction. The bucket may be nil while the table is
 // empty. Their results are copies, which remain valid after the transaction.
 //
-// Each class of records has its own journal, in which a position numbers the records from 1. An entry is one batch of
-// records. A stream is the hash chain of the records of one class that one origin (the producing site) wrote in one
-// epoch. A site begins a new epoch after a recovery, for example. "The state" is the site's replicated database, which
-// holds entries until they are archived.
+// Each class (type) of records has its own journal, in which a position numbers the records from 1. An entry is one
+// batch of records, or a gap that stands for lost records.
+//
+// A stream is the hash chain of the records of one class that one origin (the producing site) wrote in one epoch. A
+// site begins a new epoch after a recovery, for example. Sequence numbers count the records within a stream. A head is
+// the chain's hash after a given record, and a branch is an unbroken range of the chain.
+//
+// "The state" is the site's replicated database. It groups consecutive entries into runs. A run is open while entries
+// are added to it. After it closes, it is archived as one segment file, and its entries are dropped from the state.
 
 // Streams returns every stream of a class, or of all classes when class is 0, ordered by class, origin and epoch. In
-// each result, Lane identifies the stream, and Ends lists its branches (unbroken ranges) held here.
+// each result, Lane identifies the stream, and Ends lists the branches that this site holds.
 func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error) {
 	var prefix []byte
 	if class != 0 {
 		prefix = []byte{byte(class)}
 	}
+	// each continues as long as the callback returns true and no error.
 	err = store{b}.each(bucketStreams, prefix, func(k, v []byte) (bool, error) {
 		r := reader{b: k}
 		stream := &StreamState{Lane: readStream(&r, wire.Class(r.u8("class")))}
@@ -45,8 +51,9 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error)
 		// stream.Above lists the ranges of sequence numbers that the parent holds. Where two branches overlap, it
 		// counts the shared numbers only once, so it understates what was delivered.
 		//
-		// c.Above is the position before which the parent holds everything of the class. If it has reached the end of
-		// the journal (c.Next), every branch has been delivered, and stream.Above is corrected accordingly.
+		// classState.Above is the position before which the parent holds everything of the class. If that position has
+		// reached the end of the journal (classState.Next), every branch has been delivered, and stream.Above is
+		// corrected accordingly.
 		classState, err := ClassOf(b, stream.Class)
 		if err == nil && classState.Above == classState.Next {
 			stream.Above = stream.Ends
@@ -73,8 +80,8 @@ func Classes(b *bbolt.Bucket) (list []wire.Class, err error) {
 	return list, err
 }
 
-// Runs returns the runs of a class from the given number on, oldest first. A run is a range of entries that is archived
-// as one segment file. The list includes expired runs, of which only the metadata is left.
+// Runs returns the runs of a class from the given run number on, oldest first. The list includes expired runs, of which
+// only the metadata is left.
 func Runs(b *bbolt.Bucket, class wire.Class, from uint64) (list []*Run, err error) {
 	if b == nil || b.Bucket(bucketRuns) == nil {
 		return nil, nil
@@ -114,7 +121,7 @@ type EpochInfo struct {
 	Origin identity.Site
 	Epoch  uint32
 	Life   Hash
-	Grant  *Signed // nil while no parent has granted it
+	Grant  *Signed // the parent's signed recognition of the epoch; nil while there is none
 }
 
 // Epochs returns the registered epochs of an origin, oldest first.
@@ -135,15 +142,17 @@ func Epochs(b *bbolt.Bucket, origin identity.Site) (list []EpochInfo, err error)
 	return list, err
 }
 
-// CheckGrant returns an error if the epoch cannot be granted at this time, so that callers need not propose a command
-// that would be refused. A grant is the parent's signed recognition of a child's epoch.
+// CheckGrant returns an error if storing the grant now would exceed the limits on epochs and origins. Callers use it to
+// avoid proposing a command that would be refused.
 func CheckGrant(b *bbolt.Bucket, grant *Signed, now time.Time) error {
 	const enrolled = false
 	return store{b}.checkEpochBudget(grant, now.UnixNano(), enrolled)
 }
 
-// CheckChildGrant is like CheckGrant for a child that is enrolled at this site. It also returns the kind of command to
-// propose, which is KindAttest whenever that suffices, because earlier releases do not know KindGrant.
+// CheckChildGrant is like CheckGrant for a child that is enrolled at this site. It also returns the kind of command
+// that stores the grant. KindAttest stores any signed statement. KindGrant stores a grant even beyond the limit on the
+// number of origins (OriginsMax). KindAttest is preferred whenever it suffices, because earlier releases do not know
+// KindGrant.
 func CheckChildGrant(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, err error) {
 	if CheckGrant(b, grant, now) == nil {
 		return KindAttest, nil
@@ -153,7 +162,7 @@ func CheckChildGrant(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16
 }
 
 // Statements returns the retained signed statements about a stream, oldest first. kind is StatementGrant, StatementHead
-// or StatementReceipt.
+// (a head that the origin has signed) or StatementReceipt (a confirmation of delivery from a site above).
 func Statements(b *bbolt.Bucket, kind byte, stream Stream) (list []*Signed, err error) {
 	s := store{b}
 	err = s.each(bucketStatements, statementKeyPrefix(kind, stream), func(_, v []byte) (bool, error) {
@@ -188,8 +197,8 @@ func (s store) findRun(class *ClassState, position uint64) (*Run, error) {
 type Page struct {
 	Entries []*Entry
 	Next    uint64 // position at which to continue
-	// Away is set if the next entries are archived. Read them from this run's segment, or skip the run if it has
-	// expired.
+	// Away is set if the page is empty because the next entries have been dropped from the state. It is the run that
+	// they belong to. Read them from that run's segment, or skip the run if it has expired.
 	Away *Run
 	End  bool // there are currently no more entries
 }
@@ -300,7 +309,8 @@ func Place(b *bbolt.Bucket, stream Stream, seq uint64, head Hash) (position uint
 	for ; len(k) > 0 && k[0] == byte(stream.Class); k, _ = runs.Prev() {
 		oldestInState = binary.BigEndian.Uint64(k[1:])
 		c := b.Bucket(bucketData).Bucket(k).Cursor()
-		// An index key ends with the entry's position, and its value is the head after the entry.
+		// Each run has an index of its entries by stream and last sequence number. An index key ends with the entry's
+		// position, and its value is the head after the entry.
 		for indexKey, headAfterEntry := c.Seek(key); bytes.HasPrefix(indexKey, key); indexKey, headAfterEntry = c.Next() {
 			if Hash(headAfterEntry) == head {
 				return binary.BigEndian.Uint64(indexKey[len(key):]), false, nil
@@ -311,8 +321,8 @@ func Place(b *bbolt.Bucket, stream Stream, seq uint64, head Hash) (position uint
 	if err != nil {
 		return 0, false, err
 	}
-	// Run numbers start at 1. Some runs are archived if the oldest one in the state is a later one, or if none is in
-	// the state although some have closed.
+	// Run numbers start at 1. If no run is in the state, the runs before the current one (classState.Run) are archived.
+	// Otherwise the runs before the oldest one in the state are archived.
 	noneInState := oldestInState == 0
 	if noneInState {
 		return 0, classState.Run > 1, nil
