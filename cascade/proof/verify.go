@@ -48,7 +48,7 @@ type StreamReport struct {
 	Whole        bool   // the file has the stream unbroken from its first record
 	Receipts     []Receipt
 	epochIDs     []journal.Hash
-	ends         []branchEnd
+	branchEnds   []branchEnd
 }
 
 // Receipt is a site's signed statement that it held a stream up to a sequence number.
@@ -89,13 +89,13 @@ var errShort = errors.New("a frame of the export is cut short")
 
 // frameReader decodes the fields of a frame. The first field that does not fit sets bad.
 type frameReader struct {
-	b   []byte
-	bad bool
+	b         []byte
+	truncated bool
 }
 
 func (f *frameReader) take(n int) []byte {
-	if f.bad || n > len(f.b) {
-		f.bad = true
+	if f.truncated || n > len(f.b) {
+		f.truncated = true
 		// Return enough zero bytes for any fixed-size field, so that callers can decode them and check bad later.
 		return make([]byte, max(min(n, 64), 8))
 	}
@@ -178,20 +178,20 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 	f := frameReader{b: b}
 	var err error
 	switch kind {
-	case frameFrom:
+	case frameExporter:
 		v.Site, v.At = identity.Site(f.text()), time.Unix(0, int64(f.u64())).UTC()
 	case frameStream:
 		stream := &StreamReport{
 			Lane: journal.Stream{Origin: identity.Site(f.text()), Epoch: f.u32(), Class: wire.Class(f.u8())},
 		}
-		for n := f.u8(); n > 0 && !f.bad; n-- {
+		for n := f.u8(); n > 0 && !f.truncated; n-- {
 			stream.epochIDs = append(stream.epochIDs, f.hash())
 		}
 		v.Lanes = append(v.Lanes, stream)
 		if len(v.Lanes) > streamsMax {
 			return fmt.Errorf("the export lists more than %d streams", streamsMax)
 		}
-	case frameSign:
+	case frameStatement:
 		return v.verifyStatement(b)
 	case frameBatch:
 		err = v.verifyBatch(&f)
@@ -201,18 +201,18 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 		entries := f.u64()
 		records := f.u64()
 		sum := f.hash()
-		if !f.bad && (entries != v.Entries || records != v.Records) {
+		if !f.truncated && (entries != v.Entries || records != v.Records) {
 			return fmt.Errorf("the export says that it has %d batches with %d records, and has %d with %d", entries,
 				records, v.Entries, v.Records)
 		}
-		if have := v.digest.Sum(nil); !f.bad && journal.Hash(have) != sum {
+		if have := v.digest.Sum(nil); !f.truncated && journal.Hash(have) != sum {
 			return errors.New("the export was changed outside its records")
 		}
 		v.ended = true
 	default:
 		return fmt.Errorf("the export is damaged: a frame of kind %d", kind)
 	}
-	if err == nil && f.bad {
+	if err == nil && f.truncated {
 		err = errShort
 	}
 	return err
@@ -251,7 +251,7 @@ func (v *verifier) verifyStatement(b []byte) error {
 
 func (v *verifier) readStream(f *frameReader) (*StreamReport, error) {
 	i := f.u32()
-	if f.bad || int(i) >= len(v.Lanes) {
+	if f.truncated || int(i) >= len(v.Lanes) {
 		return nil, fmt.Errorf("the export is damaged: stream %d of %d", i, len(v.Lanes))
 	}
 	return v.Lanes[i], nil
@@ -263,13 +263,13 @@ func (v *verifier) verifyBatch(f *frameReader) error {
 		return err
 	}
 	first := f.u64()
-	before := f.hash()
-	ingest := int64(f.u64())
-	leaves := make([]journal.Hash, f.u16())
-	for i := range leaves {
-		leaves[i] = f.hash()
+	headBefore := f.hash()
+	acceptedAt := int64(f.u64())
+	recordHashes := make([]journal.Hash, f.u16())
+	for i := range recordHashes {
+		recordHashes[i] = f.hash()
 	}
-	if f.bad || len(leaves) == 0 {
+	if f.truncated || len(recordHashes) == 0 {
 		return errShort
 	}
 	records, err := journal.DecodeRecords(f.b)
@@ -281,16 +281,16 @@ func (v *verifier) verifyBatch(f *frameReader) error {
 			What: "it was changed: " + unreadable.Err.Error(),
 		}
 	}
-	if err != nil || len(records) != len(leaves) {
+	if err != nil || len(records) != len(recordHashes) {
 		return &Fault{
 			Lane: stream.Lane,
 			Seq:  first,
 			What: fmt.Sprintf("the batch that begins here was changed: %d records, %d leaves (%v)", len(records),
-				len(leaves), err),
+				len(recordHashes), err),
 		}
 	}
-	for i, leaf := range journal.Leaves(records) {
-		if leaf != leaves[i] {
+	for i, computedHash := range journal.Leaves(records) {
+		if computedHash != recordHashes[i] {
 			return &Fault{Lane: stream.Lane, Seq: first + uint64(i), ID: records[i].ID, What: "it was changed"}
 		}
 		for j := range records[i].Parts {
@@ -299,14 +299,14 @@ func (v *verifier) verifyBatch(f *frameReader) error {
 			}
 		}
 	}
-	after := journal.Next(before, first, len(leaves), ingest, journal.RootOf(leaves))
-	stream.Records += uint64(len(leaves))
-	v.Records += uint64(len(leaves))
+	headAfter := journal.Next(headBefore, first, len(recordHashes), acceptedAt, journal.RootOf(recordHashes))
+	stream.Records += uint64(len(recordHashes))
+	v.Records += uint64(len(recordHashes))
 	return v.addLink(stream, journal.Link{
 		First:  first,
-		Before: before,
-		Last:   first + uint64(len(leaves)) - 1,
-		After:  after,
+		Before: headBefore,
+		Last:   first + uint64(len(recordHashes)) - 1,
+		After:  headAfter,
 	})
 }
 
@@ -316,48 +316,48 @@ func (v *verifier) verifyGap(f *frameReader) error {
 		return err
 	}
 	first := f.u64()
-	before := f.hash()
+	headBefore := f.hash()
 	records := f.u32()
-	after := f.hash()
-	if f.bad || records == 0 {
+	headAfter := f.hash()
+	if f.truncated || records == 0 {
 		return errShort
 	}
 	stream.GivenUp += uint64(records)
 	return v.addLink(stream, journal.Link{
 		First:  first,
-		Before: before,
+		Before: headBefore,
 		Last:   first + uint64(records) - 1,
-		After:  after,
+		After:  headAfter,
 	})
 }
 
 // addLink adds a batch or a gap to the stream's chain, and matches it against the signed statements.
 func (v *verifier) addLink(stream *StreamReport, link journal.Link) error {
 	v.Entries++
-	at := slices.IndexFunc(stream.ends, func(e branchEnd) bool {
+	branchIndex := slices.IndexFunc(stream.branchEnds, func(e branchEnd) bool {
 		return e.seq+1 == link.First && e.head == link.Before
 	})
 	switch {
-	case at >= 0:
-		stream.ends[at] = branchEnd{link.Last, link.After}
+	case branchIndex >= 0:
+		stream.branchEnds[branchIndex] = branchEnd{link.Last, link.After}
 	case link.First == 1:
 		if !slices.ContainsFunc(stream.epochIDs, func(epochID journal.Hash) bool {
 			return journal.Genesis(stream.Origin, stream.Epoch, stream.Class, epochID) == link.Before
 		}) {
 			return &Fault{Lane: stream.Lane, Seq: 1, What: "the lane does not begin with a life of its origin"}
 		}
-		stream.ends = append(stream.ends, branchEnd{link.Last, link.After})
+		stream.branchEnds = append(stream.branchEnds, branchEnd{link.Last, link.After})
 	default:
 		// The link may start a new branch, unless its sequence number continues an existing branch with a different
 		// head.
-		if slices.ContainsFunc(stream.ends, func(e branchEnd) bool { return e.seq+1 == link.First }) {
+		if slices.ContainsFunc(stream.branchEnds, func(e branchEnd) bool { return e.seq+1 == link.First }) {
 			return &Fault{
 				Lane: stream.Lane,
 				Seq:  link.First,
 				What: "the batch that begins here does not follow from the one before: one of the two was changed",
 			}
 		}
-		stream.ends = append(stream.ends, branchEnd{link.Last, link.After})
+		stream.branchEnds = append(stream.branchEnds, branchEnd{link.Last, link.After})
 	}
 	if stream.First == 0 || link.First < stream.First {
 		stream.First = link.First
@@ -383,7 +383,7 @@ func (v *verifier) finish() (*Report, error) {
 		for _, s := range v.unmatched[stream.Lane] {
 			// An unmatched statement within the file's range means that the chain was changed. The exception is a
 			// stream with several branches, because each branch has its own signed heads.
-			if s.Seq >= stream.First && s.Seq <= stream.Last && len(stream.ends) < 2 {
+			if s.Seq >= stream.First && s.Seq <= stream.Last && len(stream.branchEnds) < 2 {
 				return nil, &Fault{
 					Lane: stream.Lane,
 					Seq:  s.Seq,
@@ -397,7 +397,7 @@ func (v *verifier) finish() (*Report, error) {
 				return nil, &Fault{Lane: stream.Lane, What: "its grant is for another life"}
 			}
 		}
-		stream.Whole = stream.First == 1 && len(stream.ends) == 1
+		stream.Whole = stream.First == 1 && len(stream.branchEnds) == 1
 		slices.SortFunc(stream.Receipts, func(a, b Receipt) int {
 			return cmp.Or(cmp.Compare(a.By, b.By), cmp.Compare(a.Seq, b.Seq))
 		})

@@ -15,15 +15,15 @@ import (
 
 const magic = "fengsui export v1\n"
 
-// These are the kinds of frames. A frame consists of its kind, the length of its content, and the content. frameFrom
-// names the exporting site and the time, and frameSign holds one signed statement.
+// These are the kinds of frames. A frame consists of its kind, the length of its content, and the content. frameExporter
+// names the exporting site and the time, and frameStatement holds one signed statement.
 const (
-	frameFrom   = 'F'
-	frameStream = 'L'
-	frameSign   = 'S'
-	frameBatch  = 'B'
-	frameGap    = 'G'
-	frameEnd    = 'E'
+	frameExporter  = 'F'
+	frameStream    = 'L'
+	frameStatement = 'S'
+	frameBatch     = 'B'
+	frameGap       = 'G'
+	frameEnd       = 'E'
 )
 
 // Stream is the header of one stream in an export file. All headers precede the records.
@@ -55,14 +55,14 @@ func NewWriter(w io.Writer, site identity.Site, at time.Time, streams []Stream) 
 	if _, err := writer.out.WriteString(magic); err != nil {
 		return nil, fmt.Errorf("writing the export: %w", err)
 	}
-	exporter := appendStr8(nil, string(site))
+	exporter := appendShortString(nil, string(site))
 	exporter = binary.BigEndian.AppendUint64(exporter, uint64(at.UnixNano()))
-	if err := writer.writeFrame(frameFrom, exporter); err != nil {
+	if err := writer.writeFrame(frameExporter, exporter); err != nil {
 		return nil, err
 	}
 	for i, stream := range streams {
 		writer.streamIndex[stream.Lane] = uint32(i)
-		b := appendStr8(nil, string(stream.Origin))
+		b := appendShortString(nil, string(stream.Origin))
 		b = binary.BigEndian.AppendUint32(b, stream.Epoch)
 		// The number of epoch IDs is written as one byte, so at most 255 are included.
 		epochIDs := stream.Lives[:min(len(stream.Lives), 255)]
@@ -76,7 +76,7 @@ func NewWriter(w io.Writer, site identity.Site, at time.Time, streams []Stream) 
 	}
 	for _, stream := range streams {
 		for _, s := range stream.Signed {
-			if err := writer.writeFrame(frameSign, s.Encode()); err != nil {
+			if err := writer.writeFrame(frameStatement, s.Encode()); err != nil {
 				return nil, err
 			}
 		}
@@ -84,7 +84,7 @@ func NewWriter(w io.Writer, site identity.Site, at time.Time, streams []Stream) 
 	return writer, nil
 }
 
-func appendStr8(b []byte, s string) []byte { return append(append(b, byte(len(s))), s...) }
+func appendShortString(b []byte, s string) []byte { return append(append(b, byte(len(s))), s...) }
 
 func (w *Writer) writeFrame(kind byte, content []byte) error {
 	header := binary.BigEndian.AppendUint32([]byte{kind}, uint32(len(content)))
@@ -136,8 +136,8 @@ func (w *Writer) Gap(e *journal.Entry) error {
 	b = binary.BigEndian.AppendUint32(b, uint32(e.Records))
 	// After is the hash of the chain after the discarded records, and By is the site that discarded them.
 	b = append(b, e.Gap.After[:]...)
-	b = appendStr8(b, string(e.Gap.By))
-	b = appendStr8(b, e.Gap.Reason)
+	b = appendShortString(b, string(e.Gap.By))
+	b = appendShortString(b, e.Gap.Reason)
 	b = binary.BigEndian.AppendUint64(b, uint64(e.Gap.At))
 	return w.writeFrame(frameGap, b)
 }
