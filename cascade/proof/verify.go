@@ -27,7 +27,8 @@ const streamsMax = 1 << 20
 type Report struct {
 	Site identity.Site // the site that wrote the file
 	At   time.Time
-	// fingerprint of the root of trust; compare it with the province's out of band, e.g. by phone
+	// Root is the fingerprint of the root certificate that all signatures lead to. Compare it out of band, for example
+	// by phone, with the root of the top site (the province).
 	Root    gmcrypto.Fingerprint
 	Entries uint64 // batches of records, and gaps that stand for missing records
 	Records uint64
@@ -36,8 +37,9 @@ type Report struct {
 }
 
 // StreamReport describes the verified content of one stream. A stream is the hash chain of the records that have the
-// same origin site, class and epoch. An epoch is one unbroken period of the origin's history. Field names and error
-// messages call a stream a "lane", and an epoch a "life".
+// same origin site, class and epoch. An epoch is one unbroken period of the origin's history; a restore begins a new
+// one. The head of a stream at a sequence number is the chain's hash after that record. Field names and error messages
+// call a stream a "lane", and an epoch a "life".
 type StreamReport struct {
 	journal.Lane        // the stream
 	First, Last  uint64 // range of sequence numbers in the file
@@ -58,8 +60,8 @@ type Receipt struct {
 	At  time.Time
 }
 
-// branchEnd is the end of a branch, which is an unbroken range of a stream. It holds the branch's last sequence number,
-// and the chain's hash (head) after that record.
+// branchEnd is the last sequence number of a branch, with the head at that number. A branch is an unbroken range of a
+// stream. A file can hold several branches of one stream, for example if records between them are absent.
 type branchEnd struct {
 	seq  uint64
 	head journal.Hash
@@ -69,11 +71,11 @@ type branchEnd struct {
 type Fault struct {
 	Lane journal.Stream
 	Seq  uint64     // 0 if the error is not about one record
-	ID   journal.ID // of the record, when that can still be read
+	ID   journal.ID // the record's ID; zero if it cannot be read
 	What string
 }
 
-// Error names the record.
+// Error returns the message, with the stream and, if known, the record.
 func (f *Fault) Error() string {
 	switch {
 	case f.Seq == 0:
@@ -87,7 +89,7 @@ func (f *Fault) Error() string {
 // errShort means that a frame ends before its content does.
 var errShort = errors.New("a frame of the export is cut short")
 
-// frameReader decodes the fields of a frame. The first field that does not fit sets bad.
+// frameReader decodes the fields of a frame. The first field that does not fit sets truncated.
 type frameReader struct {
 	b         []byte
 	truncated bool
@@ -96,7 +98,7 @@ type frameReader struct {
 func (f *frameReader) take(n int) []byte {
 	if f.truncated || n > len(f.b) {
 		f.truncated = true
-		// Return enough zero bytes for any fixed-size field, so that callers can decode them and check bad later.
+		// Return enough zero bytes for any fixed-size field, so that callers can decode them and check truncated later.
 		return make([]byte, max(min(n, 64), 8))
 	}
 	v := f.b[:n]
@@ -116,6 +118,12 @@ func (f *frameReader) hash() (h journal.Hash) {
 }
 
 // verifier is the state of Verify.
+//
+// Besides records, a file holds three kinds of signed statements. In a signed head, the origin states its head at a
+// sequence number. In a receipt, a site above states that it holds the stream up to a sequence number and head. In a
+// grant, the parent site recognizes an epoch of the origin. grants holds the grants by epoch ID.
+//
+// digest is the running hash of all frames so far. ended is set once the end frame has been read.
 type verifier struct {
 	Report
 	trust journal.Verifier
@@ -178,6 +186,7 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 	f := frameReader{b: b}
 	var err error
 	switch kind {
+	// This frame says which site wrote the file, and when.
 	case frameExporter:
 		v.Site, v.At = identity.Site(f.text()), time.Unix(0, int64(f.u64())).UTC()
 	case frameStream:
@@ -249,6 +258,7 @@ func (v *verifier) verifyStatement(b []byte) error {
 	return nil
 }
 
+// readStream reads a stream's index from a frame, and returns that stream's report.
 func (v *verifier) readStream(f *frameReader) (*StreamReport, error) {
 	i := f.u32()
 	if f.truncated || int(i) >= len(v.Lanes) {
@@ -257,6 +267,8 @@ func (v *verifier) readStream(f *frameReader) (*StreamReport, error) {
 	return v.Lanes[i], nil
 }
 
+// verifyBatch checks each record of a batch against the hash that the frame lists for it. It then computes the head
+// after the batch, and adds the batch to the stream's chain.
 func (v *verifier) verifyBatch(f *frameReader) error {
 	stream, err := v.readStream(f)
 	if err != nil {
@@ -310,6 +322,8 @@ func (v *verifier) verifyBatch(f *frameReader) error {
 	})
 }
 
+// verifyGap adds a gap to the stream's chain. The records of a gap are missing, so the head after it cannot be computed
+// and is taken from the frame.
 func (v *verifier) verifyGap(f *frameReader) error {
 	stream, err := v.readStream(f)
 	if err != nil {
@@ -338,8 +352,10 @@ func (v *verifier) addLink(stream *StreamReport, link journal.Link) error {
 		return e.seq+1 == link.First && e.head == link.Before
 	})
 	switch {
+	// The link continues an existing branch.
 	case branchIndex >= 0:
 		stream.branchEnds[branchIndex] = branchEnd{link.Last, link.After}
+	// The link begins the stream, so it must follow the initial hash of one of the listed epochs.
 	case link.First == 1:
 		if !slices.ContainsFunc(stream.epochIDs, func(epochID journal.Hash) bool {
 			return journal.Genesis(stream.Origin, stream.Epoch, stream.Class, epochID) == link.Before
@@ -363,6 +379,7 @@ func (v *verifier) addLink(stream *StreamReport, link journal.Link) error {
 		stream.First = link.First
 	}
 	stream.Last = max(stream.Last, link.Last)
+	// Move the signed heads and receipts that match the end of this link from unmatched into the report.
 	v.unmatched[stream.Lane] = slices.DeleteFunc(v.unmatched[stream.Lane], func(s *journal.Signed) bool {
 		if s.Seq != link.Last || s.Head != link.After {
 			return false

@@ -15,8 +15,8 @@ import (
 
 const magic = "fengsui export v1\n"
 
-// These are the kinds of frames. A frame consists of its kind, the length of its content, and the content. frameExporter
-// names the exporting site and the time, and frameStatement holds one signed statement.
+// These are the kinds of frames. A frame consists of its kind, the length of its content, and the content.
+// frameExporter names the exporting site and the time, and frameStatement holds one signed statement.
 const (
 	frameExporter  = 'F'
 	frameStream    = 'L'
@@ -28,15 +28,17 @@ const (
 
 // Stream is the header of one stream in an export file. All headers precede the records.
 //
-// A stream is the hash chain of the records that one site (the origin) has produced in one class and one epoch. An
-// epoch is a period of the site's history; a restore begins a new one.
+// A stream is the hash chain of the records that one site (the origin) has produced in one class and one epoch. A class
+// is a category of records, such as alerts. An epoch is a period of the site's history; a restore begins a new one.
+// Package journal also calls a stream a Lane.
 type Stream struct {
 	journal.Lane                   // identifies the stream: origin, epoch and class
-	Lives        []journal.Hash    // IDs (hashes) of the epochs with which the stream may begin
+	Lives        []journal.Hash    // epoch IDs: hashes that distinguish epochs with the same number
 	Signed       []*journal.Signed // signed statements about the stream's epoch and chain hashes
 }
 
-// Writer writes one file.
+// Writer writes one export file. After the headers, the file holds entries. An entry is a batch of records, or a gap
+// that stands for discarded records.
 type Writer struct {
 	out         *bufio.Writer
 	digest      hash.Hash // digest of all frames before the end frame
@@ -84,6 +86,7 @@ func NewWriter(w io.Writer, site identity.Site, at time.Time, streams []Stream) 
 	return writer, nil
 }
 
+// appendShortString appends s, preceded by its length in one byte.
 func appendShortString(b []byte, s string) []byte { return append(append(b, byte(len(s))), s...) }
 
 func (w *Writer) writeFrame(kind byte, content []byte) error {
@@ -112,7 +115,9 @@ func (w *Writer) beginEntry(e *journal.Entry) ([]byte, error) {
 	return append(b, e.Before[:]...), nil
 }
 
-// Batch adds a batch with its records, some parts of which may have been withheld.
+// Batch adds a batch with its records, some parts of which may have been withheld. The frame also holds the time at
+// which the origin accepted the batch (Ingest), and the leaf hash of each record. A leaf hash covers all parts of its
+// record.
 func (w *Writer) Batch(e *journal.Entry, records []journal.Record) error {
 	b, err := w.beginEntry(e)
 	if err != nil {
