@@ -22,7 +22,7 @@ const (
 	BytesMax = 128 << 20
 	filesMax = 64
 
-	signatureLabel gmcrypto.Label = "fengsui evidence bag v1"
+	signatureDomain gmcrypto.Label = "fengsui evidence bag v1"
 
 	labelFile     = "label.json"
 	sumsFile      = "SM3SUMS"
@@ -30,7 +30,7 @@ const (
 	chainFile     = "certificates.pem"
 )
 
-var plainName = regexp.MustCompile(`^\w[\w.-]{0,63}$`)
+var safeFileName = regexp.MustCompile(`^\w[\w.-]{0,63}$`)
 
 // Label records which site and user created a bag, when and why.
 type Label struct {
@@ -66,7 +66,7 @@ func Seal(
 	files[sumsFile] = sums
 	files[chainFile] = identity.MarshalPEM(chain)
 	digest = gmcrypto.SM3(sums)
-	files[signatureFile], err = key.Sign(signatureLabel, digest[:])
+	files[signatureFile], err = key.Sign(signatureDomain, digest[:])
 	if err != nil {
 		return nil, digest, fmt.Errorf("sign the package: %w", err)
 	}
@@ -108,7 +108,7 @@ func Verify(archive []byte, root *gmcrypto.Fingerprint) (*Report, error) {
 	}
 	sums := files[sumsFile]
 	signature := files[signatureFile]
-	chain := files[chainFile]
+	chainPEM := files[chainFile]
 	for _, name := range []string{sumsFile, signatureFile, chainFile} {
 		if files[name] == nil {
 			return nil, fmt.Errorf("%s is missing", name)
@@ -130,7 +130,7 @@ func Verify(archive []byte, root *gmcrypto.Fingerprint) (*Report, error) {
 	if err := json.Unmarshal(files[labelFile], &r.Label); err != nil {
 		return nil, fmt.Errorf("read %s: %w", labelFile, err)
 	}
-	if err := r.checkSigner(signature, chain, root); err != nil {
+	if err := r.checkSigner(signature, chainPEM, root); err != nil {
 		return nil, err
 	}
 	return r, nil
@@ -152,7 +152,7 @@ func (r *Report) checkSigner(signature, certificates []byte, root *gmcrypto.Fing
 	if peer.Role != identity.RoleSite || peer.Site != r.Site {
 		return fmt.Errorf("it is signed by %s, not by %q", peer, r.Site)
 	}
-	if err := peer.Key.Verify(signatureLabel, r.Digest[:], signature); err != nil {
+	if err := peer.Key.Verify(signatureDomain, r.Digest[:], signature); err != nil {
 		return fmt.Errorf("signature of %s: %w", r.Site, err)
 	}
 	return nil
@@ -167,7 +167,7 @@ func unpack(archive []byte) (map[string][]byte, error) {
 	remaining := uint64(BytesMax)
 	for _, f := range z.File {
 		// Duplicate names are refused, because another program might show a file other than the one verified here.
-		if !plainName.MatchString(f.Name) || !f.Mode().IsRegular() || files[f.Name] != nil {
+		if !safeFileName.MatchString(f.Name) || !f.Mode().IsRegular() || files[f.Name] != nil {
 			return nil, fmt.Errorf("%.80q appears twice, or is not a regular file", f.Name)
 		}
 		if f.UncompressedSize64 > remaining || len(files) == filesMax {
