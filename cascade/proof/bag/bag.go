@@ -22,8 +22,11 @@ const (
 	BytesMax = 128 << 20
 	filesMax = 64
 
+	// signatureDomain distinguishes the signatures of bags from other signatures made with the same key.
 	signatureDomain gmcrypto.Label = "fengsui evidence bag v1"
 
+	// Seal adds four files to the caller's: the Label, the list of checksums, the signature of that list, and the
+	// signer's certificate chain. The list covers the caller's files and the Label.
 	labelFile     = "label.json"
 	sumsFile      = "SM3SUMS"
 	signatureFile = "SM3SUMS.sig"
@@ -136,6 +139,8 @@ func Verify(archive []byte, root *gmcrypto.Fingerprint) (*Report, error) {
 	return r, nil
 }
 
+// checkSigner verifies that the site named in the Label has signed r.Digest, with certificates that were valid at the
+// Label's time. It sets r.Root to the root that it used.
 func (r *Report) checkSigner(signature, certificates []byte, root *gmcrypto.Fingerprint) error {
 	chain, err := identity.ParsePEM(certificates)
 	if err != nil || len(chain) == 0 {
