@@ -55,23 +55,23 @@ func mergeAggregates(spec *wire.Figure, parts []*wire.Aggregates) *wire.Aggregat
 // is added to the value's More. The true count thus lies between Count and Count+More.
 func mergeValues(spec *wire.Figure, out *wire.Aggregates, parts []*wire.Aggregates) {
 	byValue := map[string]*wire.Value{}
-	restOfListing := map[string]uint64{} // by value: the sum of Rest over the parts that list it
+	restOfListingParts := map[string]uint64{} // by value: the sum of Rest over the parts that list it
 	for _, p := range parts {
 		out.Rest += p.GetRest()
 		for _, v := range p.GetValues() {
-			sum := byValue[v.GetValue()]
-			if sum == nil {
-				sum = &wire.Value{Value: v.GetValue()}
-				byValue[sum.Value] = sum
+			merged := byValue[v.GetValue()]
+			if merged == nil {
+				merged = &wire.Value{Value: v.GetValue()}
+				byValue[merged.Value] = merged
 			}
-			sum.Count, sum.More = sum.Count+v.GetCount(), sum.More+v.GetMore()
-			restOfListing[sum.Value] += p.GetRest()
+			merged.Count, merged.More = merged.Count+v.GetCount(), merged.More+v.GetMore()
+			restOfListingParts[merged.Value] += p.GetRest()
 		}
 	}
 	totalRest := out.Rest
 	for text, v := range byValue {
 		if len(spec.GetOnly()) == 0 {
-			v.More += totalRest - restOfListing[text]
+			v.More += totalRest - restOfListingParts[text]
 		}
 		out.Values = append(out.Values, v)
 	}
@@ -103,53 +103,53 @@ func Trim(result *wire.Aggregates, limit int) {
 // refineTopK repeats the query with narrower aggregations until the k most frequent values are certain or time runs
 // out. It updates the aggregation's result, a.Figures, in place. Few queries need a repetition, because each site
 // reports more than k values.
-func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start time.Time, copies Copies) {
+func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, answer *Answer, start time.Time, copies Copies) {
 	k := int(q.GetFigure().GetTop())
-	requery := func(f *wire.Figure) *Answer {
-		left := time.Duration(q.GetRemainingMs())*time.Millisecond - time.Since(start)
-		if left < 10*time.Millisecond {
+	requery := func(spec *wire.Figure) *Answer {
+		remaining := time.Duration(q.GetRemainingMs())*time.Millisecond - time.Since(start)
+		if remaining < 10*time.Millisecond {
 			return nil
 		}
 		next := proto.CloneOf(q)
-		next.Figure = f
+		next.Figure = spec
 		next.Limit = 0
-		next.RemainingMs = uint32(left.Milliseconds())
-		b, err := h.ask(ctx, next, copies)
-		if err != nil || !coversSites(b, a) {
+		next.RemainingMs = uint32(remaining.Milliseconds())
+		refined, err := h.ask(ctx, next, copies)
+		if err != nil || !coversSites(refined, answer) {
 			return nil
 		}
-		return b
+		return refined
 	}
-	threshold := kthCount(a.Figures.Values, k)
+	threshold := kthCount(answer.Figures.Values, k)
 	// A value that no site reported could be in the top k. Its total would then reach the threshold, so at least one
 	// site would have counted it threshold/len(a.Sites) times or more. Ask each site for all values with such a count.
-	if a.Figures.Rest >= max(threshold, 1) {
-		if b := requery(&wire.Figure{
+	if answer.Figures.Rest >= max(threshold, 1) {
+		if refined := requery(&wire.Figure{
 			Field: q.Figure.Field,
 			Top:   q.Figure.Top,
-			Least: max(1, threshold/uint64(len(a.Sites))),
-		}); b != nil {
+			Least: max(1, threshold/uint64(len(answer.Sites))),
+		}); refined != nil {
 			// The new result replaces the first one, which raises or confirms the threshold.
-			a.Figures, threshold = b.Figures, kthCount(b.Figures.Values, k)
+			answer.Figures, threshold = refined.Figures, kthCount(refined.Figures.Values, k)
 		}
 	}
 	// Collect the values that could be in the top k. If any of their counts is inexact, query exactly those values.
-	var unsure bool
+	var anyInexact bool
 	var candidates []string
-	for _, v := range a.Figures.Values {
+	for _, v := range answer.Figures.Values {
 		if v.Count+v.More >= threshold {
 			candidates = append(candidates, v.Value)
-			unsure = unsure || v.More > 0
+			anyInexact = anyInexact || v.More > 0
 		}
 	}
-	if unsure {
-		if b := requery(&wire.Figure{Field: q.Figure.Field, Top: q.Figure.Top, Only: candidates}); b != nil {
-			b.Figures.Rest = a.Figures.Rest
-			a.Figures = b.Figures
+	if anyInexact {
+		if refined := requery(&wire.Figure{Field: q.Figure.Field, Top: q.Figure.Top, Only: candidates}); refined != nil {
+			refined.Figures.Rest = answer.Figures.Rest
+			answer.Figures = refined.Figures
 		}
 	}
-	Trim(a.Figures, k)
-	a.Took = time.Since(start)
+	Trim(answer.Figures, k)
+	answer.Took = time.Since(start)
 }
 
 // kthCount returns the count of the k-th value, or 0 if there are fewer values.

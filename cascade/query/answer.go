@@ -24,11 +24,11 @@ func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) err
 	var mu sync.Mutex
 	cancelByID := map[[wire.IDBytes]byte]context.CancelFunc{}
 	for {
-		var down wire.QueryDown
-		if err := conn.Read(&down); err != nil {
+		var message wire.QueryDown
+		if err := conn.Read(&message); err != nil {
 			return err
 		}
-		if c := down.GetCancel(); c != nil {
+		if c := message.GetCancel(); c != nil {
 			mu.Lock()
 			if stop := cancelByID[[wire.IDBytes]byte(c.GetId())]; stop != nil {
 				stop()
@@ -36,7 +36,7 @@ func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) err
 			mu.Unlock()
 			continue
 		}
-		q := down.GetQuery()
+		q := message.GetQuery()
 		id := [wire.IDBytes]byte(q.GetId())
 		mu.Lock()
 		if len(cancelByID) >= wire.QueriesOpenMax || cancelByID[id] != nil {
@@ -48,12 +48,12 @@ func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) err
 		cancelByID[id] = stop
 		mu.Unlock()
 		wg.Go(func() {
-			p, err := handle(queryCtx, q)
+			result, err := handle(queryCtx, q)
 			mu.Lock()
 			delete(cancelByID, id)
 			mu.Unlock()
 			stop()
-			if writePages(conn, q, p, err) != nil {
+			if writePages(conn, q, result, err) != nil {
 				_ = conn.Close() // the peer has stopped reading; this ends the loop above
 			}
 		})
@@ -62,21 +62,21 @@ func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) err
 
 // writePages sends a partial result as pages. The last page carries the list of sites and the aggregates. failure is
 // the handler's error, if any; p may then be nil.
-func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, failure error) error {
-	if p == nil {
-		p = newPartialResult(q)
+func writePages(conn *wire.Conn, q *wire.Query, result *partialResult, failure error) error {
+	if result == nil {
+		result = newPartialResult(q)
 	}
-	p.mu.Lock()
-	rows := p.rows
-	sites := p.sites
-	aggregates := p.aggregates
+	result.mu.Lock()
+	rows := result.rows
+	sites := result.sites
+	aggregates := result.aggregates
 	// If the result ended before its last page, p.code and p.text give the reason. p.fallback is the completeness to
 	// report for a site that the result does not list.
-	if failure == nil && !isClosed(p.complete) {
-		failure = &wire.Error{Code: p.code, Text: p.text}
+	if failure == nil && !isClosed(result.complete) {
+		failure = &wire.Error{Code: result.missingCode, Text: result.missingText}
 	}
-	completeness := p.fallback
-	p.mu.Unlock()
+	completeness := result.missingCompleteness
+	result.mu.Unlock()
 	// Report the failure as the status of one site: the site named by Via if the query was forwarded, and otherwise the
 	// site that is the query's scope.
 	if failure != nil && len(sites) == 0 {
@@ -85,8 +85,8 @@ func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, failure error)
 			site = q.GetScope()
 			completeness = wire.Refused
 		}
-		st := wire.StatusOf(failure)
-		sites = []*wire.SiteAnswer{{Site: site, Completeness: completeness, Code: st.GetCode(), Text: st.GetText()}}
+		status := wire.StatusOf(failure)
+		sites = []*wire.SiteAnswer{{Site: site, Completeness: completeness, Code: status.GetCode(), Text: status.GetText()}}
 	}
 	sites = truncateSites(sites)
 	// Send at least one page, even if there are no rows.

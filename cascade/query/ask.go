@@ -14,8 +14,8 @@ import (
 
 // headroom returns how much of the remaining time a site reserves so that its answer arrives before the requester's
 // deadline: a tenth, within bounds.
-func headroom(left time.Duration) time.Duration {
-	return min(max(left/10, 20*time.Millisecond), 250*time.Millisecond)
+func headroom(remaining time.Duration) time.Duration {
+	return min(max(remaining/10, 20*time.Millisecond), 250*time.Millisecond)
 }
 
 // Ask answers q from this site's own records and from every site below it that is in scope. It returns by ctx's
@@ -286,7 +286,7 @@ func (p *partialResult) isUnreachable(child identity.Site) bool {
 			return s.GetCompleteness() == wire.Offline
 		}
 	}
-	return p.fallback == wire.Offline && len(p.rows) == 0
+	return p.missingCompleteness == wire.Offline && len(p.rows) == 0
 }
 
 // askAttachedChild queries a child that is attached to this node. It returns nil if the child is not attached.
@@ -313,9 +313,9 @@ func isNodeLocal(store string) bool { return store != "" && store != "alerts" }
 // withRemainingTime returns a copy of q with the time that remains for the next hop.
 func (h *Hub) withRemainingTime(ctx context.Context, q *wire.Query) *wire.Query {
 	deadline, _ := ctx.Deadline() // Hub.ask always sets a deadline
-	left := time.Until(deadline)
+	remaining := time.Until(deadline)
 	down := withVia(q, "")
-	down.RemainingMs = uint32(max(1, (left - headroom(left)).Milliseconds()))
+	down.RemainingMs = uint32(max(1, (remaining - headroom(remaining)).Milliseconds()))
 	return down
 }
 

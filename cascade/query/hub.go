@@ -88,14 +88,14 @@ func (h *Hub) attach(site identity.Site, s *session) {
 func (h *Hub) detach(site identity.Site, s *session) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	var left []*session
+	var remaining []*session
 	for _, other := range h.sessions[site] {
 		if other != s {
-			left = append(left, other)
+			remaining = append(remaining, other)
 		}
 	}
-	h.sessions[site] = left
-	if len(left) == 0 {
+	h.sessions[site] = remaining
+	if len(remaining) == 0 {
 		delete(h.sessions, site)
 	}
 }
@@ -124,13 +124,13 @@ func (h *Hub) Attached() []identity.Site {
 // handleForwarded answers a query forwarded by another node of this site. It uses only the session of the child that
 // Query.via names or, if that is this site, only this node's own events.
 func (h *Hub) handleForwarded(ctx context.Context, q *wire.Query) (*partialResult, error) {
-	child := identity.Site(q.GetVia())
-	if child == h.cfg.Site { // search only this node's data
+	via := identity.Site(q.GetVia())
+	if via == h.cfg.Site { // search only this node's data
 		return h.search(ctx, withVia(q, ""))
 	}
-	p := h.askAttachedChild(ctx, withVia(q, ""), child)
+	p := h.askAttachedChild(ctx, withVia(q, ""), via)
 	if p == nil {
-		return nil, wire.Refuse(wire.CodeNotFound, "no session with %s here", child)
+		return nil, wire.Refuse(wire.CodeNotFound, "no session with %s here", via)
 	}
 	return p, nil
 }

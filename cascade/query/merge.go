@@ -112,7 +112,7 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 		}
 	}
 	// Every expected site must appear in the answer. Those that no result has listed get a fallback status.
-	fallback := &wire.SiteAnswer{Completeness: p.fallback, Code: p.code, Text: p.text}
+	fallback := &wire.SiteAnswer{Completeness: p.missingCompleteness, Code: p.missingCode, Text: p.missingText}
 	if s := m.sites[source]; s != nil && !hasSearched(s) {
 		fallback = s // the source's failure applies to all sites below it
 	}
@@ -194,7 +194,7 @@ func (m *merger) selectRows() []*wire.Row {
 			continue
 		}
 		if !selected.addRowLocked(r) { // selected is local to this function, so no lock is needed
-			if len(selected.rows) >= selected.limit {
+			if len(selected.rows) >= selected.maxRows {
 				break
 			}
 			// skip this source, whose row exceeds the remaining budget; others may have smaller rows

@@ -128,8 +128,8 @@ func (s *session) ask(ctx context.Context, q *wire.Query) *partialResult {
 // partialResult is one source's contribution to an answer.
 type partialResult struct {
 	mu         sync.Mutex
-	limit      int
-	budget     uint64
+	maxRows    int
+	maxBytes   uint64
 	rows       []*wire.Row
 	bytes      uint64
 	sites      []*wire.SiteAnswer
@@ -140,15 +140,15 @@ type partialResult struct {
 
 	// fallback, code and text are the status to report for any site that should have answered but is missing from
 	// sites.
-	fallback wire.Completeness
-	code     wire.Code
-	text     string
+	missingCompleteness wire.Completeness
+	missingCode         wire.Code
+	missingText         string
 }
 
 func newPartialResult(q *wire.Query) *partialResult {
 	return &partialResult{
-		limit: int(q.GetLimit()), budget: q.GetBudgetBytes(), complete: make(chan struct{}),
-		fallback: wire.Offline, code: wire.CodeUnavailable, text: "not in the answer of the site above it",
+		maxRows: int(q.GetLimit()), maxBytes: q.GetBudgetBytes(), complete: make(chan struct{}),
+		missingCompleteness: wire.Offline, missingCode: wire.CodeUnavailable, missingText: "not in the answer of the site above it",
 	}
 }
 
@@ -175,8 +175,8 @@ func (p *partialResult) addPage(page *wire.AnswerPage) {
 // addRowLocked adds one row and returns true, unless that would exceed a limit.
 func (p *partialResult) addRowLocked(r *wire.Row) bool {
 	size := uint64(len(r.GetPayload()))
-	if len(p.rows) >= p.limit || p.bytes+size > p.budget {
-		p.overBudget = len(p.rows) < p.limit
+	if len(p.rows) >= p.maxRows || p.bytes+size > p.maxBytes {
+		p.overBudget = len(p.rows) < p.maxRows
 		return false
 	}
 	p.rows = append(p.rows, r)
@@ -197,9 +197,9 @@ func (p *partialResult) end(c wire.Completeness, code wire.Code, text string) *p
 	defer p.mu.Unlock()
 	if !p.ended {
 		p.ended = true
-		p.fallback = c
-		p.code = code
-		p.text = text
+		p.missingCompleteness = c
+		p.missingCode = code
+		p.missingText = text
 	}
 	return p
 }
