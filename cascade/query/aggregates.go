@@ -70,6 +70,8 @@ func mergeValues(spec *wire.Figure, out *wire.Aggregates, parts []*wire.Aggregat
 	}
 	totalRest := out.Rest
 	for text, v := range byValue {
+		// Add the Rest of the parts that omit the value. With Only, each site counts every requested value, so there is
+		// nothing to add.
 		if len(spec.GetOnly()) == 0 {
 			v.More += totalRest - restOfListingParts[text]
 		}
@@ -101,10 +103,14 @@ func Trim(result *wire.Aggregates, limit int) {
 }
 
 // refineTopK repeats the query with narrower aggregations until the k most frequent values are certain or time runs
-// out. It updates the aggregation's result, a.Figures, in place. Few queries need a repetition, because each site
+// out. It updates the aggregation's result, answer.Figures, in place. Few queries need a repetition, because each site
 // reports more than k values.
+//
+// start is when the query began. copies searches this site's copies of the alerts of the sites below.
 func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, answer *Answer, start time.Time, copies Copies) {
 	k := int(q.GetFigure().GetTop())
+	// requery repeats the query with another aggregation and without result rows. It returns nil if time has run out,
+	// the query fails, or a site that answered before is now missing.
 	requery := func(spec *wire.Figure) *Answer {
 		remaining := time.Duration(q.GetRemainingMs())*time.Millisecond - time.Since(start)
 		if remaining < 10*time.Millisecond {
@@ -122,7 +128,8 @@ func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, answer *Answer, sta
 	}
 	threshold := kthCount(answer.Figures.Values, k)
 	// A value that no site reported could be in the top k. Its total would then reach the threshold, so at least one
-	// site would have counted it threshold/len(a.Sites) times or more. Ask each site for all values with such a count.
+	// site would have counted it threshold/len(answer.Sites) times or more. Ask each site for all values with such a
+	// count.
 	if answer.Figures.Rest >= max(threshold, 1) {
 		if refined := requery(&wire.Figure{
 			Field: q.Figure.Field,
@@ -144,6 +151,7 @@ func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, answer *Answer, sta
 	}
 	if anyInexact {
 		if refined := requery(&wire.Figure{Field: q.Figure.Field, Top: q.Figure.Top, Only: candidates}); refined != nil {
+			// A query with Only yields no bound for the other values, so keep the earlier bound.
 			refined.Figures.Rest = answer.Figures.Rest
 			answer.Figures = refined.Figures
 		}

@@ -11,7 +11,7 @@ import (
 	"fengsui/federation/task"
 )
 
-// queryHandler answers one query.
+// queryHandler answers one query. The result is partial because it covers only some of the sites that were asked.
 type queryHandler func(ctx context.Context, q *wire.Query) (*partialResult, error)
 
 // serveQueries runs the answering side of a stream. It reads queries and answers each in its own goroutine until the
@@ -70,15 +70,17 @@ func writePages(conn *wire.Conn, q *wire.Query, result *partialResult, failure e
 	rows := result.rows
 	sites := result.sites
 	aggregates := result.aggregates
-	// If the result ended before its last page, p.code and p.text give the reason. p.fallback is the completeness to
-	// report for a site that the result does not list.
+	// result.complete is closed when the result's last page has arrived. If the result ended before that, result.code
+	// and result.text give the reason. result.fallback is the completeness (by default, Offline) to report for a site
+	// that should have answered but is not listed.
 	if failure == nil && !isClosed(result.complete) {
 		failure = &wire.Error{Code: result.missingCode, Text: result.missingText}
 	}
 	completeness := result.missingCompleteness
 	result.mu.Unlock()
-	// Report the failure as the status of one site: the site named by Via if the query was forwarded, and otherwise the
-	// site that is the query's scope.
+	// If the result lists no site, report the failure as the status of one site. For a forwarded query, that is the
+	// site named by Via, and it gets the fallback completeness. Otherwise it is the site that is the query's scope, and
+	// it is reported as having refused the query.
 	if failure != nil && len(sites) == 0 {
 		site := q.GetVia()
 		if site == "" {
@@ -129,6 +131,8 @@ const (
 	truncatedTextBytes   = 48
 )
 
+// truncateSites shortens a long list of sites so that it fits into a frame. It cuts the sites' texts, and leaves out
+// all sites after the first wire.SummarySitesMax. It does not modify its argument.
 func truncateSites(sites []*wire.SiteAnswer) []*wire.SiteAnswer {
 	if len(sites) <= maxSitesWithFullText {
 		return sites

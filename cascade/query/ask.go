@@ -45,9 +45,9 @@ func (h *Hub) ask(callerCtx context.Context, q *wire.Query, copies Copies) (*Ans
 	if err != nil {
 		return nil, err
 	}
-	// template is the basis of the queries for the children. Its Only list, which restricts a query to certain sites,
-	// is cleared here and refilled for each subtree. Its Via is cleared too, because that is set only on a query that
-	// is forwarded between the nodes of one site.
+	// template is the basis of the queries for the children. withVia returns a copy of q with the given Via. Via is set
+	// only on a query that is forwarded between the nodes of one site, so it is empty in all other copies. The Only
+	// list, which restricts a query to certain sites, is cleared here and refilled for each subtree.
 	template := withVia(q, "")
 	template.Only = nil
 
@@ -251,7 +251,9 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 		status.Text = "its own records cannot be searched"
 		err = wire.Refuse(wire.CodeInternal, "searching the records of %s: %w", h.cfg.Site, err)
 	}
+	// The field Figures carries the aggregates of the search.
 	p.addPage(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{status}, Figures: aggregates})
+	// Only a refusal is returned as an error. A late or partial search is described by its status alone.
 	if status.Completeness != wire.Refused {
 		err = nil
 	}
@@ -263,6 +265,7 @@ func (h *Hub) askChild(ctx context.Context, q *wire.Query, child identity.Site) 
 	if p := h.askAttachedChild(ctx, h.withRemainingTime(ctx, q), child); p != nil {
 		return p
 	}
+	// Unless another node reaches the child, the result is empty and reports the child's sites as offline.
 	p := newPartialResult(q).end(wire.Offline, wire.CodeUnavailable, "no link with it")
 	if h.cfg.Locate == nil || h.cfg.Forward == nil {
 		return p
@@ -286,6 +289,7 @@ func (p *partialResult) isUnreachable(child identity.Site) bool {
 			return s.GetCompleteness() == wire.Offline
 		}
 	}
+	// p does not list the child. p.fallback is the status of the sites that it does not list.
 	return p.missingCompleteness == wire.Offline && len(p.rows) == 0
 }
 

@@ -11,8 +11,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Hub answers queries for this site and all sites below it, from its own records and over the sessions that its
-// children keep open.
+// Hub answers queries for this site and all sites below it. It searches this site's own records, and asks each child
+// site over a session. A session is a stream that the child opens to one node of this site, and on which it waits for
+// queries.
 type Hub struct {
 	cfg HubConfig
 
@@ -43,10 +44,12 @@ func (h *Hub) Stats() Stats {
 	}
 }
 
-// Serve serves one stream until it or ctx ends, and closes conn. The stream is either a child's session, on which the
-// child receives queries, or comes from another node of this site that forwards queries because this node holds the
-// child's session. Serve returns nil on an ordinary end.
+// Serve serves one stream until it or ctx ends, and closes conn. It returns nil on an ordinary end.
+//
+// A stream from a child site is that child's session. A stream from another node of this site carries queries that the
+// other node forwards, for example because this node holds the session that it needs.
 func (h *Hub) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
+	// Close conn when ctx ends, or at the latest on return.
 	defer wire.Bind(ctx, conn)()
 	framed := wire.NewSmallConn(conn)
 	var err error
@@ -55,6 +58,7 @@ func (h *Hub) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) erro
 	} else {
 		err = h.serveChild(ctx, framed, peer)
 	}
+	// Tell the peer why the stream has ended, unless the end is an ordinary one.
 	return h.endings.End(framed, peer, err, func(st *wire.Status) wire.Message {
 		return &wire.QueryUp{Body: &wire.QueryUp_End{End: st}}
 	})
@@ -121,8 +125,9 @@ func (h *Hub) Attached() []identity.Site {
 	return out
 }
 
-// handleForwarded answers a query forwarded by another node of this site. It uses only the session of the child that
-// Query.via names or, if that is this site, only this node's own events.
+// handleForwarded answers a query forwarded by another node of this site. The query's Via field says where it goes. If
+// Via names a child, only that child is asked, over its session on this node. If Via names this site, only this node's
+// own events are searched. Via is cleared before the query is passed on.
 func (h *Hub) handleForwarded(ctx context.Context, q *wire.Query) (*partialResult, error) {
 	via := identity.Site(q.GetVia())
 	if via == h.cfg.Site { // search only this node's data

@@ -18,6 +18,10 @@ const overBudgetText = "its rows are larger than its share of the answer: ask it
 
 // merger combines partial results into one answer as they arrive. Each result comes from a source, which is this site
 // or a child that answers for its subtree.
+//
+// Besides rows, an answer has a status for each site (wire.SiteAnswer). Its Completeness says whether the site has
+// searched all of its records (Answered), only some of them (Partial), or none, for example because it Refused the
+// query. A query's store is the kind of records that it searches, such as alerts or nodes.
 type merger struct {
 	q      *wire.Query
 	filter siteFilter
@@ -68,6 +72,7 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 	}
 	// A source may answer for itself and the sites below it. It may also be the backup parent of other sites, which
 	// connect to it while their own parent is unreachable. It may answer for those too, if they are expected.
+	// tree.Carries reports whether a site's data may pass through the source.
 	mayAnswerFor := func(name string) bool {
 		site := identity.Site(name)
 		if m.tree.Contains(source, site) {
@@ -111,7 +116,8 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 			m.sites[site] = s
 		}
 	}
-	// Every expected site must appear in the answer. Those that no result has listed get a fallback status.
+	// Every expected site must appear in the answer. A site that no result has listed gets the status that p provides
+	// for missing sites (p.fallback, with its code and text).
 	fallback := &wire.SiteAnswer{Completeness: p.missingCompleteness, Code: p.missingCode, Text: p.missingText}
 	if s := m.sites[source]; s != nil && !hasSearched(s) {
 		fallback = s // the source's failure applies to all sites below it
@@ -128,8 +134,8 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 	}
 }
 
-// addPeerNode merges the partial result of another node of this site into the site's answer, which gets the worse
-// completeness of the two.
+// addPeerNode merges the partial result of another node of this site into the site's status. The site counts as
+// Answered only if both the earlier nodes and this node have answered in full.
 func (m *merger) addPeerNode(p *partialResult, site identity.Site) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -208,8 +214,9 @@ func (m *merger) selectRows() []*wire.Row {
 	return selected.rows
 }
 
-// isPaged reports whether a store is read page by page, newest first. That applies to the stores of which each node
-// holds only its own part, except StoreNodes: its rows have no such order, and every node's row is needed.
+// isPaged reports whether a store is read page by page, newest first. That applies to node-local stores, which are not
+// replicated, so that each node holds only its own records. The exception is StoreNodes: its rows have no such order,
+// and every node's row is needed.
 func isPaged(store string) bool { return isNodeLocal(store) && store != StoreNodes }
 
 // newestRows picks the rows of a paged answer: the newest rows of all sources. It stops at the first row that does not

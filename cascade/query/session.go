@@ -12,7 +12,8 @@ import (
 	"fengsui/federation/task"
 )
 
-// session is the querying side of a stream. It sends queries and receives pages, for many queries at once.
+// session is the querying side of a stream, over which a site asks one of its child sites. It sends queries and
+// receives the answers in pages, for many queries at once.
 type session struct {
 	conn *wire.Conn
 	out  chan *wire.QueryDown // buffered, so that a peer that does not read blocks only writeLoop
@@ -125,7 +126,8 @@ func (s *session) ask(ctx context.Context, q *wire.Query) *partialResult {
 	}
 }
 
-// partialResult is one source's contribution to an answer.
+// partialResult is one source's contribution to an answer, such as that of one child and its subtree. sites holds the
+// status of each site that the source reports on.
 type partialResult struct {
 	mu         sync.Mutex
 	maxRows    int
@@ -138,8 +140,8 @@ type partialResult struct {
 	overBudget bool          // a row within the row limit exceeded the byte budget
 	complete   chan struct{} // closed with the last page
 
-	// fallback, code and text are the status to report for any site that should have answered but is missing from
-	// sites.
+	// missingCompleteness, missingCode and missingText are the status to report for any site that should have answered
+	// but is missing from sites.
 	missingCompleteness wire.Completeness
 	missingCode         wire.Code
 	missingText         string
@@ -204,7 +206,8 @@ func (p *partialResult) end(c wire.Completeness, code wire.Code, text string) *p
 	return p
 }
 
-// withVia returns a copy of q with Via set to via.
+// withVia returns a copy of q with Via set to via. Via is used between the nodes of one site. It names the child whose
+// session the receiving node must hand the query to.
 func withVia(q *wire.Query, via string) *wire.Query {
 	c := proto.CloneOf(q)
 	c.Via = via
