@@ -57,9 +57,9 @@ func aad(id []byte) []byte { return append([]byte("deferred question "), id...) 
 
 // Ask returns the results that are available at once, and keeps the query open for the missing sites. It modifies q to
 // match the query that was sent.
-func (s *Service) Ask(ctx context.Context, q *wire.Query, owner uint32, wait time.Duration) (out Query, err error) {
-	if wait <= 0 || wait > WaitMax {
-		return out, wire.Refuse(wire.CodeMalformed, "a question is deferred for up to %s, not for %s", WaitMax, wait)
+func (s *Service) Ask(ctx context.Context, q *wire.Query, owner uint32, keepOpenFor time.Duration) (out Query, err error) {
+	if keepOpenFor <= 0 || keepOpenFor > WaitMax {
+		return out, wire.Refuse(wire.CodeMalformed, "a question is deferred for up to %s, not for %s", WaitMax, keepOpenFor)
 	}
 	now := time.Now().UTC()
 	// End the time range now, so that sites that answer later search the same range.
@@ -67,7 +67,7 @@ func (s *Service) Ask(ctx context.Context, q *wire.Query, owner uint32, wait tim
 		q.Until = now.UnixNano() + 1
 	}
 	q.BudgetBytes = min(q.BudgetBytes, answerBytesMax)
-	out = Query{Head: Head{ID: q.Id, Owner: owner, Asked: now, Until: now.Add(wait)}, Query: q}
+	out = Query{Head: Head{ID: q.Id, Owner: owner, Asked: now, Until: now.Add(keepOpenFor)}, Query: q}
 	out.Answer, err = s.Hub.Ask(ctx, q)
 	if err == nil {
 		err = s.save(ctx, &out)
@@ -119,8 +119,8 @@ func (s *Service) propose(ctx context.Context, c command) error {
 func (s *Service) Run(ctx context.Context) error {
 	lastAttempt := map[string]time.Time{} // last attempt, by query ID and site
 	for {
-		changed := s.Ledger.Watch()
-		elected := s.LeadChanged()
+		ledgerChanged := s.Ledger.Watch()
+		leadershipChanged := s.LeadChanged()
 		var timer <-chan time.Time
 		if s.Leads() {
 			wait, err := s.poll(ctx, lastAttempt)
@@ -132,8 +132,8 @@ func (s *Service) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-changed:
-		case <-elected:
+		case <-ledgerChanged:
+		case <-leadershipChanged:
 		case <-timer:
 		}
 	}
@@ -185,12 +185,12 @@ func (s *Service) querySites(ctx context.Context, q *Query, sites []string) erro
 	followUp.Only = sites
 	followUp.RemainingMs = max(followUp.RemainingMs, uint32(minFollowUpTimeout.Milliseconds()))
 	_, _ = rand.Read(followUp.Id) // never fails
-	later, err := s.Hub.Ask(ctx, followUp)
+	followUpAnswer, err := s.Hub.Ask(ctx, followUp)
 	// If all of the sites are still missing, there is nothing to save.
-	if err != nil || len(missingSites(later)) == len(later.Sites) {
+	if err != nil || len(missingSites(followUpAnswer)) == len(followUpAnswer.Sites) {
 		return err
 	}
-	q.Answer = query.MergeFollowUp(q.Query, q.Answer, later)
+	q.Answer = query.MergeFollowUp(q.Query, q.Answer, followUpAnswer)
 	q.Answer.Took = time.Since(q.Asked)
 	return s.save(ctx, q)
 }
