@@ -22,7 +22,8 @@ const (
 	// WaitMax is the longest time for which a query may stay open.
 	WaitMax = 7 * 24 * time.Hour
 
-	// size limit for an answer's rows, which are stored in the ledger (the site's replicated state)
+	// answerBytesMax limits the size of an answer's rows, because they are stored in the ledger (the site's replicated
+	// state).
 	answerBytesMax     = 512 << 10
 	minFollowUpTimeout = 30 * time.Second
 	pollInterval       = 2 * time.Second
@@ -45,7 +46,8 @@ type Service struct {
 }
 
 // Query is a deferred query with its answer so far. Head is its metadata, which is stored unencrypted beside the other
-// fields.
+// fields. Head.Until is the time at which the query closes, whereas Query.Until is the end of the time range that is
+// searched.
 type Query struct {
 	Head   `json:"-"`
 	Query  *wire.Query   `json:"query"`
@@ -56,7 +58,7 @@ type Query struct {
 func aad(id []byte) []byte { return append([]byte("deferred question "), id...) }
 
 // Ask returns the results that are available at once, and keeps the query open for the missing sites. It modifies q to
-// match the query that was sent.
+// match the query that was sent. owner identifies the user who asks.
 func (s *Service) Ask(ctx context.Context, q *wire.Query, owner uint32, keepOpenFor time.Duration) (out Query, err error) {
 	if keepOpenFor <= 0 || keepOpenFor > WaitMax {
 		return out, wire.Refuse(wire.CodeMalformed, "a question is deferred for up to %s, not for %s", WaitMax, keepOpenFor)
@@ -105,6 +107,8 @@ func (s *Service) Forget(ctx context.Context, id []byte) error {
 	return s.propose(ctx, command{Head: Head{ID: id}})
 }
 
+// propose commits a command to the ledger. If the ledger refuses the command, the error has CodeConflict. An encoding
+// error is returned as it is. Any other error has CodeUnavailable.
 func (s *Service) propose(ctx context.Context, c command) error {
 	_, err := s.Ledger.ProposeJSON(ctx, KindSave, c)
 	if refusal := new(ledger.Refusal); errors.As(err, &refusal) {

@@ -36,11 +36,12 @@ const (
 	prefixSealed = 's'
 )
 
-// Head is the unencrypted metadata of a deferred query.
+// Head is the unencrypted metadata of a deferred query. Its field Round is the version of the stored query, which
+// starts at 1.
 type Head struct {
 	ID    []byte `json:"id"`
 	Owner uint32 `json:"owner"` // user ID; 0 = the command line
-	// The query was submitted at Asked, and waits for missing sites until Until.
+	// Asked is when the query was submitted. Until is when it stops waiting for the missing sites.
 	Asked   time.Time `json:"asked"`
 	Until   time.Time `json:"until"`
 	Missing []string  `json:"missing"` // sites that have yet to answer
@@ -68,7 +69,8 @@ type command struct {
 
 func key(prefix byte, id []byte) []byte { return append([]byte{prefix}, id...) }
 
-// Table is the ledger table of deferred queries. All its state is in the bucket.
+// Table is the table of deferred queries in the ledger, the site's replicated state. All its state is in its bbolt
+// bucket. Error messages call a query a "question".
 type Table struct{}
 
 // Apply applies one command. It accepts a write only if its Head.Round is one more than the stored one. This optimistic
@@ -98,7 +100,7 @@ func (Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	switch {
 	case body.Round != storedRound+1:
 		return nil, errors.New("the question was cancelled or added to meanwhile")
-	// The limits apply only to a new query.
+	// A stored version of 0 means that the query is new. The limits apply only to a new query.
 	case storedRound == 0 && (ownerCount >= maxQueriesPerOwner || len(all) >= maxQueriesPerSite):
 		return nil, fmt.Errorf("a person keeps at most %d deferred questions, a site %d: cancel one",
 			maxQueriesPerOwner, maxQueriesPerSite)
