@@ -76,33 +76,33 @@ func (s *Server) enrol(
 	if err := s.rejectFirstRelease(ctx, c, req, certRequest); err != nil {
 		return err
 	}
-	out, err := s.propose(ctx, KindClaim, cmd)
+	claimed, err := s.propose(ctx, KindClaim, cmd)
 	if err != nil {
 		return err
 	}
 	s.stats.enrolments.Add(1)
-	m := out.Member
+	member := claimed.Member
 	// A child that was certified before this site joined a parent needs a certificate under the current root.
-	if s.isUnderOtherRoot(m) {
-		m, err = s.recertify(ctx, m, certRequest, req.GetRequest())
+	if s.isUnderOtherRoot(member) {
+		member, err = s.recertify(ctx, member, certRequest, req.GetRequest())
 		if err != nil {
 			return err
 		}
-		return s.reply(c, m, certRequest.Key)
+		return s.reply(c, member, certRequest.Key)
 	}
 	// CodeOK for a pending member means that the invite grants approval without an operator.
-	if m.State == wire.EnrolPending && out.Code == wire.CodeOK {
-		m, err = s.approve(ctx, m, "invite", "approved with the invite", req.GetInviteId())
+	if member.State == wire.EnrolPending && claimed.Code == wire.CodeOK {
+		member, err = s.approve(ctx, member, "invite", "approved with the invite", req.GetInviteId())
 		if err != nil {
 			return err
 		}
 	}
-	return s.awaitDecision(ctx, c, m, certRequest.Key)
+	return s.awaitDecision(ctx, c, member, certRequest.Key)
 }
 
 // awaitDecision sends the enrolment state to the applicant each time it changes, until the request is decided or the
 // applicant disconnects.
-func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, m *wire.Member, key *gmcrypto.PublicKey) error {
+func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, member *wire.Member, key *gmcrypto.PublicKey) error {
 	ctx, cancel := context.WithCancel(ctx)
 	disconnected := make(chan struct{})
 	go func() { // the deferred function waits for it
@@ -120,20 +120,20 @@ func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, m *wire.Member
 	sentState := wire.EnrolState(0)
 	for {
 		changed := s.cfg.Ledger.Watch()
-		current, err := readMember(s.cfg.Ledger, m.Purpose, identity.Site(m.Site), m.Node)
+		current, err := readMember(s.cfg.Ledger, member.Purpose, identity.Site(member.Site), member.Node)
 		if err != nil {
 			return err
 		}
 		// Ignore a stored member that is older than m, because this node's replica may not have applied the claim yet.
-		if current != nil && lastChangedAt(current) >= lastChangedAt(m) {
-			if !bytes.Equal(current.Key, m.Key) {
-				return wire.Refuse(wire.CodeNameTaken, "another key has meanwhile asked for %s %s", m.Site, m.Node)
+		if current != nil && lastChangedAt(current) >= lastChangedAt(member) {
+			if !bytes.Equal(current.Key, member.Key) {
+				return wire.Refuse(wire.CodeNameTaken, "another key has meanwhile asked for %s %s", member.Site, member.Node)
 			}
-			m = current
+			member = current
 		}
-		if m.State != sentState {
-			sentState = m.State
-			if err := s.reply(c, m, key); err != nil {
+		if member.State != sentState {
+			sentState = member.State
+			if err := s.reply(c, member, key); err != nil {
 				return err
 			}
 			if decided := sentState != wire.EnrolPending; decided {
@@ -149,22 +149,22 @@ func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, m *wire.Member
 }
 
 // lastChangedAt returns the time of the member's latest request or decision.
-func lastChangedAt(m *wire.Member) int64 { return max(m.GetAskedAt(), m.GetDecidedAt()) }
+func lastChangedAt(member *wire.Member) int64 { return max(member.GetAskedAt(), member.GetDecidedAt()) }
 
 // reply sends the state of an enrolment. For an approved one it includes the certificate chain and, for a node, the
 // site's secrets.
-func (s *Server) reply(c *wire.Conn, m *wire.Member, key *gmcrypto.PublicKey) error {
-	r := &wire.EnrolReply{State: m.State, Site: string(s.cfg.Site), Text: m.Reason}
+func (s *Server) reply(c *wire.Conn, member *wire.Member, key *gmcrypto.PublicKey) error {
+	r := &wire.EnrolReply{State: member.State, Site: string(s.cfg.Site), Text: member.Reason}
 	for _, n := range s.cfg.Nodes() {
 		if len(r.Addresses) < wire.AddressesMax {
 			r.Addresses = append(r.Addresses, n.Address)
 		}
 	}
-	switch m.State {
+	switch member.State {
 	case wire.EnrolApproved:
 		r.Code = wire.CodeOK
-		r.Chain = m.Chain
-		if m.Purpose == wire.PurposeNode {
+		r.Chain = member.Chain
+		if member.Purpose == wire.PurposeNode {
 			var err error
 			r.Secrets, err = s.cfg.Secrets.Secrets(key)
 			if err != nil {

@@ -59,25 +59,25 @@ func Enrol(ctx context.Context, cfg EnrolConfig) (*Enrolled, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	r, err := identity.ParseRequest(cfg.Request)
+	request, err := identity.ParseRequest(cfg.Request)
 	if err != nil {
 		return nil, fmt.Errorf("enrolling: %w", err)
 	}
 	tokenIsForNode := cfg.Token.Purpose == wire.PurposeNode
-	requestIsForNode := r.Node != ""
-	if r.Site != identity.Site(cfg.Token.Site) || tokenIsForNode != requestIsForNode {
+	requestIsForNode := request.Node != ""
+	if request.Site != identity.Site(cfg.Token.Site) || tokenIsForNode != requestIsForNode {
 		return nil, wire.Refuse(wire.CodeForbidden, "the token is for %s (%s), the request for %s/%s", cfg.Token.Site,
-			cfg.Token.Purpose, r.Site, r.Node)
+			cfg.Token.Purpose, request.Site, request.Node)
 	}
 	retry := task.Backoff{First: retryMin, Max: retryMax, Jitter: true}
 	began := cfg.Now()
 	for {
-		done, err := attemptEnrol(ctx, cfg, r)
+		enrolled, err := attemptEnrol(ctx, cfg, request)
 		// The answering node may not have applied a new invite yet.
 		mayLag := wire.CodeOf(err) == wire.CodeInviteUnknown && cfg.Now().Sub(began) < replicaLag
 		switch {
 		case err == nil:
-			return done, nil
+			return enrolled, nil
 		case ctx.Err() != nil:
 			return nil, fmt.Errorf("enrolling: %w", ctx.Err())
 		case isPermanent(err) && !mayLag:
@@ -165,16 +165,16 @@ func verifyApproval(cfg EnrolConfig, r identity.Request, reply *wire.EnrolReply)
 		return nil, err
 	}
 	trust := identity.NewPinned(gmcrypto.Fingerprint(cfg.Token.RootFingerprint))
-	peer, err := trust.Verify(e.Chain, cfg.Now())
+	certified, err := trust.Verify(e.Chain, cfg.Now())
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeSignature, "certificate of the answer: %w", err)
 	}
-	certifiesRequest := peer.Site == r.Site && peer.Node == r.Node && peer.Key.Equal(r.Key)
+	certifiesRequest := certified.Site == r.Site && certified.Node == r.Node && certified.Key.Equal(r.Key)
 	fromInvitingSite := e.Site == identity.Site(cfg.Token.Parent)
 	if !certifiesRequest || !fromInvitingSite {
 		return nil, wire.Refuse(wire.CodeSignature, "the answer of %s certifies %s, not the key asked for", e.Site,
-			peer)
+			certified)
 	}
-	e.Chain = peer.Chain // ends at the token's root; any certificates beyond it are dropped
+	e.Chain = certified.Chain // ends at the token's root; any certificates beyond it are dropped
 	return e, nil
 }

@@ -88,23 +88,23 @@ func (s *Server) Refresh(summary *wire.Summary) {
 	reported := map[reportKey][]byte{}
 	s.mu.Lock()
 	for child, latest := range s.latestSummaries {
-		for _, x := range latest.Sites {
-			reported[reportKey{child: string(child), site: x.Site}] = x.Health
+		for _, state := range latest.Sites {
+			reported[reportKey{child: string(child), site: state.Site}] = state.Health
 		}
 	}
 	s.mu.Unlock()
 	// The first entry is this site. Parents come before their children, so one pass finds the direct child that each
 	// site is below.
 	below := summary.Sites[1:]
-	directChild := map[string]string{}
-	for _, x := range below {
-		directChild[x.Site] = directChild[x.Parent]
-		if x.Parent == summary.Site {
-			directChild[x.Site] = x.Site
+	directChildOf := map[string]string{}
+	for _, state := range below {
+		directChildOf[state.Site] = directChildOf[state.Parent]
+		if state.Parent == summary.Site {
+			directChildOf[state.Site] = state.Site
 		}
-		x.Health = reported[reportKey{child: directChild[x.Site], site: x.Site}]
-		if len(x.Health) > wire.HealthBytesMax {
-			x.Health = nil
+		state.Health = reported[reportKey{child: directChildOf[state.Site], site: state.Site}]
+		if len(state.Health) > wire.HealthBytesMax {
+			state.Health = nil
 		}
 	}
 }

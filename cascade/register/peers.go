@@ -20,17 +20,17 @@ var ErrOtherKey = errors.New("a site key different from the enrolled one")
 // CheckNode returns nil if peer is a node of this site that is listed under its name with the key that it authenticated
 // with. CodeNotFound means that no node of that name is listed, which can also happen on a lagging replica.
 func CheckNode(l *ledger.Handle, peer identity.Peer) error {
-	m, err := readMember(l, wire.PurposeNode, peer.Site, peer.Node)
+	member, err := readMember(l, wire.PurposeNode, peer.Site, peer.Node)
 	switch {
 	case err != nil:
 		return err
-	case m == nil:
+	case member == nil:
 		return wire.Refuse(wire.CodeNotFound, "%s is not listed", peer)
-	case m.State == wire.EnrolRevoked:
+	case member.State == wire.EnrolRevoked:
 		return wire.Refuse(wire.CodeRevoked, "%s was revoked", peer)
-	case m.State != wire.EnrolApproved:
-		return wire.Refuse(wire.CodeForbidden, "%s is %s", peer, stateName(m.State))
-	case peer.Key == nil || !bytes.Equal(m.Key, fingerprint(peer.Key)):
+	case member.State != wire.EnrolApproved:
+		return wire.Refuse(wire.CodeForbidden, "%s is %s", peer, stateName(member.State))
+	case peer.Key == nil || !bytes.Equal(member.Key, fingerprint(peer.Key)):
 		return wire.Refuse(wire.CodeForbidden, "%s is listed with another key", peer)
 	}
 	return nil
@@ -38,40 +38,40 @@ func CheckNode(l *ledger.Handle, peer identity.Peer) error {
 
 // NodeKnown reports whether the register has a record of a node of this site, even a revoked one.
 func NodeKnown(l *ledger.Handle, site identity.Site, node string) (bool, error) {
-	m, err := readMember(l, wire.PurposeNode, site, node)
-	return m != nil, err
+	member, err := readMember(l, wire.PurposeNode, site, node)
+	return member != nil, err
 }
 
 // NodeRevoked reports whether a node of this site was revoked and its name has not been reused since.
 func NodeRevoked(l *ledger.Handle, site identity.Site, node string) (bool, error) {
-	m, err := readMember(l, wire.PurposeNode, site, node)
-	return m.GetState() == wire.EnrolRevoked, err
+	member, err := readMember(l, wire.PurposeNode, site, node)
+	return member.GetState() == wire.EnrolRevoked, err
 }
 
 // Starts returns how many times a node of this site has started, according to this replica. It returns 0 if the name is
 // listed with another key. That happens when a lagging replica still lists an earlier machine of the same name.
 func Starts(l *ledger.Handle, node identity.Peer) (uint64, error) {
-	m, err := readMember(l, wire.PurposeNode, node.Site, node.Node)
-	if err != nil || node.Key == nil || !bytes.Equal(m.GetKey(), fingerprint(node.Key)) {
+	member, err := readMember(l, wire.PurposeNode, node.Site, node.Node)
+	if err != nil || node.Key == nil || !bytes.Equal(member.GetKey(), fingerprint(node.Key)) {
 		return 0, err
 	}
-	return m.GetStarts(), nil
+	return member.GetStarts(), nil
 }
 
 // CheckChild returns nil if peer is a node of an approved child and presents the enrolled site key.
 func CheckChild(l *ledger.Handle, peer identity.Peer) error {
-	m, err := readMember(l, wire.PurposeSite, peer.Site, "")
+	member, err := readMember(l, wire.PurposeSite, peer.Site, "")
 	switch {
 	case err != nil:
 		return err
-	case m == nil:
+	case member == nil:
 		return wire.Refuse(wire.CodeForbidden, "%s is not a child of this site", peer.Site)
-	case m.State == wire.EnrolRevoked:
+	case member.State == wire.EnrolRevoked:
 		return wire.Refuse(wire.CodeRevoked, "%s was revoked", peer.Site)
-	case m.State != wire.EnrolApproved:
-		return wire.Refuse(wire.CodeForbidden, "%s is %s", peer.Site, stateName(m.State))
+	case member.State != wire.EnrolApproved:
+		return wire.Refuse(wire.CodeForbidden, "%s is %s", peer.Site, stateName(member.State))
 	// Chain[0] is the node's certificate, and Chain[1] is the certificate of its site.
-	case len(peer.Chain) < 2 || !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key):
+	case len(peer.Chain) < 2 || !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), member.Key):
 		return wire.Refuse(wire.CodeForbidden, "%s comes with %w", peer, ErrOtherKey)
 	}
 	return nil
@@ -81,17 +81,17 @@ func CheckChild(l *ledger.Handle, peer identity.Peer) error {
 // a node of a child, or of a child that was moved away, and present the stored site key or the previous one. Its
 // certificates may have expired.
 func CheckRenewer(l *ledger.Handle, peer identity.Peer) error {
-	m, err := readMember(l, wire.PurposeSite, peer.Site, "")
-	isOrWasChild := m.GetState() == wire.EnrolApproved || m.GetState() == wire.EnrolMoved
+	member, err := readMember(l, wire.PurposeSite, peer.Site, "")
+	isOrWasChild := member.GetState() == wire.EnrolApproved || member.GetState() == wire.EnrolMoved
 	switch {
 	case err != nil:
 		return err
-	case m.GetState() == wire.EnrolRevoked:
+	case member.GetState() == wire.EnrolRevoked:
 		return wire.Refuse(wire.CodeRevoked, "%s was revoked", peer.Site)
 	case !isOrWasChild || len(peer.Chain) < 2:
 		return wire.Refuse(wire.CodeForbidden, "%s is not an approved child of this site", peer.Site)
 	}
-	if key := fingerprint(peer.Chain[1].PublicKey()); !bytes.Equal(key, m.Key) && !bytes.Equal(key, m.Previous) {
+	if key := fingerprint(peer.Chain[1].PublicKey()); !bytes.Equal(key, member.Key) && !bytes.Equal(key, member.Previous) {
 		return wire.Refuse(wire.CodeForbidden, "%s comes with %w", peer, ErrOtherKey)
 	}
 	return nil
@@ -145,9 +145,9 @@ func RecordParentKey(p *wire.Parent, node identity.Peer) {
 func NodeKeys(l *ledger.Handle) (map[string]gmcrypto.Fingerprint, error) {
 	nodes, err := readMembers(l, wire.PurposeNode)
 	keys := map[string]gmcrypto.Fingerprint{}
-	for _, m := range nodes {
-		if m.State == wire.EnrolApproved && len(m.Key) == wire.DigestBytes {
-			keys[m.Node] = gmcrypto.Fingerprint(m.Key)
+	for _, member := range nodes {
+		if member.State == wire.EnrolApproved && len(member.Key) == wire.DigestBytes {
+			keys[member.Node] = gmcrypto.Fingerprint(member.Key)
 		}
 	}
 	return keys, err

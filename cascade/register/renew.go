@@ -51,42 +51,42 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s/%s", peer, certRequest.Site,
 			certRequest.Node)
 	}
-	m, err := readMember(s.cfg.Ledger, wire.PurposeSite, peer.Site, "")
+	member, err := readMember(s.cfg.Ledger, wire.PurposeSite, peer.Site, "")
 	switch {
 	case err != nil:
 		return nil, err
 	// A standby member uses this site only as its backup parent. It may connect here, but renews with its real parent.
-	case m.GetState() != wire.EnrolApproved || m.Standby:
+	case member.GetState() != wire.EnrolApproved || member.Standby:
 		return nil, wire.Refuse(wire.CodeRevoked, "%s is not an approved child of %s", peer.Site, s.cfg.Site)
 	}
-	if len(m.Chain) == 0 { // the child was moved here, and only its key is stored
+	if len(member.Chain) == 0 { // the child was moved here, and only its key is stored
 		if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 			return nil, err
 		}
-		m.Chain = [][]byte{peer.Chain[1].Raw()}
+		member.Chain = [][]byte{peer.Chain[1].Raw()}
 	}
-	stored, err := identity.ParseDER(m.Chain[0])
+	storedCert, err := identity.ParseDER(member.Chain[0])
 	if err != nil {
 		return nil, fmt.Errorf("the certificate on record of %s: %w", peer.Site, err)
 	}
-	nextKey := fingerprint(certRequest.Key)
+	requestedKey := fingerprint(certRequest.Key)
 	// A request is a retry if the requested key is already stored but the peer still presents another one. Chain[1] is
 	// the certificate of the peer's site.
-	isRetry := bytes.Equal(nextKey, m.Key) && !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key)
-	if isRetry && !stored.NotBefore().After(s.cfg.Now()) {
-		return m.Chain, nil // the reply was lost, so send the stored chain again
+	isRetry := bytes.Equal(requestedKey, member.Key) && !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), member.Key)
+	if isRetry && !storedCert.NotBefore().After(s.cfg.Now()) {
+		return member.Chain, nil // the reply was lost, so send the stored chain again
 	}
 	// A retry gets here only if the stored certificate is dated in the future: it was signed while this clock was
 	// ahead, and the child has rejected it. Such a retry needs no proof, because the new key is already stored and the
 	// request carries that key's signature. Any other request must be signed with the stored key.
-	if err := stored.PublicKey().Verify(renewLabel, req.GetRequest(), req.GetProof()); err != nil && !isRetry {
+	if err := storedCert.PublicKey().Verify(renewLabel, req.GetRequest(), req.GetProof()); err != nil && !isRetry {
 		return nil, wire.Refuse(wire.CodeProof, "the request is not signed with the key on record")
 	}
-	chain, err := s.certify(ctx, certRequest, &wire.WardRequest{Request: req.GetRequest(), Name: m.Name})
+	chain, err := s.certify(ctx, certRequest, &wire.WardRequest{Request: req.GetRequest(), Name: member.Name})
 	if err != nil {
 		return nil, fmt.Errorf("certifying %s: %w", peer.Site, err)
 	}
-	cmd := &wire.CommandRenew{Site: m.Site, Key: m.Key, Next: nextKey, Request: req.GetRequest()}
+	cmd := &wire.CommandRenew{Site: member.Site, Key: member.Key, Next: requestedKey, Request: req.GetRequest()}
 	for _, c := range chain {
 		cmd.Chain = append(cmd.Chain, c.Raw())
 	}

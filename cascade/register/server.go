@@ -430,9 +430,9 @@ func (s *Server) SetParent(ctx context.Context, p *wire.Parent) error {
 		return err
 	}
 	if old != nil {
-		same := proto.Clone(p).(*wire.Parent)
-		same.Since = old.Since
-		if proto.Equal(same, old) {
+		withOldSince := proto.Clone(p).(*wire.Parent)
+		withOldSince.Since = old.Since
+		if proto.Equal(withOldSince, old) {
 			return nil
 		}
 	}

@@ -109,11 +109,11 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 	// A failure to commit must not end the session. The commit is retried at the next heartbeat.
 	ctx, cancel := context.WithTimeout(ctx, wire.HeartbeatEvery)
 	defer cancel()
-	m, err := readMember(se.cfg.Ledger, wire.PurposeSite, se.peer.Site, "")
-	if err == nil && m.GetState() != wire.EnrolApproved {
-		return wire.Refuse(wire.CodeRevoked, "%s is %s", se.peer.Site, stateName(m.GetState()))
+	member, err := readMember(se.cfg.Ledger, wire.PurposeSite, se.peer.Site, "")
+	if err == nil && member.GetState() != wire.EnrolApproved {
+		return wire.Refuse(wire.CodeRevoked, "%s is %s", se.peer.Site, stateName(member.GetState()))
 	}
-	if err == nil && (!se.linked || !m.GetLink().GetOnline()) {
+	if err == nil && (!se.linked || !member.GetLink().GetOnline()) {
 		err = se.commitLink(ctx, true /* online */)
 		se.linked = err == nil
 	}
@@ -172,10 +172,10 @@ func (se *session) commitSummary(ctx context.Context) error {
 func sameShape(a, b *wire.Summary) bool {
 	shape := func(s *wire.Summary) *wire.Summary {
 		s = proto.Clone(s).(*wire.Summary)
-		for _, x := range s.Sites {
-			x.Counts = nil
-			x.Backlog = 0
-			x.Health = nil
+		for _, site := range s.Sites {
+			site.Counts = nil
+			site.Backlog = 0
+			site.Health = nil
 		}
 		return s
 	}

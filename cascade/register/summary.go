@@ -34,12 +34,12 @@ func (b *branch) updateSize() {
 }
 
 // strip removes the data that the given strip level leaves out of a site.
-func strip(s *wire.SiteState, level int) {
-	s.Counts = nil
-	s.Health = briefHealth(s.Health)
+func strip(site *wire.SiteState, level int) {
+	site.Counts = nil
+	site.Health = briefHealth(site.Health)
 	if level > stripCounts {
-		s.Nodes = nil
-		s.Health = nil
+		site.Nodes = nil
+		site.Health = nil
 	}
 }
 
@@ -69,18 +69,18 @@ func (b *branch) trim() {
 
 // largestFirst is a heap of branches.
 type largestFirst struct {
-	list []*branch
-	size func(*branch) int
+	branches []*branch
+	size     func(*branch) int
 }
 
-func (f *largestFirst) Len() int           { return len(f.list) }
-func (f *largestFirst) Less(i, j int) bool { return f.size(f.list[i]) > f.size(f.list[j]) }
-func (f *largestFirst) Swap(i, j int)      { f.list[i], f.list[j] = f.list[j], f.list[i] }
-func (f *largestFirst) Push(b any)         { f.list = append(f.list, b.(*branch)) }
+func (f *largestFirst) Len() int           { return len(f.branches) }
+func (f *largestFirst) Less(i, j int) bool { return f.size(f.branches[i]) > f.size(f.branches[j]) }
+func (f *largestFirst) Swap(i, j int)      { f.branches[i], f.branches[j] = f.branches[j], f.branches[i] }
+func (f *largestFirst) Push(b any)         { f.branches = append(f.branches, b.(*branch)) }
 
 func (f *largestFirst) Pop() any {
-	last := f.list[len(f.list)-1]
-	f.list = f.list[:len(f.list)-1]
+	last := f.branches[len(f.branches)-1]
+	f.branches = f.branches[:len(f.branches)-1]
 	return last
 }
 
@@ -89,12 +89,12 @@ func (f *largestFirst) Pop() any {
 func shrink(branches []*branch, limit int, size func(*branch) int, reduce func(*branch)) {
 	h := &largestFirst{size: size}
 	total := 0
-	for _, p := range branches {
-		heap.Push(h, p)
-		total += size(p)
+	for _, b := range branches {
+		heap.Push(h, b)
+		total += size(b)
 	}
 	for total > max(limit, 0) {
-		largest := h.list[0]
+		largest := h.branches[0]
 		total -= size(largest)
 		reduce(largest)
 		total += size(largest)
@@ -124,8 +124,8 @@ func fitSummary(summary *wire.Summary) *wire.Summary {
 		b.sites = append(b.sites, s)
 		branchOf[s.Site] = b
 	}
-	for _, p := range branches {
-		p.updateSize()
+	for _, child := range branches {
+		child.updateSize()
 	}
 	// First limit the number of sites. This site's own entry takes one place.
 	siteCount := func(b *branch) int { return len(b.sites) }
@@ -144,8 +144,8 @@ func fitSummary(summary *wire.Summary) *wire.Summary {
 	bytesForBranches := wire.SummaryBytesMax - proto.Size(summary.Sites[0]) - summaryOverhead
 	shrink(branches, bytesForBranches, byteSize, (*branch).trim)
 	summary.Sites = summary.Sites[:1]
-	for _, p := range branches {
-		summary.Sites = append(summary.Sites, p.sites...)
+	for _, child := range branches {
+		summary.Sites = append(summary.Sites, child.sites...)
 	}
 	return summary
 }

@@ -266,25 +266,25 @@ func applyWithdraw(b *bbolt.Bucket, _ time.Time, cmd *wire.CommandWithdraw) (*wi
 // after an approval.
 func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.Outcome, error) {
 	key := memberKey(cmd.GetPurpose(), cmd.GetSite(), cmd.GetNode())
-	m := &wire.Member{}
-	found, err := get(b, key, m)
+	member := &wire.Member{}
+	found, err := get(b, key, member)
 	switch {
 	case err != nil:
 		return nil, err
 	case !found:
 		return refusal(wire.CodeNotFound, "%s has not asked to enrol", memberName(cmd.Site, cmd.Node)), nil
-	case !bytes.Equal(m.Key, cmd.Key):
+	case !bytes.Equal(member.Key, cmd.Key):
 		return refusal(wire.CodeConflict, "%s %s has meanwhile asked with another key: look again", cmd.Site,
 			cmd.Node), nil
 	// An operator reviews a member's key change by approving the member again. m.Changed is the time of the unreviewed
 	// key change, or 0 if there is none.
-	case m.State == cmd.State && cmd.State == wire.EnrolApproved && m.Changed != 0:
+	case member.State == cmd.State && cmd.State == wire.EnrolApproved && member.Changed != 0:
 		// While Changed is set, another key change within minKeyChangeInterval is refused. Clearing it lifts that
 		// limit.
-		m.Changed, m.Reason = 0, wire.Clip(cmd.Reason)
-		return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)
-	case m.State == cmd.State:
-		return &wire.Outcome{Code: wire.CodeOK, Member: m}, nil
+		member.Changed, member.Reason = 0, wire.Clip(cmd.Reason)
+		return &wire.Outcome{Code: wire.CodeOK, Member: member}, put(b, key, member)
+	case member.State == cmd.State:
+		return &wire.Outcome{Code: wire.CodeOK, Member: member}, nil
 	}
 	if len(cmd.Invite) > 0 { // automatic approval by a pre-approved invite, which must not have been withdrawn
 		invite := &wire.Invite{}
@@ -296,26 +296,26 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 			return refusal(wire.CodeInviteExpired, "the invite was withdrawn: ask for a new one"), nil
 		}
 	}
-	approvable := m.State == wire.EnrolPending || m.State == wire.EnrolRejected
+	approvable := member.State == wire.EnrolPending || member.State == wire.EnrolRejected
 	// An approval must carry the certificate chain that was issued to the member.
 	approves := cmd.State == wire.EnrolApproved && approvable && len(cmd.Chain) > 0
-	rejects := cmd.State == wire.EnrolRejected && m.State == wire.EnrolPending
-	revokes := cmd.State == wire.EnrolRevoked && m.State == wire.EnrolApproved
+	rejects := cmd.State == wire.EnrolRejected && member.State == wire.EnrolPending
+	revokes := cmd.State == wire.EnrolRevoked && member.State == wire.EnrolApproved
 	if !approves && !rejects && !revokes {
-		return refusal(wire.CodeConflict, "%s %s is %s", cmd.Site, cmd.Node, stateName(m.State)), nil
+		return refusal(wire.CodeConflict, "%s %s is %s", cmd.Site, cmd.Node, stateName(member.State)), nil
 	}
 	if approves {
-		m.Chain = cmd.Chain
+		member.Chain = cmd.Chain
 	}
-	if revokes && m.Link != nil && m.Link.Online {
-		m.Link.Online = false
-		m.Link.Since = at.UnixNano()
+	if revokes && member.Link != nil && member.Link.Online {
+		member.Link.Online = false
+		member.Link.Since = at.UnixNano()
 	}
-	m.State = cmd.State
-	m.DecidedAt = at.UnixNano()
-	m.DecidedBy = cmd.By
-	m.Reason = wire.Clip(cmd.Reason)
-	return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)
+	member.State = cmd.State
+	member.DecidedAt = at.UnixNano()
+	member.DecidedBy = cmd.By
+	member.Reason = wire.Clip(cmd.Reason)
+	return &wire.Outcome{Code: wire.CodeOK, Member: member}, put(b, key, member)
 }
 
 func stateName(s wire.EnrolState) string {

@@ -38,8 +38,8 @@ func evaluateClaim(
 	if invite.Purpose != req.Purpose || invite.Site != cmd.Site || !nodeAllowed {
 		return refusal(wire.CodeForbidden, "the invite is for %s %s", invite.Site, invite.Node), nil, nil
 	}
-	m := &wire.Member{}
-	known, err := get(b, memberKey(req.Purpose, cmd.Site, cmd.Node), m)
+	member := &wire.Member{}
+	known, err := get(b, memberKey(req.Purpose, cmd.Site, cmd.Node), member)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -48,14 +48,14 @@ func evaluateClaim(
 	if invite.Approved && !invite.Withdrawn {
 		code = wire.CodeOK
 	}
-	sameKey := known && bytes.Equal(m.Key, cmd.Key)
-	askedWithThisInvite := m.State != wire.EnrolRevoked && bytes.Equal(m.InviteId, invite.Id)
-	isRepeat := sameKey && (m.State == wire.EnrolApproved || askedWithThisInvite)
+	sameKey := known && bytes.Equal(member.Key, cmd.Key)
+	askedWithThisInvite := member.State != wire.EnrolRevoked && bytes.Equal(member.InviteId, invite.Id)
+	isRepeat := sameKey && (member.State == wire.EnrolApproved || askedWithThisInvite)
 	if isRepeat {
-		return &wire.Outcome{Code: code, Member: m}, nil, nil
+		return &wire.Outcome{Code: code, Member: member}, nil, nil
 	}
 	switch {
-	case sameKey && m.State == wire.EnrolRevoked:
+	case sameKey && member.State == wire.EnrolRevoked:
 		return refusal(wire.CodeRevoked, "this key was revoked: enrol with a new one"), nil, nil
 	case len(invite.UsedBy) > 0 && !bytes.Equal(invite.UsedBy, cmd.Key):
 		return refusal(wire.CodeInviteUsed, "the invite was used by another key: ask for a new one"), nil, nil
@@ -64,7 +64,7 @@ func evaluateClaim(
 	case at.UnixNano() >= invite.Expires:
 		return refusal(wire.CodeInviteExpired, "the invite expired at %s: ask for a new one",
 			time.Unix(0, invite.Expires).UTC().Format(time.RFC3339)), nil, nil
-	case known && m.State == wire.EnrolApproved:
+	case known && member.State == wire.EnrolApproved:
 		return refusal(wire.CodeNameTaken, "%s %s is enrolled with another key: revoke that first", cmd.Site,
 			cmd.Node), nil, nil
 	}
@@ -112,13 +112,13 @@ func applyStart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandStart) (*wire.Ou
 		return nil, errors.New("start: node, key, instance or count missing")
 	}
 	key := memberKey(wire.PurposeNode, cmd.Site, cmd.Node)
-	m := &wire.Member{}
-	known, err := get(b, key, m)
+	member := &wire.Member{}
+	known, err := get(b, key, member)
 	switch {
 	case err != nil:
 		return nil, err
 	case !known && cmd.First:
-		m = &wire.Member{
+		member = &wire.Member{
 			Purpose:   wire.PurposeNode,
 			Site:      cmd.Site,
 			Node:      cmd.Node,
@@ -132,17 +132,17 @@ func applyStart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandStart) (*wire.Ou
 		}
 	case !known:
 		return refusal(wire.CodeForbidden, "%s is not enrolled at %s", cmd.Node, cmd.Site), nil
-	case m.State != wire.EnrolApproved || !bytes.Equal(m.Key, cmd.Key):
+	case member.State != wire.EnrolApproved || !bytes.Equal(member.Key, cmd.Key):
 		return refusal(wire.CodeRevoked, "%s is %s, or enrolled with another key", memberName(cmd.Site, cmd.Node),
-			stateName(m.State)), nil
+			stateName(member.State)), nil
 	// The same process has proposed its start again.
-	case bytes.Equal(m.Instance, cmd.Instance):
-		return &wire.Outcome{Code: wire.CodeOK, Member: m}, nil
-	case cmd.Count <= m.Starts:
+	case bytes.Equal(member.Instance, cmd.Instance):
+		return &wire.Outcome{Code: wire.CodeOK, Member: member}, nil
+	case cmd.Count <= member.Starts:
 		return refusal(wire.CodeConflict, "%s has started %d times, this copy of it counts %d",
-			memberName(cmd.Site, cmd.Node), m.Starts, cmd.Count), nil
+			memberName(cmd.Site, cmd.Node), member.Starts, cmd.Count), nil
 	}
-	m.Starts = cmd.Count
-	m.Instance = cmd.Instance
-	return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)
+	member.Starts = cmd.Count
+	member.Instance = cmd.Instance
+	return &wire.Outcome{Code: wire.CodeOK, Member: member}, put(b, key, member)
 }

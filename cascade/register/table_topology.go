@@ -43,12 +43,12 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 	if err != nil {
 		return nil, err
 	}
-	here := identity.Site(cmd.GetSite())
+	thisSite := identity.Site(cmd.GetSite())
 	// A member is this site's record of a child site. Add a member for each unknown site that the document allows to
 	// connect here. It starts as EnrolMoved, which means that it is not admitted here, and the next loop sets its final
 	// state.
 	for _, site := range topo.Sites() {
-		if topo.RoleOf(here, site) != "" && b.Get(memberKey(wire.PurposeSite, string(site), "")) == nil {
+		if topo.RoleOf(thisSite, site) != "" && b.Get(memberKey(wire.PurposeSite, string(site), "")) == nil {
 			members = append(members, &wire.Member{
 				Purpose: wire.PurposeSite,
 				Site:    string(site),
@@ -60,7 +60,7 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 	}
 	for _, m := range members {
 		before := m.State
-		updateMemberFromTopology(m, topo, here)
+		updateMemberFromTopology(m, topo, thisSite)
 		if m.State != before {
 			m.DecidedAt = at.UnixNano()
 			m.DecidedBy = string(topo.Top)
@@ -78,20 +78,20 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 
 // updateMemberFromTopology updates a member to match the topology document. Two local facts take precedence over the
 // document: the key that this site has recorded as the member's parent, and this site's revocation of a key.
-func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here identity.Site) {
+func updateMemberFromTopology(m *wire.Member, topo *topology.Document, thisSite identity.Site) {
 	site := identity.Site(m.Site)
-	place := topo.Place(site)
-	hasPlace := place.Parent != ""  // the document assigns the member a position in the tree
-	role := topo.RoleOf(here, site) // this site's role for the member, such as parent or backup
+	entry := topo.Place(site)
+	hasEntry := entry.Parent != ""      // the document assigns the member a position in the tree
+	role := topo.RoleOf(thisSite, site) // this site's role for the member, such as parent or backup
 	mayConnect := role != ""
 	enrolledHere := len(m.InviteId) > 0
-	sameKey := bytes.Equal(m.Key, place.Key)
+	sameKey := bytes.Equal(m.Key, entry.Key)
 
 	// A pending, rejected or revoked member normally stays unchanged. The exception needs three conditions: the
 	// document gives the member a different key, it lets the member connect here, and this site is not the member's
 	// parent.
 	if m.State != wire.EnrolApproved && m.State != wire.EnrolMoved {
-		hasOtherKey := len(place.Key) > 0 && !sameKey
+		hasOtherKey := len(entry.Key) > 0 && !sameKey
 		if !hasOtherKey || !mayConnect || role == topology.Parent {
 			return
 		}
@@ -99,33 +99,33 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here iden
 
 	switch {
 	// The member may not connect here, or it was known only from an entry that the document no longer has.
-	case !mayConnect, !hasPlace && !enrolledHere:
+	case !mayConnect, !hasEntry && !enrolledHere:
 		m.State = wire.EnrolMoved
 		m.Standby = false
-		m.Reason = "its parent is " + cmp.Or(string(place.Parent), "another")
+		m.Reason = "its parent is " + cmp.Or(string(entry.Parent), "another")
 	// The document retires the site, and names its current or previous key.
-	case place.Retired && (sameKey || bytes.Equal(m.Previous, place.Key)):
+	case entry.Retired && (sameKey || bytes.Equal(m.Previous, entry.Key)):
 		m.State = wire.EnrolRevoked
 		m.Reason = "retired"
 		// The member is already a regular child, so this site's own record stands.
 	case role == topology.Parent && m.State == wire.EnrolApproved && !m.Standby:
 		return
 	// The member enrolled here and the document no longer moves it, so it is a regular child again.
-	case !hasPlace:
+	case !hasEntry:
 		m.State = wire.EnrolApproved
 		m.Standby = false
 		m.Reason = ""
 	// The member's parent attests no key for it, so it cannot be authenticated.
-	case len(place.Key) == 0:
+	case len(entry.Key) == 0:
 		m.State = wire.EnrolMoved
 		m.Key = nil
 		m.Previous = nil
-		m.Reason = string(place.Parent) + " does not vouch for it"
+		m.Reason = string(entry.Parent) + " does not vouch for it"
 	// Admit the member with the document's key. Standby means that it may connect here although another site is its
 	// parent.
 	default:
 		if !sameKey {
-			m.Key = place.Key
+			m.Key = entry.Key
 			m.Previous = nil
 			m.Request = nil
 			m.Chain = nil

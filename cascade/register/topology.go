@@ -179,7 +179,7 @@ func (s *Server) ServeTopology(ctx context.Context, conn net.Conn, peer identity
 // sendTopologyUpdates sends an offer at once and after every change, until ctx ends. theirs is the document that the
 // peer holds; an offer includes the stored document only if it differs.
 func (s *Server) sendTopologyUpdates(
-	ctx context.Context, c *wire.Conn, peer identity.Peer, theirs *wire.SignedChart,
+	ctx context.Context, c *wire.Conn, peer identity.Peer, peerDocument *wire.SignedChart,
 ) error {
 	for {
 		changed := s.cfg.Tree.Changed()
@@ -188,9 +188,9 @@ func (s *Server) sendTopologyUpdates(
 			return err
 		}
 		offer := &wire.ChartOffer{}
-		if !proto.Equal(stored.Chart, theirs) {
+		if !proto.Equal(stored.Chart, peerDocument) {
 			offer.Chart = stored.Chart
-			theirs = stored.Chart
+			peerDocument = stored.Chart
 		}
 		if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 			offer.Refusal = wire.StatusOf(err).GetText()

@@ -17,7 +17,7 @@ import (
 // list decodes all values whose key begins with prefix. Like the other readers in this file, it reads within one
 // transaction and returns copies.
 
-func list[M proto.Message](b *bbolt.Bucket, prefix []byte, newMessage func() M) ([]M, error) {
+func decodeAll[M proto.Message](b *bbolt.Bucket, prefix []byte, newMessage func() M) ([]M, error) {
 	if b == nil {
 		return nil, nil
 	}
@@ -36,7 +36,7 @@ func list[M proto.Message](b *bbolt.Bucket, prefix []byte, newMessage func() M) 
 // Members returns all members of one kind that ever asked to enrol. With PurposeSite these are the child sites, ordered
 // by code. With PurposeNode they are the nodes that asked to join this site, ordered by name.
 func Members(b *bbolt.Bucket, purpose wire.Purpose) ([]*wire.Member, error) {
-	return list(b, []byte{prefixMember, byte(purpose)}, func() *wire.Member { return &wire.Member{} })
+	return decodeAll(b, []byte{prefixMember, byte(purpose)}, func() *wire.Member { return &wire.Member{} })
 }
 
 // MemberOf returns one member, nil when it is not known. Node is empty for a site.
@@ -54,7 +54,7 @@ func MemberOf(b *bbolt.Bucket, purpose wire.Purpose, site identity.Site, node st
 
 // Invites returns the stored invites, including used ones.
 func Invites(b *bbolt.Bucket) ([]*wire.Invite, error) {
-	return list(b, []byte{prefixInvite}, func() *wire.Invite { return &wire.Invite{} })
+	return decodeAll(b, []byte{prefixInvite}, func() *wire.Invite { return &wire.Invite{} })
 }
 
 // ParentOf returns the site's record of its parent, nil for a root.

@@ -23,7 +23,7 @@ type Report struct {
 
 // reportsByChild returns one list of reports for each child of the site here. A list holds only the sites that the
 // child is allowed to report on, with parents before their children.
-func reportsByChild(b *bbolt.Bucket, here string) ([][]Report, error) {
+func reportsByChild(b *bbolt.Bucket, thisSite string) ([][]Report, error) {
 	topo, err := storedTopology(b)
 	if err != nil {
 		return nil, err
@@ -32,16 +32,16 @@ func reportsByChild(b *bbolt.Bucket, here string) ([][]Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	return reportsOf(b, here, topo, members)
+	return reportsOf(b, thisSite, topo, members)
 }
 
 // reportsOf is like reportsByChild, but only for the given children.
-func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []*wire.Member) ([][]Report, error) {
+func reportsOf(b *bbolt.Bucket, thisSite string, topo *topology.Document, members []*wire.Member) ([][]Report, error) {
 	// Only approved children count. A standby child, whose parent is another site, counts only while it is connected
 	// here.
 	members = slices.DeleteFunc(members, func(m *wire.Member) bool {
 		offlineStandby := m.Standby && !m.GetLink().GetOnline()
-		return m.State != wire.EnrolApproved || m.Site == here || offlineStandby
+		return m.State != wire.EnrolApproved || m.Site == thisSite || offlineStandby
 	})
 	reserved := map[string]bool{} // codes of direct children, which no other child may report
 	for _, m := range members {
@@ -59,13 +59,13 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 		}
 		// The first entry is the child itself. Its parent, key and link state come from this site's own record.
 		child := reported.Sites[0]
-		child.Parent = here
+		child.Parent = thisSite
 		child.Key = m.Key
 		child.Online = m.GetLink().GetOnline()
 		child.Since = m.GetLink().GetSince()
 
 		// Accept the reported sites from the top down, starting with this site as the root.
-		accepted := map[string]Report{here: {Live: true}}
+		accepted := map[string]Report{thisSite: {Live: true}}
 		var list []Report
 		for _, s := range reported.Sites {
 			site := identity.Site(s.Site)
@@ -84,7 +84,7 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 			// A site inherits its parent's rank, unless the topology document has repositioned it.
 			r := Report{SiteState: s, Live: parentReport.Live && s.Online, rank: parentReport.rank}
 			if p := topo.Place(site); p.Parent != "" {
-				r.rank = rank(r, p)
+				r.rank = repositionedRank(r, p)
 			}
 			accepted[s.Site] = r
 			list = append(list, r)
@@ -94,9 +94,9 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []
 	return all, nil
 }
 
-// rank scores a report on a repositioned site. A live report always ranks above one that is not live. As a tie-breaker,
+// repositionedRank scores a report on a repositioned site. A live report always ranks above one that is not live. As a tie-breaker,
 // a report ranks higher if it names the parent that the topology document assigns.
-func rank(r Report, place topology.Place) (n int) {
+func repositionedRank(r Report, place topology.Place) (n int) {
 	if r.Live {
 		n += 2
 	}
@@ -115,18 +115,18 @@ func readSummary(l *ledger.Handle, summary *wire.Summary) error {
 }
 
 // Reports returns the reports from all children of a site, limited to the sites that each may report on.
-func Reports(l *ledger.Handle, here identity.Site) (list []Report, err error) {
+func Reports(l *ledger.Handle, thisSite identity.Site) (list []Report, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
-		all, err := reportsByChild(b, string(here))
+		all, err := reportsByChild(b, string(thisSite))
 		list = slices.Concat(all...)
 		return err
 	})
 	return list, err
 }
 
-// membersAbove returns those children of this site that either are the given site or may relay its data, ordered by
+// membersOnPathTo returns those children of this site that either are the given site or may relay its data, ordered by
 // site code. It does not read the records of other children.
-func membersAbove(b *bbolt.Bucket, topo *topology.Document, site identity.Site) (list []*wire.Member, _ error) {
+func membersOnPathTo(b *bbolt.Bucket, topo *topology.Document, site identity.Site) (list []*wire.Member, _ error) {
 	for _, code := range topo.Ancestors(site) {
 		m, err := MemberOf(b, wire.PurposeSite, code, "")
 		if err != nil {
@@ -141,9 +141,9 @@ func membersAbove(b *bbolt.Bucket, topo *topology.Document, site identity.Site) 
 
 // ChildOf returns the child that is site or an ancestor of site. If there is none, it returns site.
 func ChildOf(b *bbolt.Bucket, topo *topology.Document, site identity.Site) (identity.Site, error) {
-	members, err := membersAbove(b, topo, site)
-	for _, m := range slices.Backward(members) {
-		if child := identity.Site(m.Site); m.State != wire.EnrolMoved && topo.Contains(child, site) {
+	members, err := membersOnPathTo(b, topo, site)
+	for _, member := range slices.Backward(members) {
+		if child := identity.Site(member.Site); member.State != wire.EnrolMoved && topo.Contains(child, site) {
 			return child, nil
 		}
 	}
@@ -151,13 +151,13 @@ func ChildOf(b *bbolt.Bucket, topo *topology.Document, site identity.Site) (iden
 }
 
 // readReportsOn returns the children's reports on one site.
-func readReportsOn(l *ledger.Handle, topo *topology.Document, here, site identity.Site) (list []Report, err error) {
+func readReportsOn(l *ledger.Handle, topo *topology.Document, thisSite, site identity.Site) (list []Report, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
-		members, err := membersAbove(b, topo, site)
+		members, err := membersOnPathTo(b, topo, site)
 		if err != nil {
 			return err
 		}
-		all, err := reportsOf(b, string(here), topo, members)
+		all, err := reportsOf(b, string(thisSite), topo, members)
 		list = slices.DeleteFunc(slices.Concat(all...), func(r Report) bool { return r.Site != string(site) })
 		return err
 	})
@@ -175,19 +175,19 @@ func Subtree(b *bbolt.Bucket, self *wire.SiteState, thirdParty ...*wire.SiteStat
 // console. A site below an offline site keeps its last reported state. thirdParty lists further children that are not
 // in the register.
 func WholeSubtree(b *bbolt.Bucket, self *wire.SiteState, thirdParty ...*wire.SiteState) (*wire.Summary, error) {
-	all, err := reportsByChild(b, self.GetSite())
+	reportLists, err := reportsByChild(b, self.GetSite())
 	if err != nil {
 		return nil, err
 	}
 	best := map[string]Report{self.GetSite(): {SiteState: self}}
-	for _, r := range slices.Concat(all...) {
+	for _, r := range slices.Concat(reportLists...) {
 		if other, seen := best[r.Site]; !seen || r.rank > other.rank {
 			best[r.Site] = r
 		}
 	}
 	out := &wire.Summary{Site: self.GetSite(), Sites: []*wire.SiteState{self}}
 	// Include each site's best report, but only if the report on its parent was taken from the same child's list.
-	for _, list := range all {
+	for _, list := range reportLists {
 		included := map[string]bool{self.GetSite(): true}
 		for _, r := range list {
 			if included[r.Parent] && best[r.Site].SiteState == r.SiteState {
