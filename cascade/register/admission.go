@@ -16,8 +16,9 @@ func fingerprint(k *gmcrypto.PublicKey) []byte {
 	return f[:]
 }
 
-// buildClaim turns an enrolment request into a claim, the ledger command with which an applicant redeems its invite. It
-// checks that the channel has authenticated a key, and that the applicant can be a child or a node of this site.
+// buildClaim turns an enrolment request into a claim. A claim is the command, committed to the site's replicated
+// ledger, with which an applicant redeems its invite. buildClaim checks that the channel has authenticated a key, and
+// that the applicant can be a child site or a node of this site.
 func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.CommandClaim, identity.Request, error) {
 	var certRequest identity.Request
 	if _, err := wire.CheckVersion(req.GetVersion()); err != nil {
@@ -30,6 +31,7 @@ func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.C
 	switch {
 	case peer.Key == nil:
 		return nil, certRequest, wire.Refuse(wire.CodeForbidden, "the channel proved no key")
+	// A site's request must name no node, and the topology must allow this site to be the applicant's parent.
 	case req.Purpose == wire.PurposeSite &&
 		(certRequest.Node != "" || s.cfg.Tree.Document().RoleOf(s.cfg.Site, certRequest.Site) != topology.Parent):
 		return nil, certRequest, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a child site of %s",
@@ -72,7 +74,8 @@ func (s *Server) enrol(
 		return wire.Refuse(wire.CodeBusy, "too many enrolments under way: try again in a minute")
 	}
 	onVerified()
-	// An applicant that runs the first release of this program is too old, and is turned away here.
+	// An applicant that runs the first release of Fengsui is too old to deliver alerts to this site, and is turned away
+	// here.
 	if err := s.rejectFirstRelease(ctx, c, req, certRequest); err != nil {
 		return err
 	}
@@ -81,6 +84,7 @@ func (s *Server) enrol(
 		return err
 	}
 	s.stats.enrolments.Add(1)
+	// A Member is the stored entry of an enrolled or applying site or node.
 	member := claimed.Member
 	// A child that was certified before this site joined a parent needs a certificate under the current root.
 	if s.isUnderOtherRoot(member) {
@@ -90,7 +94,8 @@ func (s *Server) enrol(
 		}
 		return s.reply(c, member, certRequest.Key)
 	}
-	// CodeOK for a pending member means that the invite grants approval without an operator.
+	// CodeOK for a pending member means that the invite grants approval without an operator. The two strings are
+	// recorded as the approver and the reason.
 	if member.State == wire.EnrolPending && claimed.Code == wire.CodeOK {
 		member, err = s.approve(ctx, member, "invite", "approved with the invite", req.GetInviteId())
 		if err != nil {
@@ -117,6 +122,7 @@ func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, member *wire.M
 		c.Interrupt()
 		<-disconnected
 	}()
+	// Zero is not a valid state, so the first pass always sends a reply.
 	sentState := wire.EnrolState(0)
 	for {
 		changed := s.cfg.Ledger.Watch()

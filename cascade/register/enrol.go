@@ -114,6 +114,8 @@ func attemptEnrol(ctx context.Context, cfg EnrolConfig, r identity.Request) (*En
 		Version: enrolVersion, Purpose: cfg.Token.Purpose, InviteId: cfg.Token.InviteId, Request: cfg.Request,
 		Name: cfg.Name, Addresses: cfg.Addresses,
 	}
+	// Prove knowledge of the token's secret without sending it. The proof is an HMAC of the request and the channel
+	// key. Its key is the verifier, the hash of the secret that the inviting site has stored.
 	verifier := Verifier(cfg.Token.Secret)
 	mac := proof(verifier[:], req, fingerprint(cfg.ChannelKey))
 	req.Proof = mac[:]
@@ -145,6 +147,7 @@ func attemptEnrol(ctx context.Context, cfg EnrolConfig, r identity.Request) (*En
 			case wire.EnrolApproved:
 				return verifyApproval(cfg, r, reply)
 			}
+			// Any other state is a refusal.
 			return nil, &wire.Error{
 				Code: reply.GetCode(),
 				Text: wire.Clip(reply.GetState().String() + ": " + reply.GetText()),

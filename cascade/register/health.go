@@ -14,8 +14,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// urgentBurst is how many changes to the problems of one child's subtree may be committed to the ledger without delay.
-// Further changes wait for countsCommitInterval, the minimum interval between commits of a child's routine reports.
+// urgentBurst is the burst size of the rate limit on urgent commits. A child's routine reports are committed to the
+// ledger at most once per countsCommitInterval. A report is urgent if the problems in the child's subtree have changed,
+// and up to urgentBurst such reports in a row are committed sooner.
 const urgentBurst = 3
 
 // EncodeHealth returns the wire encoding of h, or nil if h is nil.
@@ -79,9 +80,11 @@ func (s *Server) cacheSummary(site identity.Site, summary *wire.Summary) {
 	s.latestSummaries[site] = summary
 }
 
-// Refresh updates the health of the sites below in summary, which is this site's own summary. It uses the latest values
-// from the heartbeat sessions on this node, and clears the health of sites without a session. It is meant for times
-// when this site cannot commit to its ledger, so that the reports in the ledger are stale.
+// Refresh updates the health of the sites below in summary, which is this site's own summary. It is meant for times
+// when this site cannot commit to its ledger, so that the children's reports in the ledger are stale.
+//
+// Refresh takes the health from the latest heartbeats that this node has received. It clears the health of a site if
+// the child that reports on it has no session on this node.
 func (s *Server) Refresh(summary *wire.Summary) {
 	// The key includes the reporting child, so a child can report only on its own subtree.
 	type reportKey struct{ child, site string }
@@ -112,6 +115,7 @@ func (s *Server) Refresh(summary *wire.Summary) {
 // ReportHealth sends a site's health to its parent. It is used while the site has no leader, because heartbeats, which
 // normally carry the health, are sent only by the leader. It closes conn.
 func ReportHealth(ctx context.Context, conn net.Conn, site identity.Site, health []byte) error {
+	// Close conn when ctx ends or this function returns.
 	defer wire.Bind(ctx, conn)()
 	c := wire.NewConn(conn)
 	summary := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Health: health}}}
@@ -133,8 +137,8 @@ func ReportHealth(ctx context.Context, conn net.Conn, site identity.Site, health
 }
 
 // ServeHealth handles one ReportHealth call and closes conn. The report does not mark the child's link as online. If
-// the link is already online, the child does have a leader. The report then comes from a minority of its nodes, and is
-// ignored.
+// the link is already online, the child does have a leader. The report then comes from nodes that are cut off from that
+// leader, and is ignored.
 func (s *Server) ServeHealth(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
 		reported := up.GetHeartbeat().GetSummary()
@@ -163,6 +167,7 @@ func (s *Server) commitOfflineHealth(ctx context.Context, site identity.Site, he
 		return err
 	}
 	summary := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Name: m.GetName()}}}
+	// The stored summary, if there is one, replaces this minimal one.
 	if err := readSummary(s.cfg.Ledger, summary); err != nil {
 		return err
 	}

@@ -14,8 +14,10 @@ import (
 // ErrOtherKey is wrapped in the refusal of a child whose key differs from the stored one.
 var ErrOtherKey = errors.New("a site key different from the enrolled one")
 
-// The Check functions authorize a peer against the current state of this replica. They return nil, or a *wire.Error
-// with the reason. Each reads one record and is fast enough to call for every stream.
+// The Check functions authorize a peer against the register, the ledger table that lists this site's nodes and child
+// sites. Each has a member record, whose Key is the fingerprint of the enrolled key. The functions use the current
+// state of this replica, and return nil or a *wire.Error with the reason. Each reads one record and is fast enough to
+// call for every stream.
 
 // CheckNode returns nil if peer is a node of this site that is listed under its name with the key that it authenticated
 // with. CodeNotFound means that no node of that name is listed, which can also happen on a lagging replica.
@@ -100,15 +102,17 @@ func CheckRenewer(l *ledger.Handle, peer identity.Peer) error {
 // CheckAncestor returns nil if peer is a node of a site above this one, and does not present a site key that has been
 // replaced.
 //
-// A node that was removed from its site still knows the old site key, but that key never gets a new certificate. A key
-// that differs from the latest known key is therefore accepted only if its certificate is newer.
+// A site's key is replaced so that a node that was removed from the site can no longer use it. The old key gets no new
+// certificate after that. A key that differs from the latest known key is therefore accepted only if its certificate is
+// newer.
 func CheckAncestor(l *ledger.Handle, topo *topology.Document, here identity.Site, peer identity.Peer) error {
 	parent, err := readParent(l)
 	if err != nil {
 		return err
 	}
 	isParent := parent.GetSite() == string(peer.Site)
-	// Any site other than the parent must be allowed to relay this site's data, now or in the past.
+	// A site other than the parent counts as above this one if the topology allows it to relay this site's data, or
+	// once allowed it to.
 	if !isParent && !topo.EverCarried(peer.Site, here) {
 		return wire.Refuse(wire.CodeForbidden, "%s is not above %s", peer.Site, here)
 	}
@@ -119,6 +123,7 @@ func CheckAncestor(l *ledger.Handle, topo *topology.Document, here identity.Site
 		newest.Key = parent.SiteKey
 		newest.Certified = parent.Certified
 	}
+	// Without a known key or a site certificate, there is nothing to compare.
 	if len(newest.Key) == 0 || len(peer.Chain) < 2 {
 		return nil
 	}

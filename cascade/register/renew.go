@@ -15,8 +15,10 @@ import (
 // renewLabel is the domain separation label for the signature of a renewal (see gmcrypto.Label).
 const renewLabel gmcrypto.Label = "fengsui renew v1"
 
-// ServeRenew certifies a child's CA key again, or a new key that replaces it, and closes conn. The request must be
-// signed with the stored key, so a request for a new key is signed with both keys.
+// ServeRenew certifies a child site's CA key again, or a new key that replaces it, and closes conn.
+//
+// Every certificate request is signed with the key to be certified. A renewal also carries a proof, which is a
+// signature by the child's current key as this site has it on record.
 func (s *Server) ServeRenew(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
 		var chain [][]byte
@@ -59,10 +61,11 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 	case member.GetState() != wire.EnrolApproved || member.Standby:
 		return nil, wire.Refuse(wire.CodeRevoked, "%s is not an approved child of %s", peer.Site, s.cfg.Site)
 	}
-	if len(member.Chain) == 0 { // the child was moved here, and only its key is stored
+	if len(member.Chain) == 0 { // the child was moved here, and only its key is on record
 		if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 			return nil, err
 		}
+		// Use the certificate that the peer presents. Chain[0] is its node's certificate, and Chain[1] its site's.
 		member.Chain = [][]byte{peer.Chain[1].Raw()}
 	}
 	storedCert, err := identity.ParseDER(member.Chain[0])
@@ -70,8 +73,7 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 		return nil, fmt.Errorf("the certificate on record of %s: %w", peer.Site, err)
 	}
 	requestedKey := fingerprint(certRequest.Key)
-	// A request is a retry if the requested key is already stored but the peer still presents another one. Chain[1] is
-	// the certificate of the peer's site.
+	// A request is a retry if the requested key is already on record, but the peer still presents another one.
 	isRetry := bytes.Equal(requestedKey, member.Key) && !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), member.Key)
 	if isRetry && !storedCert.NotBefore().After(s.cfg.Now()) {
 		return member.Chain, nil // the reply was lost, so send the stored chain again
@@ -106,7 +108,8 @@ func (s *Server) certify(
 	if s.cfg.Site.Above(certRequest.Site) {
 		return s.cfg.Issuer.IssueSite(ctx, certRequest, req.GetName())
 	}
-	// cfg.Above opens a renewal stream to the parent.
+	// The site code is not below this site's. Despite the similar name, cfg.Above is no test: it opens a renewal stream
+	// to the parent.
 	conn, err := s.cfg.Above(ctx)
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeUnavailable, "the site above signs for %s, and cannot be asked now: %w",
@@ -117,8 +120,9 @@ func (s *Server) certify(
 	return requestChain(conn, &wire.RegisterUp{Body: &wire.RegisterUp_Ward{Ward: req}})
 }
 
-// certifyMovedSite certifies a site that the topology document has moved below a child. The child attests the site's
-// key, as every parent does for its children. A child that is only the site's backup parent cannot attest the key.
+// certifyMovedSite certifies a site that the topology document has moved below a child. The topology document lists the
+// exceptions to the hierarchy that the site codes imply. The child attests the site's key, as every parent does for its
+// children. A child that is only the site's backup parent cannot attest the key.
 func (s *Server) certifyMovedSite(
 	ctx context.Context, peer identity.Peer, req *wire.WardRequest,
 ) (derChain [][]byte, err error) {

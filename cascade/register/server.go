@@ -34,8 +34,9 @@ type Secrets interface {
 	Secrets(pub *gmcrypto.PublicKey) ([]byte, error)
 }
 
-// ServerConfig configures a Server. Site, Node, Ledger, Issuer, Secrets, Root, Nodes and Logger are required. Tree,
-// Trust and Above are needed for topology documents, the signed documents that assign each site its parent.
+// ServerConfig configures a Server. Site, Node, Ledger, Issuer, Secrets, Root, Nodes and Logger are required. The
+// fields Tree, Trust and Above are needed for topology documents, the signed documents that assign each site its
+// parent.
 type ServerConfig struct {
 	Site    identity.Site
 	Node    string // this node
@@ -76,16 +77,18 @@ type ServerStats struct {
 	Open       int    // heartbeat sessions currently open
 }
 
-// Server handles enrolments and heartbeats, and carries out operators' decisions.
+// Server handles enrolments and heartbeats, and carries out operators' decisions. An applicant is a child site, or an
+// additional node of this site, that asks to enrol. The ledger keeps a member record (wire.Member) for each applicant,
+// from its first request on.
 type Server struct {
 	cfg        ServerConfig
 	enrolSlots chan struct{} // semaphore for enrolments in progress
 	mu         sync.Mutex
-	sessions   map[identity.Site]map[[wire.IDBytes]byte]bool // heartbeat sessions held here
+	sessions   map[identity.Site]map[[wire.IDBytes]byte]bool // IDs of the heartbeat sessions on this node, by child
 	// lastSummaryAt holds, for each child, when its summary was last committed in any session. A summary is the child's
 	// report on its own subtree.
 	lastSummaryAt map[identity.Site]time.Time
-	// limits the extra commits made when a child's health problems change
+	// urgentLimiters limits, for each child, the extra commits that are made when the child's health problems change.
 	urgentLimiters  map[identity.Site]*rate.Limiter
 	latestSummaries map[identity.Site]*wire.Summary // for each child with a session on this node
 	stats           struct{ enrolments, sessions atomic.Uint64 }
@@ -209,7 +212,8 @@ func isAccepted(c wire.Code) bool {
 	return c == wire.CodeOK || c == wire.CodePending || c == wire.CodeDuplicate
 }
 
-// Invitation describes an invite that an operator creates.
+// Invitation describes an invite that an operator creates. Valid is how long the invite can be used, and By names the
+// operator.
 type Invitation struct {
 	Purpose  wire.Purpose
 	Site     identity.Site // the site that may enrol; for a node, this site
@@ -242,6 +246,7 @@ func (s *Server) Invite(ctx context.Context, inv Invitation) (token string, err 
 		return "", fmt.Errorf("invite secret: %w", err)
 	}
 	root := s.cfg.Root()
+	// The ledger stores only a verifier that is derived from the secret, and never the secret itself.
 	verifier := Verifier(secret)
 	expires := s.cfg.Now().Add(inv.Valid)
 	t := &wire.Token{
@@ -270,6 +275,7 @@ func (s *Server) Invite(ctx context.Context, inv Invitation) (token string, err 
 // checkInvitable returns an error if this site may not invite a child with the given code.
 func (s *Server) checkInvitable(site identity.Site) error {
 	topo := s.cfg.Tree.Document()
+	// Place returns a site's entry in the topology document. Its Parent is empty if the document assigns none.
 	switch parent := topo.Place(site).Parent; {
 	case parent != "" && parent != s.cfg.Site:
 		return wire.Refuse(wire.CodeOutOfScope, "%s belongs below %s, by the word of %s", site, parent, topo.Top)
@@ -305,16 +311,18 @@ type Decision struct {
 	Reason  string
 }
 
-// Approve certifies the applicant's key and admits the applicant. Approving a member again changes nothing, unless the
-// member has changed its key since. In that case the approval confirms the new key, which lifts the waiting time of one
-// day before the next key change.
+// Approve certifies the applicant's key and admits the applicant.
+//
+// Approving a member again normally changes nothing. If the member has changed its key since, the approval records that
+// an operator has reviewed the new key. Without such a review, a member must wait a day before it may change its key
+// again.
 func (s *Server) Approve(ctx context.Context, d Decision) error {
 	m, err := s.member(d)
 	if err != nil {
 		return err
 	}
-	// A standby member is a site for which this site is only a fallback. It may connect here, but like a member that
-	// has moved away, it has another parent.
+	// A member that has moved away has another parent. So does a standby member, which is a site that connects here
+	// only as a fallback. This site cannot approve either.
 	if m.State == wire.EnrolMoved || m.Standby {
 		return wire.Refuse(wire.CodeConflict, "%s has another parent: fengsui topology move, at the topmost site",
 			m.Site)
@@ -430,6 +438,7 @@ func (s *Server) SetParent(ctx context.Context, p *wire.Parent) error {
 		return err
 	}
 	if old != nil {
+		// Compare p with the stored parent, ignoring the time Since.
 		withOldSince := proto.Clone(p).(*wire.Parent)
 		withOldSince.Since = old.Since
 		if proto.Equal(withOldSince, old) {

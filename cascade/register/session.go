@@ -21,8 +21,11 @@ import (
 const countsCommitInterval = 10 * time.Second
 
 // session is the server side of the heartbeat stream of one child site. A heartbeat may carry a summary: the sites and
-// nodes of the child's subtree, with their record counts and health. The session commits the summaries, and the state
-// of the link to the child, to the ledger.
+// nodes of the child's subtree, with their record counts and health. The session commits the summaries to the ledger,
+// the site's replicated state.
+//
+// The session also maintains the child's link. A link is the ledger's record of whether a child is online, and of the
+// node and session through which it is connected.
 type session struct {
 	*Server
 	peer      identity.Peer
@@ -106,7 +109,8 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 	if err := c.Write(&wire.RegisterDown{Body: &wire.RegisterDown_Heartbeat{Heartbeat: reply}}); err != nil {
 		return err
 	}
-	// A failure to commit must not end the session. The commit is retried at the next heartbeat.
+	// The commits below have a timeout. If the ledger is unavailable, the session continues, and they are retried at
+	// the next heartbeat. Any other error ends the session.
 	ctx, cancel := context.WithTimeout(ctx, wire.HeartbeatEvery)
 	defer cancel()
 	member, err := readMember(se.cfg.Ledger, wire.PurposeSite, se.peer.Site, "")
@@ -168,7 +172,8 @@ func (se *session) commitSummary(ctx context.Context) error {
 	return nil
 }
 
-// sameShape reports whether two summaries are equal apart from counts, backlog and health.
+// sameShape reports whether two summaries have the same shape, that is, the same sites, nodes and links. It ignores
+// counts, backlog and health.
 func sameShape(a, b *wire.Summary) bool {
 	shape := func(s *wire.Summary) *wire.Summary {
 		s = proto.Clone(s).(*wire.Summary)

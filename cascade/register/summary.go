@@ -12,7 +12,8 @@ import (
 // parent on the state of itself and of all sites below it.
 const summaryOverhead = 64
 
-// Strip levels say how much data has been removed from a site. Each level includes the ones before it.
+// Strip levels say how much data has been removed from a site's entry in a summary. Level 0 removes nothing. Each level
+// includes the ones before it.
 const (
 	stripCounts = 1 // the site's counts and the details of its health are removed
 	stripNodes  = 2 // its nodes and all of its health are removed too; beyond this level, whole sites are dropped
@@ -33,7 +34,7 @@ func (b *branch) updateSize() {
 	}
 }
 
-// strip removes the data that the given strip level leaves out of a site.
+// strip removes the data that the given strip level leaves out of a site's entry. level must be at least stripCounts.
 func strip(site *wire.SiteState, level int) {
 	site.Counts = nil
 	site.Health = briefHealth(site.Health)
@@ -115,7 +116,8 @@ func fitSummary(summary *wire.Summary) *wire.Summary {
 	var branches []*branch
 	branchOf := map[string]*branch{}
 	for _, s := range summary.Sites[1:] {
-		// Sites[0] is this site and has no branch, so each of its direct children starts a new branch.
+		// Each site joins the branch of its parent. Sites[0] is this site and has no branch, so each of its direct
+		// children starts a new branch.
 		b := branchOf[s.Parent]
 		if b == nil {
 			b = &branch{}
@@ -130,7 +132,8 @@ func fitSummary(summary *wire.Summary) *wire.Summary {
 	// First limit the number of sites. This site's own entry takes one place.
 	siteCount := func(b *branch) int { return len(b.sites) }
 	dropSites := func(b *branch) {
-		// At the last strip level, trim drops sites at once.
+		// Stripping does not reduce the number of sites. Skip to the last strip level, so that trim drops sites
+		// immediately.
 		b.descendantLevel = max(b.descendantLevel, stripNodes)
 		if len(b.sites) == 1 {
 			b.childLevel = stripNodes
@@ -152,6 +155,6 @@ func fitSummary(summary *wire.Summary) *wire.Summary {
 
 // shapeCommitInterval is the minimum time between two writes of a child's summary to the ledger. It applies when the
 // shape of the tree has changed, that is, its sites, nodes or links. It is a little shorter than the heartbeat
-// interval, so every regular heartbeat can be written, but a child cannot cause more writes by sending heartbeats
+// interval, so that every regular heartbeat can be written. A child cannot cause many more writes by sending heartbeats
 // faster.
 const shapeCommitInterval = wire.HeartbeatEvery * 3 / 4

@@ -190,7 +190,8 @@ func checkSite(s string) error {
 	return nil
 }
 
-// applyInvite stores a new invite. The invite's secret is not stored; Verifier is the SM3 hash of that secret.
+// applyInvite stores a new invite, a one-time secret with which a site or node asks to enrol. The secret itself is not
+// stored; Verifier is its SM3 hash.
 func applyInvite(b *bbolt.Bucket, at time.Time, invite *wire.Invite) (*wire.Outcome, error) {
 	if len(invite.GetId()) != wire.IDBytes || len(invite.GetVerifier()) != wire.DigestBytes ||
 		invite.GetPurpose() == 0 {
@@ -276,11 +277,11 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 	case !bytes.Equal(member.Key, cmd.Key):
 		return refusal(wire.CodeConflict, "%s %s has meanwhile asked with another key: look again", cmd.Site,
 			cmd.Node), nil
-	// An operator reviews a member's key change by approving the member again. m.Changed is the time of the unreviewed
-	// key change, or 0 if there is none.
+	// The member is already approved, but has since changed its key. member.Changed is the time of that change, or 0 if
+	// there is none. Approving the member again records that an operator has reviewed the change.
 	case member.State == cmd.State && cmd.State == wire.EnrolApproved && member.Changed != 0:
-		// While Changed is set, another key change within minKeyChangeInterval is refused. Clearing it lifts that
-		// limit.
+		// While Changed is set, another key change within minKeyChangeInterval is refused. Clearing it therefore also
+		// lets the member change its key again.
 		member.Changed, member.Reason = 0, wire.Clip(cmd.Reason)
 		return &wire.Outcome{Code: wire.CodeOK, Member: member}, put(b, key, member)
 	case member.State == cmd.State:
@@ -361,6 +362,7 @@ func applyLink(b *bbolt.Bucket, at time.Time, cmd *wire.CommandLink) (*wire.Outc
 		if old != nil && old.Online {
 			m.Link.Since = old.Since
 		}
+	// A session has ended, but it is not the one that is recorded as online.
 	case old == nil || !old.Online || !bytes.Equal(old.Session, cmd.Session):
 		return &wire.Outcome{Code: wire.CodeDuplicate, Member: m}, nil
 	default:
@@ -378,10 +380,12 @@ func (t *Table) applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wi
 	if err != nil {
 		return nil, err
 	}
-	// s.Sites[0] describes the child itself, and its Chart field is the version of the child's topology document. If
-	// this site has the same version, the child may list only sites whose data it is, or once was, allowed to relay. If
-	// the versions differ, the summary is accepted without this check. Sites outside the child's subtree are then
-	// filtered out when the summary is read.
+	// s.Sites[0] describes the child itself. Its Chart field is the version of the child's topology document, and
+	// topo.Number is this site's version.
+	//
+	// If the versions are equal, the child may list only sites whose data it is, or once was, allowed to relay. If they
+	// differ, the summary is accepted without this check. Sites outside the child's subtree are then filtered out when
+	// the summary is read.
 	for _, x := range s.Sites {
 		if s.Sites[0].Chart == topo.Number() && !topo.EverCarried(identity.Site(s.Site), identity.Site(x.Site)) {
 			return refusal(wire.CodeOutOfScope, "%s tells of %s, which is not below it", s.Site, x.Site), nil
@@ -394,7 +398,7 @@ func (t *Table) applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wi
 }
 
 // applyParent stores the record of this site's parent. If the parent is the same site as before, applyParent keeps the
-// original Since time, and keeps the SiteKey of whichever record has the later Certified time.
+// original Since time. It also keeps the more recently certified of the two records' SiteKey values.
 func applyParent(b *bbolt.Bucket, at time.Time, p *wire.Parent) (*wire.Outcome, error) {
 	if err := checkSite(p.GetSite()); err != nil {
 		return nil, err

@@ -16,6 +16,9 @@ import (
 // before proposing the claim, so that a request without a valid invite costs no Raft commit. Apply calls it again. The
 // returned invite is nil unless the request is new and must be stored.
 //
+// A Member is the stored record of a node or child site that has asked to enrol. Its field Request is its certificate
+// request.
+//
 // A repeated request with the same key gets the same answer, even if the invite has since expired. The exception is a
 // withdrawn invite, which no longer approves a pending request.
 func evaluateClaim(
@@ -30,7 +33,9 @@ func evaluateClaim(
 	if !found {
 		return refusal(wire.CodeInviteUnknown, "no such invite here"), nil, nil
 	}
-	// A peer that cannot prove the secret learns nothing else about the invite.
+	// The peer proves that it knows the invite's secret with an HMAC over the request and the key of its secure
+	// channel. The HMAC's key is invite.Verifier, the hash of the secret. A peer that fails this check learns nothing
+	// else about the invite.
 	if want := proof(invite.Verifier, req, cmd.ChannelKey); !hmac.Equal(want[:], req.Proof) {
 		return refusal(wire.CodeProof, "the token's secret was not proved"), nil, nil
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 // isNewerTopology reports whether a supersedes b. A topology document is the signed description of the tree of sites:
-// it gives the parents and keys of sites. CommandChart is its stored form.
+// it gives the parents and keys of sites. The wire types call it a chart, and CommandChart is its stored form.
 //
 // Rooted is the date of the root certificate that signed the document. That date is compared before the version, so a
 // stolen key of an earlier root cannot override its successor by using a high version.
@@ -45,8 +45,8 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 	}
 	thisSite := identity.Site(cmd.GetSite())
 	// A member is this site's record of a child site. Add a member for each unknown site that the document allows to
-	// connect here. It starts as EnrolMoved, which means that it is not admitted here, and the next loop sets its final
-	// state.
+	// connect here. A new member starts as EnrolMoved, the state of a site that is not admitted here. The next loop
+	// sets its final state.
 	for _, site := range topo.Sites() {
 		if topo.RoleOf(thisSite, site) != "" && b.Get(memberKey(wire.PurposeSite, string(site), "")) == nil {
 			members = append(members, &wire.Member{
@@ -77,19 +77,19 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 }
 
 // updateMemberFromTopology updates a member to match the topology document. Two local facts take precedence over the
-// document: the key that this site has recorded as the member's parent, and this site's revocation of a key.
+// document. If this site is the member's parent, the key that it has recorded for the member stays. If this site has
+// revoked the member's key, that key stays revoked.
 func updateMemberFromTopology(m *wire.Member, topo *topology.Document, thisSite identity.Site) {
 	site := identity.Site(m.Site)
 	entry := topo.Place(site)
-	hasEntry := entry.Parent != ""      // the document assigns the member a position in the tree
+	hasEntry := entry.Parent != ""      // the document has an entry that gives the member a parent
 	role := topo.RoleOf(thisSite, site) // this site's role for the member, such as parent or backup
 	mayConnect := role != ""
 	enrolledHere := len(m.InviteId) > 0
 	sameKey := bytes.Equal(m.Key, entry.Key)
 
-	// A pending, rejected or revoked member normally stays unchanged. The exception needs three conditions: the
-	// document gives the member a different key, it lets the member connect here, and this site is not the member's
-	// parent.
+	// A pending, rejected or revoked member normally stays unchanged. It is updated only if it now belongs to another
+	// parent under a new key, and the document lets it connect here.
 	if m.State != wire.EnrolApproved && m.State != wire.EnrolMoved {
 		hasOtherKey := len(entry.Key) > 0 && !sameKey
 		if !hasOtherKey || !mayConnect || role == topology.Parent {
@@ -103,7 +103,7 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Document, thisSite 
 		m.State = wire.EnrolMoved
 		m.Standby = false
 		m.Reason = "its parent is " + cmp.Or(string(entry.Parent), "another")
-	// The document retires the site, and names its current or previous key.
+	// The document retires the site, and names the member's current key or its previous one.
 	case entry.Retired && (sameKey || bytes.Equal(m.Previous, entry.Key)):
 		m.State = wire.EnrolRevoked
 		m.Reason = "retired"
@@ -115,7 +115,7 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Document, thisSite 
 		m.State = wire.EnrolApproved
 		m.Standby = false
 		m.Reason = ""
-	// The member's parent attests no key for it, so it cannot be authenticated.
+	// The member's parent has reported no key for it, so it cannot be authenticated.
 	case len(entry.Key) == 0:
 		m.State = wire.EnrolMoved
 		m.Key = nil

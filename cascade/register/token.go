@@ -15,11 +15,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The text form of a token is "fs1." followed by unpadded base64url of 24-byte blocks, 32 characters each. A block has
-// 22 bytes of content and a 16-bit checksum over its number and content, so a typing error is detected and located to
-// within 32 characters. The content is
+// A token is the invitation with which a new site joins a parent site. People copy it as text.
 //
-//	length(2) crc32 of the token(4) token (protobuf) zeros up to the block's end
+// The text form is "fs1." followed by unpadded base64url of 24-byte blocks, 32 characters each. A block has 22 bytes of
+// content and a 16-bit checksum over its number and content. A typing error is thus detected, and located to within 32
+// characters.
+//
+// The contents of all blocks, joined together, hold the token's length (2 bytes), its CRC-32 (4 bytes), the token as a
+// protobuf message, and zeros up to the end of the last block.
 const (
 	tokenPrefix       = "fs1."
 	tokenBlockBytes   = 24
@@ -147,8 +150,9 @@ func parseTokenContent(b []byte) (*wire.Token, error) {
 	return &t, nil
 }
 
-// VerifyParent returns the function with which an enrolling peer verifies the inviting site's nodes. The chain must end
-// in the token's root and belong to a node of the token's parent.
+// VerifyParent returns the function with which a joining site verifies the certificate chain of a node of the inviting
+// site. The chain must end in the root certificate whose fingerprint is in the token. It must belong to a node of the
+// site that the token names as the parent.
 func VerifyParent(t *wire.Token, now func() time.Time) func([]*identity.Certificate) (identity.Peer, error) {
 	return func(chain []*identity.Certificate) (identity.Peer, error) {
 		trust := identity.NewPinned(gmcrypto.Fingerprint(t.GetRootFingerprint()))

@@ -32,8 +32,8 @@ type Signer interface {
 	Chain() [][]byte
 }
 
-// SignTopology signs a topology document, which the wire types call a chart. Verifiers accept only the top site's
-// signature.
+// SignTopology signs a topology document, which describes the tree of sites. The wire types and the error messages call
+// this document a chart. Verifiers accept only the signature of the top site, the root of the tree.
 func SignTopology(doc *topology.Document, signer Signer) (*wire.SignedChart, error) {
 	body, err := json.Marshal(doc)
 	if err != nil {
@@ -176,8 +176,9 @@ func (s *Server) ServeTopology(ctx context.Context, conn net.Conn, peer identity
 	})
 }
 
-// sendTopologyUpdates sends an offer at once and after every change, until ctx ends. theirs is the document that the
-// peer holds; an offer includes the stored document only if it differs.
+// sendTopologyUpdates sends an offer at once and after every change, until ctx ends. peerDocument is the document that
+// the peer holds. An offer includes the stored document only if the two differ. It includes a refusal unless the peer
+// is an approved child, and the active document allows it to use this site as its uplink.
 func (s *Server) sendTopologyUpdates(
 	ctx context.Context, c *wire.Conn, peer identity.Peer, peerDocument *wire.SignedChart,
 ) error {
@@ -216,8 +217,8 @@ func (s *Server) CheckUplink(ctx context.Context, conn net.Conn) error {
 
 // WatchTopology receives topology updates from the uplink site until ctx ends, and then returns nil.
 func (s *Server) WatchTopology(ctx context.Context, open func(context.Context) (net.Conn, error)) error {
-	// Keep runs one session after another, with backoff. The result false means that only a long session resets the
-	// backoff.
+	// Keep runs one session after another, with backoff. Each session returns false to Keep, so that the backoff is
+	// reset only after a session that lasted long.
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		conn, err := open(ctx)
 		if err != nil {

@@ -14,8 +14,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// list decodes all values whose key begins with prefix. Like the other readers in this file, it reads within one
-// transaction and returns copies.
+// decodeAll decodes all values whose key begins with prefix.
+//
+// The functions in this file read the register, the ledger table that records the enrolment of child sites and of this
+// site's nodes. They return copies, which stay valid after the transaction. Those that take a bucket treat nil as an
+// empty table.
 
 func decodeAll[M proto.Message](b *bbolt.Bucket, prefix []byte, newMessage func() M) ([]M, error) {
 	if b == nil {
@@ -78,8 +81,8 @@ func readMember(l *ledger.Handle, purpose wire.Purpose, site identity.Site, node
 	return m, err
 }
 
-// precheckClaim evaluates a claim, which is a request to enrol with an invite, against this node's replica. It changes
-// nothing.
+// precheckClaim returns the outcome that a claim would have on this node's replica, without changing anything. A claim
+// is a request to enrol with an invite.
 func precheckClaim(l *ledger.Handle, at time.Time, cmd *wire.CommandClaim) (out *wire.Outcome, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		if b == nil {
@@ -133,8 +136,8 @@ func RevokeBody(m *wire.Member, by, reason string) ([]byte, error) {
 	return b, nil
 }
 
-// KeysOf returns the keys that the site's nodes share, wrapped for each node. It returns nil while the first node's
-// initial keys are in use.
+// KeysOf returns the keys that the site's nodes share, with one encrypted copy for each node. It returns nil as long as
+// the site still uses the initial keys of its first node.
 func KeysOf(b *bbolt.Bucket) (*wire.SiteKeys, error) {
 	if b == nil {
 		return nil, nil

@@ -21,8 +21,8 @@ type Report struct {
 	rank int // of several reports on a site, the highest rank is shown
 }
 
-// reportsByChild returns one list of reports for each child of the site here. A list holds only the sites that the
-// child is allowed to report on, with parents before their children.
+// reportsByChild returns one list of reports for each child of thisSite. A list holds only the sites that the child is
+// allowed to report on, with parents before their children. Sites are identified by their site codes.
 func reportsByChild(b *bbolt.Bucket, thisSite string) ([][]Report, error) {
 	topo, err := storedTopology(b)
 	if err != nil {
@@ -94,8 +94,8 @@ func reportsOf(b *bbolt.Bucket, thisSite string, topo *topology.Document, member
 	return all, nil
 }
 
-// repositionedRank scores a report on a repositioned site. A live report always ranks above one that is not live. As a tie-breaker,
-// a report ranks higher if it names the parent that the topology document assigns.
+// repositionedRank scores a report on a repositioned site. A live report always ranks above one that is not live. As a
+// tie-breaker, a report ranks higher if it names the parent that the topology document assigns.
 func repositionedRank(r Report, place topology.Place) (n int) {
 	if r.Live {
 		n += 2
@@ -139,7 +139,8 @@ func membersOnPathTo(b *bbolt.Bucket, topo *topology.Document, site identity.Sit
 	return list, nil
 }
 
-// ChildOf returns the child that is site or an ancestor of site. If there is none, it returns site.
+// ChildOf returns the child that is site or an ancestor of site. If there is none, it returns site. If there are
+// several, the one with the highest site code wins. A child that has moved to another parent does not count.
 func ChildOf(b *bbolt.Bucket, topo *topology.Document, site identity.Site) (identity.Site, error) {
 	members, err := membersOnPathTo(b, topo, site)
 	for _, member := range slices.Backward(members) {
@@ -173,7 +174,7 @@ func Subtree(b *bbolt.Bucket, self *wire.SiteState, thirdParty ...*wire.SiteStat
 // WholeSubtree combines this site's own state with its approved children, their link states as seen here, and the
 // subtrees that they last reported. The result serves as the summary for this site's parent and as the tree for its
 // console. A site below an offline site keeps its last reported state. thirdParty lists further children that are not
-// in the register.
+// in the register, the stored list of this site's enrolled members.
 func WholeSubtree(b *bbolt.Bucket, self *wire.SiteState, thirdParty ...*wire.SiteState) (*wire.Summary, error) {
 	reportLists, err := reportsByChild(b, self.GetSite())
 	if err != nil {
