@@ -204,7 +204,7 @@ func (c *Client) runSession(ctx context.Context, class wire.Class) (progressed b
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	// Bind closes conn when ctx ends or when release is called.
-	release := wire.Bind(ctx, conn)
+	closeConn := wire.Bind(ctx, conn)
 	s := &session{
 		Client:  c,
 		conn:    wire.NewConn(conn),
@@ -217,7 +217,7 @@ func (c *Client) runSession(ctx context.Context, class wire.Class) (progressed b
 	wg := task.Group{Stop: cancel}
 	wg.Go(func() { s.receive() })
 	err = s.send(ctx)
-	release() // unblocks receive
+	closeConn() // unblocks receive
 	wg.Wait()
 	sendEndedNormally := wire.Ended(err)
 	// CodeOf returns CodeInternal for an error that carries no protocol code.
@@ -225,7 +225,7 @@ func (c *Client) runSession(ctx context.Context, class wire.Class) (progressed b
 	if s.receiveErr != nil && (sendEndedNormally || isProtocolError) {
 		err = s.receiveErr // the parent's error says more than "connection closed"
 	}
-	return s.progressed, err
+	return s.parentCommitted, err
 }
 
 // ackBatcher collects the parent's acknowledgements and periodically records them in the ledger.
@@ -286,10 +286,10 @@ func (a *ackBatcher) run(ctx context.Context) {
 			return
 		}
 		// Collect further acknowledgements until AckEvery has passed, AckRecords is reached or ctx ends.
-		wait := time.NewTimer(a.cfg.AckEvery)
+		timer := time.NewTimer(a.cfg.AckEvery)
 		for waiting := true; waiting; {
 			select {
-			case <-wait.C:
+			case <-timer.C:
 				waiting = false
 			case <-a.wake:
 				waiting = !a.reachedAckRecords()
@@ -297,7 +297,7 @@ func (a *ackBatcher) run(ctx context.Context) {
 				waiting = false
 			}
 		}
-		wait.Stop()
+		timer.Stop()
 		if ctx.Err() == nil {
 			a.propose(ctx)
 		}

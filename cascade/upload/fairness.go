@@ -98,27 +98,27 @@ func (s *session) maxChildUsage() int {
 func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 	for {
 		s.mu.Lock()
-		end, canResume := stream.resumePoint()
+		resumeAt, canResume := stream.resumePoint()
 		belowMaxUsage := s.recentBytesByChild[stream.child] < s.maxChildUsage()
 		maySend := canResume && stream.phase == phaseReady && s.windowHasSpace(sourceFairShare) && belowMaxUsage
 		s.mu.Unlock()
 		if !maySend {
 			return nil
 		}
-		entry, err := readFollowing(s.cfg.Ledger, stream.Lane, end)
+		entry, err := readFollowing(s.cfg.Ledger, stream.Lane, resumeAt)
 		if err != nil || entry == nil {
 			return err
 		}
 		s.mu.Lock()
 		// Stop if the receive goroutine changed the stream while mu was released.
-		if current, ok := stream.resumePoint(); !ok || current != end || stream.phase != phaseReady {
+		if current, ok := stream.resumePoint(); !ok || current != resumeAt || stream.phase != phaseReady {
 			s.mu.Unlock()
 			return nil
 		}
 		emptyBranchCache := map[journal.Stream]journal.Ends{}
-		full, err := s.planEntry(p, entry, sourceFairShare, emptyBranchCache)
-		after, _ := stream.resumePoint()
-		advanced := err == nil && !full && after != end
+		windowFull, err := s.planEntry(p, entry, sourceFairShare, emptyBranchCache)
+		resumeAfterPlanning, _ := stream.resumePoint()
+		advanced := err == nil && !windowFull && resumeAfterPlanning != resumeAt
 		p.progressed = p.progressed || advanced
 		s.mu.Unlock()
 		if !advanced {
@@ -132,9 +132,9 @@ func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 // parent holds later records that are not in this site's chain.
 func (s *streamState) resumePoint() (p chainPoint, ok bool) {
 	for _, branch := range s.parentEnds {
-		// Last is the branch's last sequence number, and After is the chain's hash after that record. ownHeads holds
+		// Last is the branch's last sequence number, and After is the chain's hash after that record. sharedHeads holds
 		// the hashes that are known to be in this site's chain.
-		if s.ownHeads[branch.After] && branch.Last > p.seq {
+		if s.sharedHeads[branch.After] && branch.Last > p.seq {
 			p = chainPoint{seq: branch.Last, head: branch.After}
 		}
 	}
@@ -159,14 +159,14 @@ type pacer struct {
 
 // onAck adjusts the window after a batch is acknowledged. last is the number of the last batch sent. A long queueing
 // delay halves the window, at most once for the batches then in flight. A short delay grows it.
-func (p *pacer) onAck(batch *sentBatch, last uint64) {
-	queueDelay := time.Since(batch.at) - p.baseRTT
+func (p *pacer) onAck(batch *sentBatch, lastSentNumber uint64) {
+	queueDelay := time.Since(batch.sentAt) - p.baseRTT
 	sentAfterShrink := batch.number > p.lastBatchAtShrink
 	switch {
 	case queueDelay > maxQueueDelay && sentAfterShrink:
 		const minWindowBytes = yieldBytes
 		p.window = max(p.window/2, minWindowBytes)
-		p.lastBatchAtShrink = last
+		p.lastBatchAtShrink = lastSentNumber
 	case queueDelay < maxQueueDelay/2:
 		p.window = min(p.window+batch.bytes, wire.WindowBytes)
 	}

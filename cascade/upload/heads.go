@@ -32,8 +32,8 @@ type headProgress struct {
 // hasUnsentHeads reports whether the parent holds records for which it has not been sent a signed head.
 func (s *session) hasUnsentHeads() bool {
 	for _, stream := range s.streams {
-		if stream.phase != phaseRefused && !stream.heads.awaitingOrigin &&
-			stream.delivered.Last() > stream.heads.sentSeq {
+		if stream.phase != phaseRefused && !stream.signedHeads.awaitingOrigin &&
+			stream.delivered.Last() > stream.signedHeads.sentSeq {
 			return true
 		}
 	}
@@ -45,7 +45,7 @@ func (s *session) resumeHeadChecks() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, stream := range s.streams {
-		stream.heads.awaitingOrigin = false
+		stream.signedHeads.awaitingOrigin = false
 	}
 }
 
@@ -75,32 +75,32 @@ func (s *session) sendHeads() error {
 	var due []journal.Statement
 	s.mu.Lock()
 	for _, stream := range s.streams {
-		last := stream.delivered.Last()
+		lastDelivered := stream.delivered.Last()
 		// Skip the stream if this round is full, the parent refuses the stream, its origin has signed nothing newer, or
 		// the head of its last delivered record has already been sent.
-		if len(due) == maxHeadsPerRound || stream.phase == phaseRefused || stream.heads.awaitingOrigin ||
-			last <= stream.heads.sentSeq {
+		if len(due) == maxHeadsPerRound || stream.phase == phaseRefused || stream.signedHeads.awaitingOrigin ||
+			lastDelivered <= stream.signedHeads.sentSeq {
 			continue
 		}
-		idle := stream.heads.lastDeliveredSeq == last
-		stream.heads.lastDeliveredSeq = last
-		if !idle && now.Sub(stream.heads.lastDueAt) < headActiveInterval {
+		idle := stream.signedHeads.lastDeliveredSeq == lastDelivered
+		stream.signedHeads.lastDeliveredSeq = lastDelivered
+		if !idle && now.Sub(stream.signedHeads.lastDueAt) < headActiveInterval {
 			continue
 		}
-		stream.heads.lastDueAt = now
+		stream.signedHeads.lastDueAt = now
 		// This site can always sign its own head, so that head counts as sent. claimRelayedHead decides for the others.
 		if stream.Origin == s.cfg.Origin {
-			stream.heads.sentSeq = last
+			stream.signedHeads.sentSeq = lastDelivered
 		}
 		for _, branch := range stream.delivered {
 			// stream.delivered lists the ranges of the chain that the parent holds. The head to send is the hash
 			// (After) at the end of the newest range. Lane is the stream's ID.
-			if branch.Last == last {
+			if branch.Last == lastDelivered {
 				due = append(due, journal.Statement{
 					Kind: journal.StatementHead,
 					By:   s.cfg.Origin,
 					Lane: stream.Lane,
-					Seq:  last,
+					Seq:  lastDelivered,
 					Head: branch.After,
 					At:   now.UnixNano(),
 				})
@@ -148,11 +148,11 @@ func (s *session) claimRelayedHead(id journal.Stream, signed *journal.Signed) bo
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	stream := s.streams[id]
-	stream.heads.awaitingOrigin = signed == nil || signed.Seq < stream.delivered.Last()
-	if signed == nil || signed.Seq <= stream.heads.sentSeq || signed.Seq > stream.delivered.Last() {
+	stream.signedHeads.awaitingOrigin = signed == nil || signed.Seq < stream.delivered.Last()
+	if signed == nil || signed.Seq <= stream.signedHeads.sentSeq || signed.Seq > stream.delivered.Last() {
 		return false
 	}
-	stream.heads.sentSeq = signed.Seq
+	stream.signedHeads.sentSeq = signed.Seq
 	return true
 }
 

@@ -28,14 +28,14 @@ type sendPlan struct {
 // If cur has no pending entries, the entries argument becomes its pending entries. The caller read them without holding
 // s.mu. requested is the position that cur had then. from is the same position, advanced past any records that could
 // not be read.
-func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []*journal.Entry) (p sendPlan) {
+func (s *session) planFromCursor(cur *cursor, requestedPosition, firstReadPosition uint64, entries []*journal.Entry) (p sendPlan) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(cur.pending) == 0 {
-		if cur.next != requested {
+		if cur.next != requestedPosition {
 			return p // receive moved the cursor in the meantime
 		}
-		cur.next = from
+		cur.next = firstReadPosition
 		cur.pending = entries
 	}
 	defer func() {
@@ -55,19 +55,19 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []
 		e := cur.pending[0]
 		// backlogCursor.end is the position where newestCursor started, or 0 if newestCursor is not in use. When
 		// backlogCursor gets there, it takes over from newestCursor.
-		hasTwoCursors := s.backlogCursor.end > 0
-		if cur == &s.backlogCursor && hasTwoCursors && e.Position >= s.backlogCursor.end {
+		hasTwoCursors := s.backlogCursor.backlogEnd > 0
+		if cur == &s.backlogCursor && hasTwoCursors && e.Position >= s.backlogCursor.backlogEnd {
 			s.backlogCursor = cursor{next: s.newestCursor.next, pending: s.newestCursor.pending}
 			s.newestCursor = cursor{}
 			p.progressed = true
 			return p
 		}
-		full, err := s.planEntry(&p, e, source, localEnds)
+		windowFull, err := s.planEntry(&p, e, source, localEnds)
 		if err != nil {
 			p.err = err
 			return p
 		}
-		if full {
+		if windowFull {
 			s.windowFull = true
 			return p
 		}
@@ -86,7 +86,7 @@ func (s *session) planFromCursor(cur *cursor, requested, from uint64, entries []
 // the window.
 func (s *session) planEntry(
 	p *sendPlan, e *journal.Entry, source batchSource, localEnds map[journal.Stream]journal.Ends,
-) (full bool, err error) {
+) (windowFull bool, err error) {
 	stream := s.streams[e.Lane]
 	if stream == nil {
 		stream = s.addStream(e.Lane)
@@ -94,12 +94,12 @@ func (s *session) planEntry(
 	}
 	// link is the entry's range of the hash chain: its sequence numbers (First to Last), and the hashes Before and
 	// After it.
-	link := e.Link()
+	chainRange := e.Link()
 	switch {
 	case stream.phase == phaseAsking && len(stream.asked) < wire.AskPlacesMax &&
 		slices.Contains(p.streamsToQuery, stream):
 		// p already has a request about this stream, with space for another chain point.
-		stream.asked = append(stream.asked, chainPoint{seq: link.Last, head: link.After})
+		stream.asked = append(stream.asked, chainPoint{seq: chainRange.Last, head: chainRange.After})
 		return false, nil
 	case stream.phase != phaseReady:
 		stream.skip(e.Position)
@@ -107,9 +107,9 @@ func (s *session) planEntry(
 	}
 	delivery := journal.Missing
 	// The parent can hold the entry only if one of its branches overlaps the entry's sequence numbers.
-	if stream.parentEnds.Overlaps(link) {
-		ends, known := localEnds[e.Lane]
-		if !known {
+	if stream.parentEnds.Overlaps(chainRange) {
+		ends, cached := localEnds[e.Lane]
+		if !cached {
 			info, err := readStream(s.cfg.Ledger, e.Lane)
 			if err != nil {
 				return false, err
@@ -117,24 +117,24 @@ func (s *session) planEntry(
 			ends = info.Ends
 			localEnds[e.Lane] = ends
 		}
-		delivery = stream.classify(link, ends)
+		delivery = stream.classify(chainRange, ends)
 	}
 	switch delivery {
 	case journal.Held:
 		if stream.inFlight > 0 &&
 			slices.ContainsFunc(s.inFlight, func(batch sentBatch) bool {
-				return batch.stream == stream && batch.link == link
+				return batch.stream == stream && batch.link == chainRange
 			}) {
 			return false, nil // sent out of order and not acknowledged yet
 		}
-		stream.delivered = stream.delivered.With(link)
+		stream.delivered = stream.delivered.With(chainRange)
 		if !slices.Contains(p.newlyHeld, stream) {
 			p.newlyHeld = append(p.newlyHeld, stream)
 		}
 		return false, nil
 	case journal.Uncertain:
 		stream.phase = phaseAsking
-		stream.asked = []chainPoint{{seq: link.Last, head: link.After}}
+		stream.asked = []chainPoint{{seq: chainRange.Last, head: chainRange.After}}
 		stream.skip(e.Position)
 		p.streamsToQuery = append(p.streamsToQuery, stream)
 		return false, nil
@@ -142,7 +142,7 @@ func (s *session) planEntry(
 	if !s.windowHasSpace(source) {
 		return true, nil
 	}
-	return false, s.planBatch(p, stream, e, link, source)
+	return false, s.planBatch(p, stream, e, chainRange, source)
 }
 
 // windowHasSpace reports whether the source may send another batch. A source that has nothing in flight may always send
@@ -158,7 +158,7 @@ func (s *session) windowHasSpace(source batchSource) bool {
 			limit = min(limit, yieldBytes)
 		}
 	}
-	hasTwoCursors := s.backlogCursor.end > 0
+	hasTwoCursors := s.backlogCursor.backlogEnd > 0
 	if hasTwoCursors || source == sourceFairShare {
 		limit /= 2
 	}
@@ -170,7 +170,7 @@ func (s *session) windowHasSpace(source batchSource) bool {
 
 // planBatch adds an entry to p as a batch and marks it as in flight.
 func (s *session) planBatch(
-	p *sendPlan, stream *streamState, e *journal.Entry, link journal.Link, source batchSource,
+	p *sendPlan, stream *streamState, e *journal.Entry, chainRange journal.Link, source batchSource,
 ) error {
 	b := &wire.Batch{Origin: string(e.Origin), Epoch: e.Epoch, FirstSeq: e.First, Before: e.Before[:], Ingest: e.Ingest}
 	// A gap stands in for records that a site has dropped.
@@ -195,8 +195,8 @@ func (s *session) planBatch(
 	// firstUnsendable then records the position, so that ackedPosition does not pass it.
 	//
 	// A batch that does open a branch carries, in Seen, a hash of the branches that the parent must hold to accept it.
-	expectedEndsHash, ok := stream.markSent(link, source == sourceNewest)
-	if !ok {
+	expectedEndsHash, sendable := stream.markSent(chainRange, source == sourceNewest)
+	if !sendable {
 		if stream.firstUnsendable == 0 || e.Position < stream.firstUnsendable {
 			stream.firstUnsendable = e.Position
 		}
@@ -211,18 +211,18 @@ func (s *session) planBatch(
 	// The 200 extra bytes allow for the batch's fields other than its records.
 	sent := sentBatch{
 		stream:   stream,
-		link:     link,
+		link:     chainRange,
 		position: e.Position,
 		number:   b.Number,
 		bytes:    len(b.Packed) + 200,
 		source:   source,
-		at:       time.Now(),
+		sentAt:   time.Now(),
 	}
 	s.inFlight = append(s.inFlight, sent)
 	s.inFlightBytes[source] += sent.bytes
 	s.chargeChild(stream.child, sent.bytes)
 	s.stats.batches.Add(1)
-	s.stats.records.Add(link.Records())
+	s.stats.records.Add(chainRange.Records())
 	p.batches = append(p.batches, b)
 	return nil
 }
@@ -246,16 +246,16 @@ func (s *session) suspendStream(stream *streamState, position uint64, reason str
 
 // retryRefused announces the refused streams to the parent again, in hello messages.
 func (s *session) retryRefused() error {
-	var list []*streamState
+	var refused []*streamState
 	s.mu.Lock()
 	for _, stream := range s.streams {
 		if stream.phase == phaseRefused && stream.inFlight == 0 {
-			stream.phase = phaseHello
-			list = append(list, stream)
+			stream.phase = phaseAwaitingEnds
+			refused = append(refused, stream)
 		}
 	}
 	s.mu.Unlock()
-	return s.sendHellos(list, false /* first */)
+	return s.sendHellos(refused, false /* first */)
 }
 
 // writePlan sends the messages of p in order.
@@ -272,7 +272,7 @@ func (s *session) writePlan(p sendPlan) error {
 			ask.Places = append(ask.Places, &wire.Place{Seq: a.seq, Head: a.head[:]})
 		}
 		s.startReplyTimer()
-		s.pendingAsks = append(s.pendingAsks, stream)
+		s.pendingChainQueries = append(s.pendingChainQueries, stream)
 		s.mu.Unlock()
 		if err := s.conn.Write(&wire.UploadUp{Body: &wire.UploadUp_Ask{Ask: ask}}); err != nil {
 			return err

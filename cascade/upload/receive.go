@@ -39,7 +39,7 @@ func (s *session) receive() {
 func (s *session) handleReply(down *wire.UploadDown) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.waitingSince = time.Now()
+	s.replyWaitStart = time.Now()
 	switch body := down.GetBody().(type) {
 	case *wire.UploadDown_Ends:
 		// Handled is the number of the last batch answered, so 0 marks the reply to a hello.
@@ -63,11 +63,11 @@ func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 	if len(s.pendingHellos) == 0 || len(m.GetLanes()) != len(s.pendingHellos[0]) {
 		return wire.Refuse(wire.CodeMalformed, "ends: %d lanes, not as asked", len(m.GetLanes()))
 	}
-	if !s.greeted {
+	if !s.versionChecked {
 		if _, err := wire.CheckVersion(m.GetVersion()); err != nil {
 			return err
 		}
-		s.greeted = true
+		s.versionChecked = true
 		s.pacer.baseRTT = time.Since(s.pacer.helloSentAt)
 		s.stats.sessions.Add(1)
 	}
@@ -145,11 +145,11 @@ func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) err
 // journal. If backlogCursor.end is nonzero, it covers only the positions before that end, and newestCursor covers the
 // rest.
 func (s *session) rewind(position uint64) {
-	if s.backlogCursor.end == 0 || position < s.backlogCursor.end {
+	if s.backlogCursor.backlogEnd == 0 || position < s.backlogCursor.backlogEnd {
 		s.backlogCursor.rewind(position)
 	}
-	if s.backlogCursor.end > 0 {
-		s.newestCursor.rewind(max(position, s.backlogCursor.end))
+	if s.backlogCursor.backlogEnd > 0 {
+		s.newestCursor.rewind(max(position, s.backlogCursor.backlogEnd))
 	}
 }
 
@@ -168,7 +168,7 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 		}
 	}
 	affected := []*streamState{}
-	records := uint64(0)
+	deliveredRecords := uint64(0)
 	for len(s.inFlight) > 0 && s.inFlight[0].number <= m.GetHandled() {
 		batch := s.inFlight[0]
 		s.inFlight = s.inFlight[1:]
@@ -179,15 +179,15 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 		if !slices.Contains(affected, stream) {
 			affected = append(affected, stream)
 		}
-		reportedEnds, reported := parentEnds[stream.Lane]
+		reportedEnds, hasReportedEnds := parentEnds[stream.Lane]
 		// The batch was delivered if one of the parent's branches contains it, and that branch's last head (After) is
 		// also in this site's chain. Otherwise the batch's position is marked for a retry.
 		containsBatch := func(branch journal.Link) bool {
-			return branch.First <= batch.link.First && batch.link.Last <= branch.Last && stream.ownHeads[branch.After]
+			return branch.First <= batch.link.First && batch.link.Last <= branch.Last && stream.sharedHeads[branch.After]
 		}
-		if reported && slices.ContainsFunc(reportedEnds, containsBatch) {
+		if hasReportedEnds && slices.ContainsFunc(reportedEnds, containsBatch) {
 			stream.delivered = stream.delivered.With(batch.link)
-			records += batch.link.Records()
+			deliveredRecords += batch.link.Records()
 			continue
 		}
 		stream.skip(batch.position)
@@ -196,25 +196,25 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 			s.stats.rewinds.Add(1)
 		}
 	}
-	if records > 0 {
-		s.progressed = true
-		s.stats.delivered.Add(records)
+	if deliveredRecords > 0 {
+		s.parentCommitted = true
+		s.stats.delivered.Add(deliveredRecords)
 	}
 	for _, stream := range affected {
 		// Once none of the stream's batches is in flight, adopt the parent's ends if they were not as expected. Two
 		// kinds of stream are resynchronized later instead: a suspended stream (phaseRefused), and a stream that awaits
 		// the reply that handleHeld processes (phaseAsking).
-		reportedEnds, reported := parentEnds[stream.Lane]
+		reportedEnds, hasReportedEnds := parentEnds[stream.Lane]
 		resyncsLater := stream.phase == phaseRefused || stream.phase == phaseAsking
 		unexpectedEnds := stream.phase == phaseResync || !slices.Equal(reportedEnds, stream.parentEnds)
-		if reported && stream.inFlight == 0 && !resyncsLater && unexpectedEnds {
+		if hasReportedEnds && stream.inFlight == 0 && !resyncsLater && unexpectedEnds {
 			if err := s.resyncStream(stream, reportedEnds); err != nil {
 				return err
 			}
 		}
 		// records is the total for all streams, so it is passed only once.
-		s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), records)
-		records = 0
+		s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), deliveredRecords)
+		deliveredRecords = 0
 	}
 	return nil
 }
@@ -223,19 +223,19 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 // sequence number with its head.
 func (s *session) handleHeld(h *wire.UploadHeld) error {
 	// The reply must match the oldest pending request: the same stream, and one result for each chain point.
-	if len(s.pendingAsks) == 0 || streamFromWire(h.GetEnds(), s.class) != s.pendingAsks[0].Lane ||
-		len(h.GetHeld()) != len(s.pendingAsks[0].asked) {
+	if len(s.pendingChainQueries) == 0 || streamFromWire(h.GetEnds(), s.class) != s.pendingChainQueries[0].Lane ||
+		len(h.GetHeld()) != len(s.pendingChainQueries[0].asked) {
 		return wire.Refuse(wire.CodeMalformed, "held: %d places, not as asked", len(h.GetHeld()))
 	}
-	stream := s.pendingAsks[0]
-	s.pendingAsks = s.pendingAsks[1:]
+	stream := s.pendingChainQueries[0]
+	s.pendingChainQueries = s.pendingChainQueries[1:]
 	if code := h.GetEnds().GetCode(); code != wire.CodeOK {
 		s.suspendStream(stream, stream.firstSkipped, "the parent cannot tell now what it holds of it",
 			(&wire.Status{Code: code, Text: "asked for places"}).Err())
 		return nil
 	}
 	asked := stream.asked
-	previous := stream.heldByParent
+	previouslyHeld := stream.heldByParent
 	endsUnchanged := slices.Equal(stream.parentEnds, endsFromWire(h.GetEnds().GetStrands()))
 	if err := s.resyncStream(stream, endsFromWire(h.GetEnds().GetStrands())); err != nil {
 		return err
@@ -244,7 +244,7 @@ func (s *session) handleHeld(h *wire.UploadHeld) error {
 	stream.heldByParent = map[journal.Hash]bool{}
 	// Earlier replies remain valid only if the parent's ends have not changed.
 	if endsUnchanged {
-		for head, held := range previous {
+		for head, held := range previouslyHeld {
 			stream.heldByParent[head] = held
 		}
 	}

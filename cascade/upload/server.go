@@ -58,8 +58,8 @@ type Server struct {
 	stats struct {
 		sessions, batches, records, passed, disputed, busy, waits atomic.Uint64
 	}
-	// terminator tells peers why their sessions end, and counts refused and malformed requests.
-	terminator wire.Endings
+	// sessionEnder tells peers why their sessions end, and counts refused and malformed requests.
+	sessionEnder wire.Endings
 	// backlog throttles proposals of new records.
 	backlog *backlog.Limiter
 
@@ -87,8 +87,8 @@ func (s *Server) Stats() ServerStats {
 		Batches:   c.batches.Load(),
 		Records:   c.records.Load(),
 		Passed:    c.passed.Load(),
-		Refused:   s.terminator.Refused(),
-		Malformed: s.terminator.Malformed(),
+		Refused:   s.sessionEnder.Refused(),
+		Malformed: s.sessionEnder.Malformed(),
 		Disputed:  c.disputed.Load(),
 		Busy:      c.busy.Load(),
 		Waits:     c.waits.Load(),
@@ -142,7 +142,7 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 
 // end sends the peer the reason why the session ends, if the peer is still listening.
 func (ss *serverSession) end(err error) error {
-	return ss.terminator.End(ss.conn, ss.peer, err, func(st *wire.Status) wire.Message {
+	return ss.sessionEnder.End(ss.conn, ss.peer, err, func(st *wire.Status) wire.Message {
 		return &wire.UploadDown{Body: &wire.UploadDown_End{End: st}}
 	})
 }

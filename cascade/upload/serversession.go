@@ -34,13 +34,13 @@ type serverSession struct {
 // incoming is a queued frame: a hello, a request about chain points, a signed head or a batch. Frames are answered in
 // order of arrival.
 type incoming struct {
-	hello   *wire.UploadHello
-	ask     *wire.UploadAsk
-	head    *journal.Signed
-	offer   *journal.Offer // validated and encrypted
-	refusal *wire.Refusal  // set if the batch will not be proposed
-	number  uint64         // batch number, counted from 1; 0 if the frame is not a batch
-	bytes   int64          // acquired from the child's budget of uncommitted bytes
+	hello       *wire.UploadHello
+	ask         *wire.UploadAsk
+	head        *journal.Signed
+	offer       *journal.Offer // validated and encrypted
+	refusal     *wire.Refusal  // set if the batch will not be proposed
+	batchNumber uint64         // batch number, counted from 1; 0 if the frame is not a batch
+	bytes       int64          // acquired from the child's budget of uncommitted bytes
 }
 
 // mayUpload reports whether the child may upload the records of site.
@@ -56,11 +56,11 @@ func (ss *serverSession) mayInspect(site identity.Site) bool {
 
 // readLoop reads and queues frames until the connection ends.
 func (ss *serverSession) readLoop(ctx context.Context) error {
-	var up wire.UploadUp
-	if err := ss.conn.ReadWithin(wire.HelloTimeout, &up); err != nil {
+	var frame wire.UploadUp
+	if err := ss.conn.ReadWithin(wire.HelloTimeout, &frame); err != nil {
 		return err
 	}
-	hello := up.GetHello()
+	hello := frame.GetHello()
 	if hello == nil {
 		return wire.Refuse(wire.CodeMalformed, "hello: the first frame is another")
 	}
@@ -71,10 +71,10 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 	}
 	ss.class = hello.GetClass()
 	// Each iteration queues the frame in up, starting with the hello above, and then reads the next one.
-	var number uint64 // of the last batch read
+	var lastBatchNumber uint64 // of the last batch read
 	for {
 		var in incoming
-		switch body := up.GetBody().(type) {
+		switch body := frame.GetBody().(type) {
 		case *wire.UploadUp_Hello:
 			in.hello = body.Hello
 			if in.hello.GetClass() != ss.class {
@@ -89,9 +89,9 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 				return wire.Refuse(wire.CodeMalformed, "head: %w", err)
 			}
 		case *wire.UploadUp_Batch:
-			number++
-			if body.Batch.GetNumber() != number {
-				return wire.Refuse(wire.CodeMalformed, "batch.number: %d, want %d", body.Batch.GetNumber(), number)
+			lastBatchNumber++
+			if body.Batch.GetNumber() != lastBatchNumber {
+				return wire.Refuse(wire.CodeMalformed, "batch.number: %d, want %d", body.Batch.GetNumber(), lastBatchNumber)
 			}
 			in = ss.prepareBatch(body.Batch)
 			if err := ss.budget.uncommitted.Acquire(ctx, in.bytes); err != nil {
@@ -104,8 +104,8 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-		up = wire.UploadUp{}
-		if err := ss.conn.Read(&up); err != nil {
+		frame = wire.UploadUp{}
+		if err := ss.conn.Read(&frame); err != nil {
 			return err
 		}
 	}
@@ -116,10 +116,10 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 	ss.stats.batches.Add(1)
 	// The 256 extra bytes allow for the batch's fields other than its records.
-	in := incoming{number: b.GetNumber(), bytes: int64(len(b.GetPacked()) + 256)}
+	in := incoming{batchNumber: b.GetNumber(), bytes: int64(len(b.GetPacked()) + 256)}
 	stream := streamFromWire(b, ss.class)
 	refuse := func(code wire.Code, format string, args ...any) incoming {
-		in.refusal = &wire.Refusal{Number: in.number, Code: code, Reason: wire.Clip(fmt.Sprintf(format, args...))}
+		in.refusal = &wire.Refusal{Number: in.batchNumber, Code: code, Reason: wire.Clip(fmt.Sprintf(format, args...))}
 		return in
 	}
 	if !ss.mayUpload(stream.Origin) {
@@ -203,7 +203,7 @@ func (ss *serverSession) gatherBatches(first incoming) (group []incoming, next *
 			if !more {
 				return group, nil
 			}
-			isBatch := in.number != 0
+			isBatch := in.batchNumber != 0
 			if !isBatch || size+in.bytes > proposalBytesMax {
 				return group, &in
 			}
@@ -223,17 +223,17 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 	answer := &wire.UploadEnds{Version: ss.version}
 	bytes := int64(0)
 	for _, in := range group {
-		answer.Handled = in.number
+		answer.Handled = in.batchNumber
 		bytes += in.bytes
 		if in.refusal != nil {
 			if in.refusal.GetCode() != wire.CodeBusy {
-				ss.terminator.CountMalformed()
+				ss.sessionEnder.CountMalformed()
 			}
 			answer.Refused = append(answer.Refused, in.refusal)
 			continue
 		}
 		offers = append(offers, in.offer)
-		numbers = append(numbers, in.number)
+		numbers = append(numbers, in.batchNumber)
 	}
 	defer func() {
 		ss.uncommittedBytes.Add(-bytes)
@@ -254,14 +254,14 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 			case journal.OfferSkipped:
 				ss.stats.passed.Add(1)
 			case journal.OfferHalted:
-				ss.terminator.CountRefused()
+				ss.sessionEnder.CountRefused()
 				answer.Refused = append(answer.Refused, &wire.Refusal{
 					Number: numbers[i],
 					Code:   wire.CodeConflict,
 					Reason: ss.haltedMessage(offers[i].Lane),
 				})
 			default:
-				ss.terminator.CountRefused()
+				ss.sessionEnder.CountRefused()
 				answer.Refused = append(answer.Refused, &wire.Refusal{
 					Number: numbers[i],
 					Code:   wire.CodeConflict,
@@ -500,7 +500,7 @@ func (ss *serverSession) handleHello(ctx context.Context, hello *wire.UploadHell
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
-			ss.terminator.CountRefused()
+			ss.sessionEnder.CountRefused()
 			ss.cfg.Logger.Warn("upload: an epoch of a site was rejected", "child", ss.peer.Site,
 				"lane", stream.String(), "err", err)
 			out.Code, out.Reason = wire.CodeOf(err), wire.StatusOf(err).GetText()
@@ -561,9 +561,9 @@ func (ss *serverSession) ensureEpoch(
 	// checkGrant prefers KindAttest, which is subject to a limit on the number of children. Other children may have
 	// reached that limit in the meantime. Retry once if checkGrant now selects another kind of command.
 	if errors.As(err, &refusal) && info.Origin == ss.peer.Site {
-		next, refused := checkGrant(ss.cfg.Ledger, grant, true /* isDirectChild */)
-		if refused == nil && next != kind {
-			_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: next, Body: journal.AttestBody(grant)})
+		retryKind, checkErr := checkGrant(ss.cfg.Ledger, grant, true /* isDirectChild */)
+		if checkErr == nil && retryKind != kind {
+			_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: retryKind, Body: journal.AttestBody(grant)})
 		}
 	}
 	if errors.As(err, &refusal) {

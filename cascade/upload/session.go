@@ -46,24 +46,24 @@ type session struct {
 	wake   chan struct{} // receive signals send that something changed
 	cancel context.CancelFunc
 
-	mu                 sync.Mutex
-	greeted            bool
-	started            bool  // the initial hellos have been answered
-	progressed         bool  // the parent committed something
-	receiveErr         error // the error that ended receive
-	streams            map[journal.Stream]*streamState
-	pendingHellos      [][]*streamState // unanswered hellos, in order
-	pendingAsks        []*streamState   // unanswered requests about chain points, in order
-	inFlight           []sentBatch      // unacknowledged batches, in order
-	inFlightBytes      [numSources]int  // their bytes, by source
-	pacer              pacer
-	recentBytesByChild map[identity.Site]int // bytes recently sent for each child site
-	windowFull         bool                  // the backlog exceeds the window
-	lastBatchNumber    uint64
-	refusedSince       time.Time // when the wait to retry a refused stream or a skipped run began; used only by send
-	headsDue           time.Time // when to next send signed heads for the delivered records; zero if none are pending
-	waitingSince       time.Time // time of the last reply, or of a request sent while none was pending
-	backlogCursor      cursor    // backlogCursor ascends from the last position known to be delivered.
+	mu                    sync.Mutex
+	versionChecked        bool
+	initialHellosAnswered bool  // the initial hellos have been answered
+	parentCommitted       bool  // the parent committed something
+	receiveErr            error // the error that ended receive
+	streams               map[journal.Stream]*streamState
+	pendingHellos         [][]*streamState // unanswered hellos, in order
+	pendingChainQueries   []*streamState   // unanswered requests about chain points, in order
+	inFlight              []sentBatch      // unacknowledged batches, in order
+	inFlightBytes         [numSources]int  // their bytes, by source
+	pacer                 pacer
+	recentBytesByChild    map[identity.Site]int // bytes recently sent for each child site
+	windowFull            bool                  // the backlog exceeds the window
+	lastBatchNumber       uint64
+	retryWaitStart        time.Time // when the wait to retry a refused stream or a skipped run began; used only by send
+	headsDue              time.Time // when to next send signed heads for the delivered records; zero if none are pending
+	replyWaitStart        time.Time // time of the last reply, or of a request sent while none was pending
+	backlogCursor         cursor    // backlogCursor ascends from the last position known to be delivered.
 	// newestCursor starts near the journal's end. It is in use only while backlogCursor.end is nonzero.
 	newestCursor cursor
 	// unsavedStatements holds the parent's signed statements that have yet to be stored in the ledger. A grant
@@ -88,7 +88,7 @@ type sentBatch struct {
 	number   uint64
 	bytes    int
 	source   batchSource
-	at       time.Time
+	sentAt   time.Time
 }
 
 // batchSource identifies the mechanism that sent a batch. Each source has its own share of the window.
@@ -152,7 +152,7 @@ func (s *session) begin() error {
 func (s *session) startNewestCursor() error {
 	s.mu.Lock()
 	from := s.backlogCursor.next
-	hasTwoCursors := s.backlogCursor.end > 0
+	hasTwoCursors := s.backlogCursor.backlogEnd > 0
 	threshold := uint64(newestFirstWindows * s.pacer.window)
 	s.mu.Unlock()
 	if hasTwoCursors {
@@ -166,7 +166,7 @@ func (s *session) startNewestCursor() error {
 	defer s.mu.Unlock()
 	if s.backlogCursor.next < start {
 		s.newestCursor = cursor{next: start}
-		s.backlogCursor.end = start
+		s.backlogCursor.backlogEnd = start
 	}
 	return nil
 }
@@ -184,7 +184,7 @@ func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
 	s.mu.Lock()
 	needsRetry := s.firstSkipped.run != nil
 	if s.isAwaitingReply() {
-		t := time.NewTimer(time.Until(s.waitingSince.Add(wire.ReceiptTimeout)))
+		t := time.NewTimer(time.Until(s.replyWaitStart.Add(wire.ReceiptTimeout)))
 		defer t.Stop()
 		timeout = t.C
 	}
@@ -197,17 +197,17 @@ func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
 		needsRetry = needsRetry || stream.phase == phaseRefused
 	}
 	if needsRetry {
-		if s.refusedSince.IsZero() {
-			s.refusedSince = time.Now()
+		if s.retryWaitStart.IsZero() {
+			s.retryWaitStart = time.Now()
 		}
-		t := time.NewTimer(time.Until(s.refusedSince.Add(retryAfter)))
+		t := time.NewTimer(time.Until(s.retryWaitStart.Add(retryAfter)))
 		defer t.Stop()
 		retry = t.C
 	}
 	s.mu.Unlock()
 	select {
 	case <-retry:
-		s.refusedSince = time.Time{}
+		s.retryWaitStart = time.Time{}
 		s.retrySkippedRun(ctx)
 		return s.retryRefused()
 	case <-changed:
@@ -225,13 +225,13 @@ func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
 }
 
 func (s *session) isAwaitingReply() bool {
-	return len(s.inFlight)+len(s.pendingHellos)+len(s.pendingAsks) > 0
+	return len(s.inFlight)+len(s.pendingHellos)+len(s.pendingChainQueries) > 0
 }
 
 // startReplyTimer starts the reply timeout unless a reply is already outstanding.
 func (s *session) startReplyTimer() {
 	if !s.isAwaitingReply() {
-		s.waitingSince = time.Now()
+		s.replyWaitStart = time.Now()
 	}
 }
 
@@ -288,10 +288,10 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 	}
 	s.mu.Lock()
 	// Once set, started stays true, so that later hellos do not hold up the other streams.
-	s.started = s.started || len(s.pendingHellos) == 0
-	started := s.started
+	s.initialHellosAnswered = s.initialHellosAnswered || len(s.pendingHellos) == 0
+	answered := s.initialHellosAnswered
 	s.mu.Unlock()
-	if !started {
+	if !answered {
 		return false, nil // the parent has not sent its ends yet
 	}
 	progressed, err = s.sendFairShare()
@@ -301,30 +301,30 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 	for _, cur := range []*cursor{&s.newestCursor, &s.backlogCursor} {
 		s.mu.Lock()
 		// newestCursor is in use only while backlogCursor.end marks the position where it started.
-		idle := cur == &s.newestCursor && s.backlogCursor.end == 0
+		unused := cur == &s.newestCursor && s.backlogCursor.backlogEnd == 0
 		needsRead := len(cur.pending) == 0
-		requested := cur.next
+		cursorPosition := cur.next
 		s.mu.Unlock()
-		if idle {
+		if unused {
 			continue
 		}
-		from := requested
-		list := []*journal.Entry(nil)
+		readablePosition := cursorPosition
+		entries := []*journal.Entry(nil)
 		if needsRead {
-			list, from, err = s.readEntries(ctx, requested)
+			entries, readablePosition, err = s.readEntries(ctx, cursorPosition)
 			if err != nil {
 				return progressed, err
 			}
 		}
-		p := s.planFromCursor(cur, requested, from, list)
-		if p.err != nil {
-			return progressed, p.err
+		batchPlan := s.planFromCursor(cur, cursorPosition, readablePosition, entries)
+		if batchPlan.err != nil {
+			return progressed, batchPlan.err
 		}
 		// p holds the messages that planFromCursor has chosen to send next.
-		if err := s.writePlan(p); err != nil {
+		if err := s.writePlan(batchPlan); err != nil {
 			return progressed, err
 		}
-		progressed = progressed || p.progressed
+		progressed = progressed || batchPlan.progressed
 	}
 	s.mu.Lock()
 	// While this class is busy, the sessions of less urgent classes limit themselves to yieldBytes.
@@ -457,21 +457,21 @@ func (s *session) checkFork(ctx context.Context, stream *streamState) error {
 }
 
 // matchOwnHeads reports, for each of the parent's branches, whether its end is in this site's own chains.
-func (s *session) matchOwnHeads(stream journal.Stream, parentEnds journal.Ends) ([]bool, error) {
+func (s *session) matchOwnHeads(streamID journal.Stream, parentEnds journal.Ends) ([]bool, error) {
 	points := make([]chainPoint, 0, len(parentEnds))
 	for _, branch := range parentEnds {
 		points = append(points, chainPoint{seq: branch.Last, head: branch.After})
 	}
-	held, _, archived, err := readChainPoints(s.cfg.Ledger, stream, points)
+	held, _, archived, err := readChainPoints(s.cfg.Ledger, streamID, points)
 	// If part of the stream is archived, look in the archive (cfg.Away) for the points that the ledger does not hold.
 	if err != nil || !archived || s.cfg.Away == nil {
 		return held, err
 	}
 	for i, p := range points {
 		if !held[i] {
-			held[i], err = s.cfg.Away.Holds(context.Background(), stream, p.seq, p.head)
+			held[i], err = s.cfg.Away.Holds(context.Background(), streamID, p.seq, p.head)
 			if err != nil {
-				return nil, fmt.Errorf("looking for a head of stream %s: %w", stream, err)
+				return nil, fmt.Errorf("looking for a head of stream %s: %w", streamID, err)
 			}
 		}
 	}

@@ -15,11 +15,11 @@ import (
 type phase uint8
 
 const (
-	phaseHello   phase = iota // waiting for the parent's first list of branches
-	phaseReady                // batches may be sent
-	phaseAsking               // waiting to learn which chain points the parent holds
-	phaseResync               // a reply was unexpected; waiting until no batch is in flight
-	phaseRefused              // the parent currently refuses the stream
+	phaseAwaitingEnds phase = iota // waiting for the parent's first list of branches
+	phaseReady                     // batches may be sent
+	phaseAsking                    // waiting to learn which chain points the parent holds
+	phaseResync                    // a reply was unexpected; waiting until no batch is in flight
+	phaseRefused                   // the parent currently refuses the stream
 )
 
 // chainPoint is a sequence number in a stream, with the head of the hash chain after that record.
@@ -29,9 +29,9 @@ type chainPoint struct {
 }
 
 // hasEndAt reports whether one of the branches in e ends at p.
-func hasEndAt(e journal.Ends, p chainPoint) bool {
-	for _, s := range e {
-		if s.Last == p.seq && s.After == p.head {
+func hasEndAt(ends journal.Ends, p chainPoint) bool {
+	for _, branch := range ends {
+		if branch.Last == p.seq && branch.After == p.head {
 			return true
 		}
 	}
@@ -45,8 +45,8 @@ type streamState struct {
 	child        identity.Site // the child site whose share of the upload bandwidth this stream uses
 	phase        phase
 	// the branches that the parent will have once all batches in flight are acknowledged
-	parentEnds journal.Ends
-	ownHeads   map[journal.Hash]bool // the heads in parentEnds that this site holds too
+	parentEnds  journal.Ends
+	sharedHeads map[journal.Hash]bool // the heads in parentEnds that this site holds too
 	// whether the parent holds each head that it was asked about; valid only while its ends match parentEnds
 	heldByParent map[journal.Hash]bool
 	// asked lists the chain points of the pending request to the parent.
@@ -56,8 +56,8 @@ type streamState struct {
 	firstSkipped uint64       // lowest position that was skipped; 0 if none
 	// lowest position that cannot be sent because it does not fit the parent's branches; 0 if none
 	firstUnsendable uint64
-	// heads tracks which signed heads have been sent to the parent.
-	heads headProgress
+	// signedHeads tracks which signed heads have been sent to the parent.
+	signedHeads headProgress
 }
 
 // skip marks a position to be retried later.
@@ -71,7 +71,7 @@ func (s *streamState) skip(position uint64) {
 // or must be asked. localEnds lists the branches that this site holds.
 func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journal.DeliveryState {
 	delivery := journal.DeliveryStateOf(localEnds, s.parentEnds, link, func(_ uint64, head journal.Hash) bool {
-		return s.ownHeads[head]
+		return s.sharedHeads[head]
 	})
 	if delivery != journal.Uncertain {
 		return delivery
@@ -105,12 +105,12 @@ func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (expect
 		expectedEndsHash = &endsHash
 	}
 	// Take predicts the parent's ends after it accepts the link.
-	next, taken := s.parentEnds.Take(link, endsHash)
-	if !taken {
+	nextEnds, accepted := s.parentEnds.Take(link, endsHash)
+	if !accepted {
 		return nil, false
 	}
-	s.parentEnds = next
-	s.ownHeads[link.After] = true
+	s.parentEnds = nextEnds
+	s.sharedHeads[link.After] = true
 	if s.heldByParent != nil {
 		s.heldByParent[link.After] = true // if the parent's reply disagrees, the whole map is discarded
 	}
@@ -120,14 +120,14 @@ func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (expect
 
 // reset replaces parentEnds with theirs, the ends that the parent has reported. It is called once no batch is in
 // flight. ours[i] reports whether this site also holds the head at which theirs[i] ends.
-func (s *streamState) reset(theirs journal.Ends, ours []bool) {
+func (s *streamState) reset(reportedEnds journal.Ends, holdsHead []bool) {
 	s.phase = phaseReady
-	s.parentEnds = theirs
+	s.parentEnds = reportedEnds
 	s.heldByParent = nil
-	s.ownHeads = make(map[journal.Hash]bool, len(theirs)+1)
-	for i, t := range theirs {
-		if ours[i] {
-			s.ownHeads[t.After] = true
+	s.sharedHeads = make(map[journal.Hash]bool, len(reportedEnds)+1)
+	for i, branch := range reportedEnds {
+		if holdsHead[i] {
+			s.sharedHeads[branch.After] = true
 		}
 	}
 }
@@ -136,8 +136,8 @@ func (s *streamState) reset(theirs journal.Ends, ours []bool) {
 type cursor struct {
 	next uint64 // position of the first entry not yet examined
 	// for the backlog cursor, the position at which the cursor over the newest records started; otherwise 0
-	end     uint64
-	pending []*journal.Entry
+	backlogEnd uint64
+	pending    []*journal.Entry
 }
 
 // rewind moves the cursor back to position, if it has passed it.

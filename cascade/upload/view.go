@@ -12,21 +12,21 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// view runs f on the journal's bucket, and names the subject in any error.
+// readJournal runs f on the journal's bucket, and names the subject in any error.
 //
 // The journal stores records in streams. A stream is the hash chain of one site's records of one class in one epoch,
 // which is a numbered generation of that site's ledger. A head is the hash of a chain up to some sequence number, and a
 // branch is an unbroken range of a stream. The error texts below and some of the journal's names say "lane" for a
 // stream and "life" for an epoch.
-func view(handle *ledger.Handle, subject string, f func(b *bbolt.Bucket) error) error {
+func readJournal(handle *ledger.Handle, description string, f func(b *bbolt.Bucket) error) error {
 	if err := handle.View(f); err != nil {
-		return fmt.Errorf("reading %s: %w", subject, err)
+		return fmt.Errorf("reading %s: %w", description, err)
 	}
 	return nil
 }
 
 func readClasses(handle *ledger.Handle) (list []wire.Class, err error) {
-	err = view(handle, "the journals", func(b *bbolt.Bucket) (err error) {
+	err = readJournal(handle, "the journals", func(b *bbolt.Bucket) (err error) {
 		list, err = journal.Classes(b)
 		return err
 	})
@@ -34,7 +34,7 @@ func readClasses(handle *ledger.Handle) (list []wire.Class, err error) {
 }
 
 func readClass(handle *ledger.Handle, class wire.Class) (state *journal.ClassState, err error) {
-	err = view(handle, "a journal", func(b *bbolt.Bucket) (err error) {
+	err = readJournal(handle, "a journal", func(b *bbolt.Bucket) (err error) {
 		state, err = journal.ClassOf(b, class)
 		return err
 	})
@@ -50,7 +50,7 @@ func readStreams(handle *ledger.Handle, class wire.Class) (list []journal.Stream
 }
 
 func readPage(handle *ledger.Handle, class wire.Class, from uint64, maxBytes int) (page *journal.Page, err error) {
-	err = view(handle, "a journal", func(b *bbolt.Bucket) (err error) {
+	err = readJournal(handle, "a journal", func(b *bbolt.Bucket) (err error) {
 		page, err = journal.Read(b, class, from, maxBytes)
 		return err
 	})
@@ -59,10 +59,10 @@ func readPage(handle *ledger.Handle, class wire.Class, from uint64, maxBytes int
 
 // readNewestStart supports sending the newest records ahead of a large backlog. If more than maxBytes of records follow
 // position from, it returns the position that lies about newestBytes before the journal's end. Otherwise it returns 0.
-func readNewestStart(handle *ledger.Handle, class wire.Class, from, maxBytes uint64) (start uint64, err error) {
-	err = view(handle, "a journal", func(b *bbolt.Bucket) error {
+func readNewestStart(handle *ledger.Handle, class wire.Class, from, maxBacklogBytes uint64) (start uint64, err error) {
+	err = readJournal(handle, "a journal", func(b *bbolt.Bucket) error {
 		backlogBytes, err := journal.BytesFrom(b, class, from)
-		if err != nil || backlogBytes <= maxBytes {
+		if err != nil || backlogBytes <= maxBacklogBytes {
 			return err
 		}
 		const journalEnd = 0
@@ -77,7 +77,7 @@ func readNewestStart(handle *ledger.Handle, class wire.Class, from, maxBytes uin
 
 // readStreamStates returns the state of every stream of a class.
 func readStreamStates(handle *ledger.Handle, class wire.Class) (list []*journal.StreamState, err error) {
-	err = view(handle, "the lanes", func(b *bbolt.Bucket) (err error) {
+	err = readJournal(handle, "the lanes", func(b *bbolt.Bucket) (err error) {
 		list, err = journal.Streams(b, class)
 		return err
 	})
@@ -86,7 +86,7 @@ func readStreamStates(handle *ledger.Handle, class wire.Class) (list []*journal.
 
 // readFollowing returns the entry that follows point p in a stream, or nil if that entry is not in the ledger.
 func readFollowing(handle *ledger.Handle, stream journal.Stream, p chainPoint) (e *journal.Entry, err error) {
-	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) (err error) {
+	err = readJournal(handle, "lane "+stream.String(), func(b *bbolt.Bucket) (err error) {
 		e, err = journal.Following(b, stream, p.seq, p.head)
 		return err
 	})
@@ -101,7 +101,7 @@ type streamInfo struct {
 }
 
 func readStream(handle *ledger.Handle, stream journal.Stream) (out streamInfo, err error) {
-	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) (err error) {
+	err = readJournal(handle, "lane "+stream.String(), func(b *bbolt.Bucket) (err error) {
 		out.LaneState, err = journal.StreamOf(b, stream)
 		if err != nil {
 			return err
@@ -122,13 +122,13 @@ func readStream(handle *ledger.Handle, stream journal.Stream) (out streamInfo, e
 // point was not found but may be in an archive segment, which this function does not search.
 func readChainPoints(
 	handle *ledger.Handle, stream journal.Stream, points []chainPoint,
-) (held []bool, ends journal.Ends, archived bool, err error) {
-	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) error {
+) (held []bool, branches journal.Ends, archived bool, err error) {
+	err = readJournal(handle, "lane "+stream.String(), func(b *bbolt.Bucket) error {
 		state, err := journal.StreamOf(b, stream)
 		if err != nil {
 			return err
 		}
-		ends = state.Ends
+		branches = state.Ends
 		for _, p := range points {
 			position, inArchive, err := journal.Place(b, stream, p.seq, p.head)
 			if err != nil {
@@ -136,17 +136,17 @@ func readChainPoints(
 			}
 			archived = archived || inArchive
 			// position is the journal position of the batch that ends at the point, or 0 if it is not in the ledger.
-			held = append(held, position > 0 || hasEndAt(ends, p))
+			held = append(held, position > 0 || hasEndAt(branches, p))
 		}
 		return nil
 	})
-	return held, ends, archived, err
+	return held, branches, archived, err
 }
 
 // readHeadConflict reports whether a signed head contradicts this site's copy of the stream. It also returns the
 // stream's state.
 func readHeadConflict(handle *ledger.Handle, s *journal.Signed) (differs bool, state *journal.StreamState, err error) {
-	err = view(handle, "lane "+s.Lane.String(), func(b *bbolt.Bucket) (err error) {
+	err = readJournal(handle, "lane "+s.Lane.String(), func(b *bbolt.Bucket) (err error) {
 		state, err = journal.StreamOf(b, s.Lane)
 		if err != nil {
 			return err
@@ -159,7 +159,7 @@ func readHeadConflict(handle *ledger.Handle, s *journal.Signed) (differs bool, s
 
 // readOwnEpoch returns this site's code and its current epoch.
 func readOwnEpoch(handle *ledger.Handle) (origin identity.Site, epoch uint32, err error) {
-	err = view(handle, "the own site", func(b *bbolt.Bucket) (err error) {
+	err = readJournal(handle, "the own site", func(b *bbolt.Bucket) (err error) {
 		origin, epoch, _, err = journal.Own(b)
 		return err
 	})
@@ -169,25 +169,25 @@ func readOwnEpoch(handle *ledger.Handle) (origin identity.Site, epoch uint32, er
 // checkGrant checks whether a grant can be stored now. A grant is a parent's signed recognition of a site's epoch.
 // checkGrant returns the kind of ledger command that stores the grant, or the reason for refusing it. isDirectChild is
 // true if the epoch belongs to a direct child.
-func checkGrant(handle *ledger.Handle, grant *journal.Signed, isDirectChild bool) (kind uint16, refused error) {
-	if err := view(handle, "the lives on record", func(b *bbolt.Bucket) error {
+func checkGrant(handle *ledger.Handle, grant *journal.Signed, isDirectChild bool) (kind uint16, refusal error) {
+	if err := readJournal(handle, "the lives on record", func(b *bbolt.Bucket) error {
 		if isDirectChild {
-			kind, refused = journal.CheckChildGrant(b, grant, time.Now())
+			kind, refusal = journal.CheckChildGrant(b, grant, time.Now())
 		} else {
-			kind, refused = journal.KindAttest, journal.CheckGrant(b, grant, time.Now())
+			kind, refusal = journal.KindAttest, journal.CheckGrant(b, grant, time.Now())
 		}
 		return nil
 	}); err != nil {
 		return 0, err
 	}
-	return kind, refused
+	return kind, refusal
 }
 
 // readHead returns the newest head of a stream that the stream's origin site has signed. It returns nil if the stream's
 // branches overlap. In that case two instances of the origin have continued the same stream, and the parent may hold
 // the other instance's records.
 func readHead(handle *ledger.Handle, stream journal.Stream) (newest *journal.Signed, err error) {
-	err = view(handle, "signed heads", func(b *bbolt.Bucket) error {
+	err = readJournal(handle, "signed heads", func(b *bbolt.Bucket) error {
 		list, err := journal.Statements(b, journal.StatementHead, stream)
 		if err != nil {
 			return err
