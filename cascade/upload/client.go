@@ -20,32 +20,36 @@ import (
 
 // ClientConfig configures a Client. All fields except Urgent, Away, Fresh, Child, AckEvery and AckRecords are required.
 //
-// A stream (journal.Stream) is the hash chain of the records of one class that one site, the origin, produced in one
-// epoch. A site starts a new epoch when it cannot continue its chains, for example because another copy of the site has
-// written to them. A head is the hash of a chain up to some record. A site's ends (journal.Ends) are the ranges of a
-// chain that the site holds.
+// Every record has a class, which determines its priority. A site keeps one journal for each class. A position is the
+// index of a record in that journal. Old records are moved to the archive in contiguous ranges, called runs.
+//
+// A journal interleaves several streams. A stream (journal.Stream) is the hash chain of the records of one class that
+// one site, the origin, produced in one epoch. A site starts a new epoch when it cannot continue its chains, for
+// example because another copy of the site has written to them.
+//
+// A head is the hash of a chain up to some record. journal.Ends lists the ranges of a chain that a site holds.
 type ClientConfig struct {
 	Origin identity.Site // this site
-	Urgent bool          // upload only the urgent classes, because this link bypasses a tier of the tree
+	Urgent bool          // upload only the urgent classes; set for a link that bypasses the parent and goes to a higher site
 	Ledger *ledger.Handle
 	Sealer journal.Sealer   // decrypts records that this site encrypted
 	Signer journal.Signer   // signs the heads of this site's own streams
-	Trust  journal.Verifier // verifies the parent's signed grants (of an epoch) and receipts (for records)
+	Trust  journal.Verifier // verifies the parent's signatures on epoch grants and on receipts for records
 	// Open returns a new connection to the parent site. It may block until a link is up.
 	Open  func(ctx context.Context) (net.Conn, error)
 	Codec *journal.Codec
 	Away  journal.Archive // reads archived records; nil if nothing is ever archived
 	// Fresh blocks until everything committed so far is visible through Ledger. Nil means that the ledger never lags.
 	//
-	// If the parent holds a head of this site's own stream that is unknown here, the client concludes that another copy
-	// of the site exists. It calls Fresh first, to rule out that the local ledger is merely behind.
+	// The parent may hold a head of this site's own stream that is unknown here. The client then concludes that another
+	// copy of the site exists. Before it does so, it calls Fresh, to rule out that the local ledger is merely behind.
 	Fresh func(ctx context.Context) error
-	// Child returns the direct child of this site whose subtree contains origin. The link is shared fairly between
-	// these children. If Child is nil, each origin has its own share.
+	// Child returns the direct child of this site whose subtree contains origin. The link's bandwidth is shared fairly
+	// between these children. If Child is nil, each origin has its own share.
 	Child func(origin identity.Site) identity.Site
-	// AckEvery and AckRecords bound the time and the number of delivered records before deliveries are recorded in the
-	// ledger (default 200 ms and 4096). Correctness does not depend on them, because the parent itself reports which
-	// ranges it holds.
+	// The parent's acknowledgements are recorded in the ledger in batches: after AckEvery (default 200 ms), or once
+	// they cover AckRecords records (default 4096). Correctness does not depend on these values, because the parent
+	// itself reports which ranges it holds.
 	AckEvery   time.Duration
 	AckRecords uint64
 	Logger     *slog.Logger
@@ -57,10 +61,10 @@ type ClientStats struct {
 	Batches   uint64 // sent
 	Records   uint64 // sent
 	Delivered uint64 // records in batches that the parent's replies showed as committed
-	Rewinds   uint64 // unexpected replies from the parent: another sender delivered first, or a batch was refused
+	Rewinds   uint64 // times the parent reported other ranges than expected, because another sender was first or a batch was refused
 	Failures  uint64 // sessions that ended with an error
 	Refused   uint64 // times the parent refused a stream; it is retried after a minute
-	Unread    uint64 // times an archived run of records was unreadable and was skipped for a while
+	Unread    uint64 // times an archived run could not be read; it is retried after a minute
 	// Lives counts the new epochs that were started because another copy of this site was found writing under its name.
 	Lives uint64
 }
@@ -70,7 +74,7 @@ type ClientStats struct {
 type Client struct {
 	cfg        ClientConfig
 	acks       *ackBatcher
-	busy       []atomic.Bool // by class rank: the class has batches to send or in flight
+	busy       []atomic.Bool // whether a class has batches to send or in flight; indexed by Class.Rank, its place in priority order
 	rejections rejections
 	stats      struct {
 		sessions, batches, records, delivered, rewinds, failures, refused, unread, epochForks atomic.Uint64
@@ -220,7 +224,8 @@ func (c *Client) runSession(ctx context.Context, class wire.Class) (progressed b
 	closeConn() // unblocks receive
 	wg.Wait()
 	sendEndedNormally := wire.Ended(err)
-	// CodeOf returns CodeInternal for an error that carries no protocol code.
+	// Prefer the receiver's error if sending merely ended with the connection, or if the error has a protocol code.
+	// CodeOf returns CodeInternal for an error without such a code.
 	isProtocolError := wire.CodeOf(s.receiveErr) != wire.CodeInternal
 	if s.receiveErr != nil && (sendEndedNormally || isProtocolError) {
 		err = s.receiveErr // the parent's error says more than "connection closed"
@@ -233,13 +238,13 @@ type ackBatcher struct {
 	cfg     ClientConfig
 	mu      sync.Mutex
 	pending map[wire.Class]*delivery
-	records uint64 // records since the last proposal
+	records uint64 // records acknowledged since the last proposal to the ledger
 	wake    chan struct{}
 }
 
 // delivery is the upload progress of one class that has not been recorded in the ledger yet.
 type delivery struct {
-	before  uint64 // the parent holds everything before this position
+	before  uint64 // the parent holds all records of the class's journal before this position
 	streams map[journal.Stream]journal.Ends
 }
 
@@ -247,8 +252,9 @@ func newAckBatcher(cfg ClientConfig) *ackBatcher {
 	return &ackBatcher{cfg: cfg, pending: map[wire.Class]*delivery{}, wake: make(chan struct{}, 1)}
 }
 
-// add records that the parent holds the delivered ranges of a stream, and everything in the stream's class before the
-// given position. records is the number of newly delivered records.
+// add notes an acknowledgement. delivered lists the ranges of stream that the parent holds. The parent also holds all
+// records before the position before in the journal of the stream's class. records is the number of newly delivered
+// records.
 func (a *ackBatcher) add(stream journal.Stream, delivered journal.Ends, before, records uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -318,7 +324,7 @@ func (a *ackBatcher) propose(ctx context.Context) {
 	a.records = 0
 	a.mu.Unlock()
 	for class, d := range pending {
-		// The KindAbove command records which entries the parent holds.
+		// The KindAbove command records which entries the site above, the parent, holds.
 		_, err := a.cfg.Ledger.Propose(ctx, ledger.Command{
 			Kind: journal.KindAbove,
 			Body: journal.AboveBody(class, d.before, d.streams),

@@ -29,9 +29,10 @@ func (s *session) chargeChild(child identity.Site, bytes int) {
 
 // sendFairShare prevents head-of-line blocking between the child sites whose records this site relays to its parent.
 //
-// The session's cursors send the journal in order of position, so a large upload of one child would delay every later
-// record. While the backlog exceeds the send window, sendFairShare therefore sends further batches out of order, for
-// the children that have sent the least. The cursors later find that these batches are already delivered.
+// The journal interleaves the records of many streams. A cursor sends the journal in order, so a large upload of one
+// child would delay every later record. The send window limits the bytes in flight. While the backlog exceeds that
+// window, sendFairShare sends further batches out of order, for the children that have sent the least. The cursors
+// later find that these batches are already delivered.
 func (s *session) sendFairShare() (progressed bool, err error) {
 	s.mu.Lock()
 	windowFull := s.windowFull
@@ -65,8 +66,9 @@ func (s *session) starvedStreams(p *sendPlan, states []*journal.StreamState) (li
 	defer s.mu.Unlock()
 	maxUsage := s.maxChildUsage()
 	for _, state := range states {
-		// Lane is the stream's ID. Ends lists the branches (unbroken ranges of the stream's hash chain) that this site
-		// holds.
+		// Lane is the stream's ID. A stream's records form a hash chain, and a branch is an unbroken range of that
+		// chain. Ends lists the branches that this site holds, and parentEnds those that the parent holds. Last returns
+		// their highest sequence number.
 		stream := s.streams[state.Lane]
 		if stream == nil {
 			p.newStreams = append(p.newStreams, s.addStream(state.Lane))
@@ -93,8 +95,8 @@ func (s *session) maxChildUsage() int {
 	return highest
 }
 
-// continueStream plans the batches that follow the parent's end of a stream, until the window is full or the stream's
-// child has the highest usage.
+// continueStream adds to p the batches of a stream that follow the last record that the parent holds. It stops when the
+// window is full or the stream's child has the highest usage.
 func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 	for {
 		s.mu.Lock()
@@ -157,13 +159,14 @@ type pacer struct {
 	lastBatchAtShrink uint64        // number of the last batch planned when the window last shrank
 }
 
-// onAck adjusts the window after a batch is acknowledged. last is the number of the last batch sent. A long queueing
-// delay halves the window, at most once for the batches then in flight. A short delay grows it.
+// onAck adjusts the window after a batch is acknowledged. lastSentNumber is the number of the last batch sent. A long
+// queueing delay halves the window, at most once for the batches then in flight. A short delay grows it.
 func (p *pacer) onAck(batch *sentBatch, lastSentNumber uint64) {
 	queueDelay := time.Since(batch.sentAt) - p.baseRTT
 	sentAfterShrink := batch.number > p.lastBatchAtShrink
 	switch {
 	case queueDelay > maxQueueDelay && sentAfterShrink:
+		// yieldBytes is the amount that may be in flight even while more urgent records are waiting.
 		const minWindowBytes = yieldBytes
 		p.window = max(p.window/2, minWindowBytes)
 		p.lastBatchAtShrink = lastSentNumber

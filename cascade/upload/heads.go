@@ -49,7 +49,8 @@ func (s *session) resumeHeadChecks() {
 	}
 }
 
-// sendHeadsIfDue sends pending heads every headIdleDelay, however busy the session is.
+// sendHeadsIfDue sends pending heads every headIdleDelay, however busy the session is. s.headsDue is the time of the
+// next round, or zero if none is scheduled.
 func (s *session) sendHeadsIfDue() error {
 	if !s.headsDue.IsZero() {
 		if time.Now().Before(s.headsDue) {
@@ -82,6 +83,7 @@ func (s *session) sendHeads() error {
 			lastDelivered <= stream.signedHeads.sentSeq {
 			continue
 		}
+		// A stream is idle if nothing has been delivered since the previous round.
 		idle := stream.signedHeads.lastDeliveredSeq == lastDelivered
 		stream.signedHeads.lastDeliveredSeq = lastDelivered
 		if !idle && now.Sub(stream.signedHeads.lastDueAt) < headActiveInterval {
@@ -148,6 +150,7 @@ func (s *session) claimRelayedHead(id journal.Stream, signed *journal.Signed) bo
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	stream := s.streams[id]
+	// Until the origin has signed the last delivered record, a newer head is still to come.
 	stream.signedHeads.awaitingOrigin = signed == nil || signed.Seq < stream.delivered.Last()
 	if signed == nil || signed.Seq <= stream.signedHeads.sentSeq || signed.Seq > stream.delivered.Last() {
 		return false
@@ -196,6 +199,8 @@ func (s *session) handleReceipt(statement *wire.Statement) error {
 		return err
 	}
 	point := chainPoint{seq: receipt.Seq, head: receipt.Head}
+	// held[0] reports whether this site's chain has the point. archived means that the point was not found, but may be
+	// in the archive, which is not searched.
 	held, _, archived, err := readChainPoints(s.cfg.Ledger, receipt.Lane, []chainPoint{point})
 	if err != nil {
 		return err

@@ -8,17 +8,20 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// sendPlan holds the messages to send to the parent site after examining some journal entries.
+// sendPlan holds the messages to send to the parent site after examining some journal entries. An entry is a batch of
+// records, and its position is its place in the journal of its record class, such as alerts or incidents.
 //
-// Each entry belongs to a stream, whose records form a hash chain. A branch is an unbroken range of that chain. A chain
-// point is a sequence number together with the hash after that record.
+// Each entry belongs to a stream, whose records form a hash chain. The field Lane identifies the stream. A branch is an
+// unbroken range of the chain, and a journal.Ends lists the branches that a site holds. A chain point is a sequence
+// number together with the head, the chain's hash after that record.
 type sendPlan struct {
 	batches        []*wire.Batch
 	newStreams     []*streamState // streams to announce to the parent
 	streamsToQuery []*streamState // streams for which to ask the parent whether it holds certain chain points
 	newlyHeld      []*streamState // streams of which the parent holds more than was known
-	progressed     bool
-	err            error
+	// progressed reports whether the cursor has moved.
+	progressed bool
+	err        error
 }
 
 // planFromCursor plans the messages for the pending entries of cur, until they run out or the send window is full. cur
@@ -26,14 +29,14 @@ type sendPlan struct {
 // is large, newestCursor also sends the newest records, so that they need not wait.
 //
 // If cur has no pending entries, the entries argument becomes its pending entries. The caller read them without holding
-// s.mu. requested is the position that cur had then. from is the same position, advanced past any records that could
-// not be read.
+// s.mu, starting at requestedPosition, which was then the position of cur. firstReadPosition is later than
+// requestedPosition if unreadable records had to be skipped, and is otherwise the same.
 func (s *session) planFromCursor(cur *cursor, requestedPosition, firstReadPosition uint64, entries []*journal.Entry) (p sendPlan) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(cur.pending) == 0 {
 		if cur.next != requestedPosition {
-			return p // receive moved the cursor in the meantime
+			return p // the receiving goroutine has moved the cursor, so entries is stale
 		}
 		cur.next = firstReadPosition
 		cur.pending = entries
@@ -79,11 +82,11 @@ func (s *session) planFromCursor(cur *cursor, requestedPosition, firstReadPositi
 }
 
 // planEntry adds to p whatever one entry requires. If the parent lacks the entry, it adds a batch. If it is unknown
-// whether the parent has the entry, it adds a request to find out. An entry whose stream is not ready is marked for
-// retry.
+// whether the parent has the entry, it adds a request to find out. If the entry's stream is not ready, stream.skip
+// records the entry's position for a later retry.
 //
-// localEnds caches the branches that this site holds of each stream. full reports that the entry must wait for space in
-// the window.
+// localEnds caches the branches that this site holds of each stream. windowFull reports that the entry must wait for
+// space in the send window.
 func (s *session) planEntry(
 	p *sendPlan, e *journal.Entry, source batchSource, localEnds map[journal.Stream]journal.Ends,
 ) (windowFull bool, err error) {
@@ -92,8 +95,8 @@ func (s *session) planEntry(
 		stream = s.addStream(e.Lane)
 		p.newStreams = append(p.newStreams, stream)
 	}
-	// link is the entry's range of the hash chain: its sequence numbers (First to Last), and the hashes Before and
-	// After it.
+	// chainRange is the entry's range of the hash chain: its sequence numbers (First to Last), and the hashes Before
+	// and After it.
 	chainRange := e.Link()
 	switch {
 	case stream.phase == phaseAsking && len(stream.asked) < wire.AskPlacesMax &&
@@ -139,20 +142,23 @@ func (s *session) planEntry(
 		p.streamsToQuery = append(p.streamsToQuery, stream)
 		return false, nil
 	}
+	// The remaining case is journal.Missing: the parent lacks the entry, so send it.
 	if !s.windowHasSpace(source) {
 		return true, nil
 	}
 	return false, s.planBatch(p, stream, e, chainRange, source)
 }
 
-// windowHasSpace reports whether the source may send another batch. A source that has nothing in flight may always send
-// one.
+// windowHasSpace reports whether the source may send another batch. The source is the reason for which a batch is sent:
+// as the oldest, as the newest, or out of order to give a child site its fair share. A source that has nothing in
+// flight may always send one batch.
 //
-// Each class of records has its own session. The limit is normally the whole send window, but it falls to yieldBytes
-// while a more urgent class has something to send. The limit is halved while there are two cursors. It is also halved
-// for batches that are sent out of order to give each child site a fair share.
+// The limit on a source's bytes in flight is normally the whole send window. It is halved while there are two cursors,
+// and for fair-share batches.
 func (s *session) windowHasSpace(source batchSource) bool {
 	limit := s.pacer.window
+	// Each class of records has its own session, and a lower rank is more urgent. While a more urgent class has
+	// something to send, this session is limited to yieldBytes.
 	for i := range s.class.Rank() {
 		if s.busy[i].Load() {
 			limit = min(limit, yieldBytes)
@@ -192,7 +198,7 @@ func (s *session) planBatch(
 		b.Packed = packed
 	}
 	// markSent fails if the batch would open a new branch and the parent already holds as many branches as it accepts.
-	// firstUnsendable then records the position, so that ackedPosition does not pass it.
+	// firstUnsendable then records the lowest such position (0 means none), so that ackedPosition does not pass it.
 	//
 	// A batch that does open a branch carries, in Seen, a hash of the branches that the parent must hold to accept it.
 	expectedEndsHash, sendable := stream.markSent(chainRange, source == sourceNewest)
@@ -284,7 +290,8 @@ func (s *session) writePlan(p sendPlan) error {
 // ackedPosition returns the position before which the parent holds everything.
 func (s *session) ackedPosition() uint64 {
 	position := s.backlogCursor.next
-	// An unreadable part of the archive was skipped and has yet to be sent.
+	// s.firstSkipped.run is an archived range of the journal that could not be read. It was skipped, and has yet to be
+	// sent.
 	if s.firstSkipped.run != nil {
 		position = min(position, s.firstSkipped.position)
 	}

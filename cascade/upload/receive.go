@@ -12,9 +12,15 @@ import (
 
 // receive handles the parent's replies until the connection ends, and then cancels the session.
 //
-// A session uploads streams of records to the parent site. Each stream is a hash chain, and a head is the chain's hash
-// at one record. A branch is an unbroken range of the chain. A site's "ends" for a stream are the list of branches that
-// it holds. In the wire format and in package journal, a stream is called a Lane and a branch a Strand or Link.
+// A session uploads streams of records to the parent site. The records of a stream have consecutive sequence numbers,
+// and form a hash chain. A head is the chain's hash at one record.
+//
+// A site may hold only parts of a stream. Each unbroken range that it holds is a branch. The list of its branches is
+// called its ends. The wire format and package journal call a stream a Lane, and a branch a Strand or Link.
+//
+// Locally, the records of all streams are interleaved in the journal. A position is the number of a record in the
+// journal, starting at 1. stream.firstSkipped is the lowest position of a stream that must be retried, or 0 if there is
+// none.
 func (s *session) receive() {
 	defer s.cancel()
 	for {
@@ -30,6 +36,7 @@ func (s *session) receive() {
 			return
 		}
 		select {
+		// Wake the sending side, unless a signal is already pending.
 		case s.wake <- struct{}{}:
 		default:
 		}
@@ -42,7 +49,8 @@ func (s *session) handleReply(down *wire.UploadDown) error {
 	s.replyWaitStart = time.Now()
 	switch body := down.GetBody().(type) {
 	case *wire.UploadDown_Ends:
-		// Handled is the number of the last batch answered, so 0 marks the reply to a hello.
+		// Handled is the number of the last batch that the reply covers. It is 0 in the reply to a hello, which covers
+		// no batch.
 		if body.Ends.GetHandled() == 0 {
 			return s.handleHelloReply(body.Ends)
 		}
@@ -63,6 +71,7 @@ func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 	if len(s.pendingHellos) == 0 || len(m.GetLanes()) != len(s.pendingHellos[0]) {
 		return wire.Refuse(wire.CodeMalformed, "ends: %d lanes, not as asked", len(m.GetLanes()))
 	}
+	// The session's first reply also carries the parent's protocol version, and gives the first round-trip time.
 	if !s.versionChecked {
 		if _, err := wire.CheckVersion(m.GetVersion()); err != nil {
 			return err
@@ -102,7 +111,8 @@ func (s *session) reconcileStream(stream *streamState, parentEnds journal.Ends) 
 	if err != nil {
 		return err
 	}
-	// Above lists the ranges that this site has recorded as held by the parent.
+	// info.Above lists the ranges that this site has recorded as held by the parent. If the parent's ends do not span
+	// all of them, the parent has lost records.
 	stream.delivered = info.Above
 	regressed := slices.ContainsFunc(info.Above, func(link journal.Link) bool { return !parentEnds.Spans(link) })
 	if regressed {
@@ -113,14 +123,16 @@ func (s *session) reconcileStream(stream *streamState, parentEnds journal.Ends) 
 	// sequence numbers then do not show which branch was delivered.
 	if regressed || info.Ends.HasOverlap() {
 		stream.delivered = nil
-		// skip marks a journal position for a retry. Position 1 makes the session examine the whole journal again.
+		// skip marks a position for a retry. Marking the first position makes the session examine the whole journal
+		// again.
 		stream.skip(1)
 	}
 	return s.resyncStream(stream, parentEnds)
 }
 
-// resyncStream adopts the parent's ends and resumes the stream. For each of the parent's branches, it first looks up
-// whether the branch's last head is also in this site's copy of the chain.
+// resyncStream adopts the parent's ends as the basis for further batches, and resumes the stream from its first skipped
+// position. For each of the parent's branches, it first looks up whether the branch's last head is also in this site's
+// copy of the chain.
 func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) error {
 	isOwnHead, err := s.matchOwnHeads(stream.Lane, parentEnds)
 	if err != nil {
@@ -129,8 +141,8 @@ func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) err
 	}
 	stream.reset(parentEnds, isOwnHead)
 	s.rejections.set(stream.Lane, "")
-	// The parent holds records of our own stream that we do not know, so another copy of this site may have written
-	// them.
+	// The stream is this site's own, but the parent holds records of it that this site does not have. Another copy of
+	// this site may have written them, which would be a fork.
 	if stream.Origin == s.cfg.Origin && slices.Contains(isOwnHead, false) {
 		s.suspectedForks = append(s.suspectedForks, stream)
 	}
@@ -141,9 +153,10 @@ func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) err
 	return nil
 }
 
-// rewind makes the session examine all journal entries from position on again. Normally backlogCursor alone reads the
-// journal. If backlogCursor.end is nonzero, it covers only the positions before that end, and newestCursor covers the
-// rest.
+// rewind makes the session examine all journal entries from position onwards again.
+//
+// Normally backlogCursor reads the whole journal, and its end is 0. A nonzero end splits the journal: backlogCursor
+// reads the positions before that end, and newestCursor reads the rest.
 func (s *session) rewind(position uint64) {
 	if s.backlogCursor.backlogEnd == 0 || position < s.backlogCursor.backlogEnd {
 		s.backlogCursor.rewind(position)
@@ -192,6 +205,7 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 		}
 		stream.skip(batch.position)
 		if stream.phase == phaseReady {
+			// Send no more of this stream until its batches in flight are answered and it is resynchronized below.
 			stream.phase = phaseResync
 			s.stats.rewinds.Add(1)
 		}
@@ -201,8 +215,8 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 		s.stats.delivered.Add(deliveredRecords)
 	}
 	for _, stream := range affected {
-		// Once none of the stream's batches is in flight, adopt the parent's ends if they were not as expected. Two
-		// kinds of stream are resynchronized later instead: a suspended stream (phaseRefused), and a stream that awaits
+		// Resynchronize a stream if the parent's ends are not as expected, but only once none of its batches is in
+		// flight. A suspended stream (phaseRefused) is resynchronized later instead. So is a stream that is waiting for
 		// the reply that handleHeld processes (phaseAsking).
 		reportedEnds, hasReportedEnds := parentEnds[stream.Lane]
 		resyncsLater := stream.phase == phaseRefused || stream.phase == phaseAsking
@@ -212,7 +226,7 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 				return err
 			}
 		}
-		// records is the total for all streams, so it is passed only once.
+		// deliveredRecords is the total for all streams, so it is passed only with the first.
 		s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), deliveredRecords)
 		deliveredRecords = 0
 	}
@@ -220,7 +234,8 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 }
 
 // handleHeld handles the parent's reply to a request that asked which chain points the parent holds. A chain point is a
-// sequence number with its head.
+// sequence number with its head. s.pendingChainQueries lists the streams with such a request outstanding, and
+// stream.asked lists the chain points of the request.
 func (s *session) handleHeld(h *wire.UploadHeld) error {
 	// The reply must match the oldest pending request: the same stream, and one result for each chain point.
 	if len(s.pendingChainQueries) == 0 || streamFromWire(h.GetEnds(), s.class) != s.pendingChainQueries[0].Lane ||

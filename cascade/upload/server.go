@@ -25,7 +25,7 @@ type ServerConfig struct {
 	Ledger *ledger.Handle
 	Sealer journal.Sealer // encrypts incoming records with this site's key
 	Codec  *journal.Codec
-	Signer journal.Signer   // signs receipts, and the grants that recognize the epochs of a child's streams
+	Signer journal.Signer   // signs receipts for records, and grants (see Server)
 	Trust  journal.Verifier // verifies the signatures of sites below
 	Away   journal.Archive  // reads archived records; nil if nothing is ever archived
 	// Waits returns the reason why a child must hold back its records of a class, or "" if it may send them. A child
@@ -42,7 +42,8 @@ type ServerStats struct {
 	Passed    uint64 // batches that changed nothing: duplicate, competing or out of order
 	Refused   uint64 // batches, streams or sessions refused
 	Malformed uint64 // frames or batches that failed validation
-	// streams halted because their origin signed a head (the latest position) that conflicts with the one here
+	// Disputed counts the streams that were halted because their origin signed a head that conflicts with the one
+	// stored here. A head is the latest position of a stream.
 	Disputed uint64
 	Busy     uint64 // sessions refused because the child has too many
 	Waits    uint64 // batches and streams deferred because there is no space for more of the child's records
@@ -51,8 +52,11 @@ type ServerStats struct {
 // Server receives and commits the uploads of child sites. Any number of sessions may run concurrently, including
 // several of one child and on several nodes of the site.
 //
-// Each child, together with the sites below it, has its own budget of sessions, proposals and uncommitted bytes. The
-// load of one child therefore cannot use up the resources of another.
+// Records arrive in batches, and each batch belongs to a stream of the site that created the records, their origin. A
+// stream's numbering is valid within an epoch. The server recognizes an epoch by signing a grant for it.
+//
+// Each child, together with the sites below it, has its own budget of sessions, proposals (pending writes to the
+// ledger) and uncommitted bytes. The load of one child therefore cannot use up the resources of another.
 type Server struct {
 	cfg   ServerConfig
 	stats struct {
@@ -60,7 +64,7 @@ type Server struct {
 	}
 	// sessionEnder tells peers why their sessions end, and counts refused and malformed requests.
 	sessionEnder wire.Endings
-	// backlog throttles proposals of new records.
+	// backlog limits the rate at which new records are proposed to the ledger.
 	backlog *backlog.Limiter
 
 	mu       sync.Mutex
@@ -119,18 +123,20 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 		s.releaseBudget(peer.Site, ss.budget)
 	}()
 
+	// readLoop runs in this goroutine and queues what it reads. commitLoop drains the queue in another.
 	var commitErr error
 	wg := task.Group{Stop: cancel}
 	wg.Go(func() {
 		err := ss.commitLoop(ctx)
 		commitErr = ss.end(err)
 		if err != nil {
-			cancel() // unblock the reader, which would deadlock with a peer that waits for us
+			cancel() // unblock readLoop, which would otherwise wait forever for a peer that awaits our reply
 		}
 	})
 	readErr := task.Catch(func() error { return ss.readLoop(ctx) })
 	close(ss.queue)
 	wg.Wait() // frames already read are committed and answered before the end is sent
+	// A panic in readLoop was caught only so that commitLoop could finish first. Raise it again now.
 	if p, ok := errors.AsType[*task.Panic](readErr); ok {
 		panic(p)
 	}

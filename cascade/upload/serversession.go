@@ -13,13 +13,20 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// serverSession is the parent's side of one upload session, in which a child sends records. This file uses these terms:
+// serverSession is the parent's side of one upload session, in which a child site sends records. The parent stores them
+// by proposing commands to its ledger, the site's replicated state.
 //
-//   - A stream (Lane in the wire and journal types) is the hash chain of the records of one class that one site, the
-//     origin, wrote in one epoch. An epoch is numbered by the second in which it began.
-//   - A head is the chain's hash after a record. A chain point (Place on the wire) is a sequence number with its head.
-//   - A branch (Strand on the wire) is an unbroken range of a stream. A stream's ends list the branches that a site holds.
-//   - An offer is a batch of records that is proposed to the ledger. A gap stands in for records that were discarded.
+// A stream holds the records of one class that one site, the origin, wrote in one epoch. The wire and journal types
+// call a stream a Lane. An epoch is an unbroken period of the origin's history, numbered by the second in which it
+// began.
+//
+// The records of a stream form a hash chain. A head is the chain's hash after a record. A chain point (Place on the
+// wire) is a sequence number together with its head.
+//
+// A branch (Strand on the wire) is an unbroken range of a stream. The ends of a stream are the first and last chain
+// points of each branch that a site holds. They tell the child which records are still missing.
+//
+// An offer is a batch of records that is proposed to the ledger. A gap stands in for records that were discarded.
 type serverSession struct {
 	*Server
 	conn             *wire.Conn
@@ -31,8 +38,8 @@ type serverSession struct {
 	uncommittedBytes atomic.Int64 // acquired from the child's budget, and not yet released
 }
 
-// incoming is a queued frame: a hello, a request about chain points, a signed head or a batch. Frames are answered in
-// order of arrival.
+// incoming is a queued frame: a hello, a request about chain points (ask), a signed head or a batch. For a batch,
+// either offer or refusal is set. Frames are answered in order of arrival.
 type incoming struct {
 	hello       *wire.UploadHello
 	ask         *wire.UploadAsk
@@ -70,8 +77,8 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 		return err
 	}
 	ss.class = hello.GetClass()
-	// Each iteration queues the frame in up, starting with the hello above, and then reads the next one.
-	var lastBatchNumber uint64 // of the last batch read
+	// Each iteration queues the current frame, starting with the hello above, and then reads the next one.
+	var lastBatchNumber uint64 // batches must be numbered consecutively from 1
 	for {
 		var in incoming
 		switch body := frame.GetBody().(type) {
@@ -227,6 +234,7 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 		bytes += in.bytes
 		if in.refusal != nil {
 			if in.refusal.GetCode() != wire.CodeBusy {
+				// The terminator, which ends sessions, also keeps the counts of malformed and refused requests.
 				ss.sessionEnder.CountMalformed()
 			}
 			answer.Refused = append(answer.Refused, in.refusal)
@@ -245,9 +253,9 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 			return err
 		}
 		for i, outcome := range accepted.Outcomes {
-			// An offer has one of four outcomes. It is committed (OfferTaken), or skipped because it changes nothing.
-			// It is refused if its stream is halted by a dispute (see haltIfDiverged), or, in the default case, if no
-			// recorded epoch matches the start of its stream.
+			// OfferTaken means that the offer was committed, and OfferSkipped that it changed nothing. OfferHalted
+			// means that its stream is halted (see haltIfDiverged). The only other outcome is that no recorded epoch
+			// matches the start of the stream.
 			switch outcome {
 			case journal.OfferTaken:
 				ss.stats.records.Add(uint64(offers[i].Records))
@@ -458,8 +466,8 @@ func (ss *serverSession) haltIfDiverged(ctx context.Context, head *journal.Signe
 	return nil
 }
 
-// handleHello replies with the ends of the streams, read from this node's replica. If the replica lags, the child only
-// resends batches that change nothing.
+// handleHello replies with the ends of the streams that the child announces, read from this node's replica. A lagging
+// replica does no harm: the child then resends batches that are already stored, and they are skipped.
 func (ss *serverSession) handleHello(ctx context.Context, hello *wire.UploadHello) error {
 	answer := &wire.UploadEnds{Version: ss.version}
 	// waitReason is nonempty if there is no space for more of the child's records.
@@ -484,7 +492,8 @@ func (ss *serverSession) handleHello(ctx context.Context, hello *wire.UploadHell
 			out.Code, out.Reason = wire.CodeConflict, ss.haltedMessage(stream)
 			continue
 		}
-		// Lives lists the epochs that share this stream. Normally there is one.
+		// Lives lists the epochs that write to this stream. Normally there is one. But a stream is identified by the
+		// epoch's number, and two distinct epochs of an origin can have the same number.
 		for _, epoch := range announced.GetLives() {
 			var grant *journal.Signed
 			grant, err = ss.ensureEpoch(ctx, info, epoch)
@@ -515,7 +524,7 @@ func (ss *serverSession) handleHello(ctx context.Context, hello *wire.UploadHell
 // the child, or nil if the child needs none.
 //
 // An epoch needs a grant, a signed statement in which its origin's parent recognizes it. This site grants the epochs of
-// a direct child. Any other epoch must come with its grant.
+// a direct child. The epoch of a site further down must come with its grant.
 //
 // Fields named Life hold an epoch ID, a hash that distinguishes two epochs with the same number. A grant stores this ID
 // in its Head field.
@@ -551,15 +560,17 @@ func (ss *serverSession) ensureEpoch(
 	if err != nil {
 		return nil, err
 	}
-	// checkGrant returns the kind of command with which to record the grant.
+	// checkGrant checks whether the ledger would accept the grant now, and returns the kind of command with which to
+	// record it.
 	kind, err := checkGrant(ss.cfg.Ledger, grant, info.Origin == ss.peer.Site)
 	if err != nil { // avoid a commit that would be refused anyway
 		return nil, wire.Refuse(wire.CodeBusy, "%w", err)
 	}
 	_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: kind, Body: journal.AttestBody(grant)})
 	var refusal *ledger.Refusal
-	// checkGrant prefers KindAttest, which is subject to a limit on the number of children. Other children may have
-	// reached that limit in the meantime. Retry once if checkGrant now selects another kind of command.
+	// For a direct child, the kind of command depends on whether a limit on the number of children has been reached.
+	// Other children may have reached that limit since the check, so that the ledger refuses the command. In that case
+	// check again, and retry once if checkGrant now selects another kind.
 	if errors.As(err, &refusal) && info.Origin == ss.peer.Site {
 		retryKind, checkErr := checkGrant(ss.cfg.Ledger, grant, true /* isDirectChild */)
 		if checkErr == nil && retryKind != kind {

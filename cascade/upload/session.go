@@ -28,9 +28,12 @@ const (
 //
 // The code uses these terms:
 //
+// The ledger is the site's replicated state, and the journal is the log of records in it. A class is a category of
+// records, such as alerts or audit events, with its own upload priority.
+//
 // A stream holds the records of one origin site, one class and one epoch, linked in a hash chain. The wire and journal
 // types call a stream a Lane. An epoch is one unbroken period of a site's history; the site starts a new one when its
-// history has forked.
+// history has forked. A grant is a signed statement that recognizes an epoch.
 //
 // A head is the chain's hash after a record. A chain point is a sequence number together with its head. A position
 // counts records in the journal of the whole class, across all streams.
@@ -43,17 +46,17 @@ type session struct {
 	*Client
 	conn   *wire.Conn
 	class  wire.Class
-	wake   chan struct{} // receive signals send that something changed
+	wake   chan struct{} // signalled by the receiving goroutine to wake the sending one
 	cancel context.CancelFunc
 
 	mu                    sync.Mutex
 	versionChecked        bool
-	initialHellosAnswered bool  // the initial hellos have been answered
-	parentCommitted       bool  // the parent committed something
+	initialHellosAnswered bool  // no batch is sent until this is true
+	parentCommitted       bool  // the parent has committed records of this session
 	receiveErr            error // the error that ended receive
 	streams               map[journal.Stream]*streamState
 	pendingHellos         [][]*streamState // unanswered hellos, in order
-	pendingChainQueries   []*streamState   // unanswered requests about chain points, in order
+	pendingChainQueries   []*streamState   // unanswered queries whether the parent holds certain chain points, in order
 	inFlight              []sentBatch      // unacknowledged batches, in order
 	inFlightBytes         [numSources]int  // their bytes, by source
 	pacer                 pacer
@@ -62,12 +65,13 @@ type session struct {
 	lastBatchNumber       uint64
 	retryWaitStart        time.Time // when the wait to retry a refused stream or a skipped run began; used only by send
 	headsDue              time.Time // when to next send signed heads for the delivered records; zero if none are pending
-	replyWaitStart        time.Time // time of the last reply, or of a request sent while none was pending
-	backlogCursor         cursor    // backlogCursor ascends from the last position known to be delivered.
-	// newestCursor starts near the journal's end. It is in use only while backlogCursor.end is nonzero.
+	replyWaitStart        time.Time // start of the reply timeout: the last reply, or a request sent while none was pending
+	backlogCursor         cursor    // ascends from the last position known to be delivered
+	// newestCursor sends the newest records ahead of a large backlog. It starts near the journal's end, and
+	// backlogCursor.end is set to that starting position. While backlogCursor.end is 0, newestCursor is unused.
 	newestCursor cursor
-	// unsavedStatements holds the parent's signed statements that have yet to be stored in the ledger. A grant
-	// recognizes an epoch, and a receipt confirms that the parent holds a stream up to a record.
+	// unsavedStatements holds the parent's signed statements that have yet to be stored in the ledger. They are grants
+	// and receipts. A receipt confirms that the parent holds a stream up to a record.
 	unsavedStatements []*journal.Signed
 	suspectedForks    []*streamState // own streams in which the parent holds a head that is not ours
 	firstSkipped      skippedRun     // written only by send
@@ -80,7 +84,8 @@ type skippedRun struct {
 	position uint64
 }
 
-// sentBatch is a batch in flight.
+// sentBatch is a batch in flight. link is the range of the stream's hash chain that the batch covers, and position is
+// its position in the journal. number counts the batches of the session; the parent's replies refer to it.
 type sentBatch struct {
 	stream   *streamState
 	link     journal.Link
@@ -136,7 +141,7 @@ func (s *session) begin() error {
 	if err != nil {
 		return err
 	}
-	// The parent holds everything before the position Above.
+	// Above is the position up to which the records have been delivered to the site above, the parent.
 	s.backlogCursor.next = state.Above
 	if err := s.startNewestCursor(); err != nil {
 		return err
@@ -158,6 +163,7 @@ func (s *session) startNewestCursor() error {
 	if hasTwoCursors {
 		return nil
 	}
+	// start is after from only if the backlog is larger than threshold bytes.
 	start, err := readNewestStart(s.cfg.Ledger, s.class, from, threshold)
 	if err != nil || start <= from {
 		return err
@@ -171,14 +177,16 @@ func (s *session) startNewestCursor() error {
 	return nil
 }
 
+// addStream creates the state of a stream. Its child is the child site through which the stream's records arrive.
 func (s *session) addStream(id journal.Stream) *streamState {
 	stream := &streamState{Lane: id, child: s.cfg.Child(id.Origin)}
 	s.streams[id] = stream
 	return stream
 }
 
-// wait blocks until there may be something to send. It fails, ending the session, if a reply is outstanding for longer
-// than ReceiptTimeout.
+// wait blocks until there may be something to send. changed signals a change in the ledger. wait also retries refused
+// streams and skipped runs once retryAfter has passed. It fails, ending the session, if a reply is outstanding for
+// longer than ReceiptTimeout.
 func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
 	var timeout, headsDue, retry <-chan time.Time
 	s.mu.Lock()
@@ -211,6 +219,7 @@ func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
 		s.retrySkippedRun(ctx)
 		return s.retryRefused()
 	case <-changed:
+		// The change may have brought a signed head that a stream was waiting for.
 		s.resumeHeadChecks()
 		return nil
 	case <-s.wake:
@@ -253,7 +262,8 @@ func (s *session) sendHellos(streams []*streamState, first bool) error {
 			}
 			wireStream := &wire.Lane{Origin: string(stream.Origin), Epoch: stream.Epoch}
 			for _, epoch := range info.epochs[:min(len(info.epochs), wire.EpochsMax)] {
-				// Life is the epoch ID, a hash that distinguishes two epochs with the same number.
+				// The wire type Life describes one epoch, and its field Life is the epoch ID. The ID is a hash that
+				// distinguishes two epochs with the same number, which is why one stream can list several epochs.
 				wireEpoch := &wire.Life{Life: epoch.Life[:]}
 				grant, err := s.grantFor(epoch)
 				if err != nil {
@@ -287,7 +297,7 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 		return false, err
 	}
 	s.mu.Lock()
-	// Once set, started stays true, so that later hellos do not hold up the other streams.
+	// Once set, the flag stays true, so that later hellos do not hold up the other streams.
 	s.initialHellosAnswered = s.initialHellosAnswered || len(s.pendingHellos) == 0
 	answered := s.initialHellosAnswered
 	s.mu.Unlock()
@@ -308,6 +318,9 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 		if unused {
 			continue
 		}
+		// Read more entries if the cursor has none left, without holding mu. planFromCursor gets both positions. With
+		// cursorPosition it detects that receive has moved the cursor meanwhile. readablePosition is where the entries
+		// begin, after any expired or unreadable runs.
 		readablePosition := cursorPosition
 		entries := []*journal.Entry(nil)
 		if needsRead {
@@ -320,7 +333,7 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 		if batchPlan.err != nil {
 			return progressed, batchPlan.err
 		}
-		// p holds the messages that planFromCursor has chosen to send next.
+		// Send the messages that planFromCursor has chosen.
 		if err := s.writePlan(batchPlan); err != nil {
 			return progressed, err
 		}
@@ -434,6 +447,7 @@ func (s *session) checkFork(ctx context.Context, stream *streamState) error {
 		return fmt.Errorf("checking stream %s: %w", stream.Lane, err)
 	}
 	s.mu.Lock()
+	// Compare the parent's ends with this site's chain again. If they all match now, the cause was lag.
 	parentEnds := stream.parentEnds
 	s.mu.Unlock()
 	isOwnHead, err := s.matchOwnHeads(stream.Lane, parentEnds)
@@ -456,7 +470,8 @@ func (s *session) checkFork(ctx context.Context, stream *streamState) error {
 	return nil
 }
 
-// matchOwnHeads reports, for each of the parent's branches, whether its end is in this site's own chains.
+// matchOwnHeads reports, for each of the parent's branches, whether this site's own chain contains the branch's final
+// chain point. That point consists of the last sequence number (Last) and the head after it (After).
 func (s *session) matchOwnHeads(streamID journal.Stream, parentEnds journal.Ends) ([]bool, error) {
 	points := make([]chainPoint, 0, len(parentEnds))
 	for _, branch := range parentEnds {

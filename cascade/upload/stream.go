@@ -9,15 +9,18 @@ import (
 
 // phase is the state of one record stream's upload to the parent site.
 //
-// The records of a stream form a hash chain, and a head is the chain's hash after a given record. A site may hold
-// several unbroken ranges of the chain, called branches. The list of a site's branches is called its ends
-// (journal.Ends). The parent acknowledges batches by replying with its ends.
+// The records of a stream form a hash chain, and a head is the chain's hash after a given record. A link (journal.Link)
+// is an unbroken range of the chain. It runs from sequence number First to Last, and Before and After are the heads at
+// its two boundaries. Both a batch of records and a branch are described by a link.
+//
+// A branch is a range of the chain that a site holds without interruption, and a site may hold several. The list of a
+// site's branches is called its ends (journal.Ends). The parent acknowledges batches by replying with its ends.
 type phase uint8
 
 const (
 	phaseAwaitingEnds phase = iota // waiting for the parent's first list of branches
 	phaseReady                     // batches may be sent
-	phaseAsking                    // waiting to learn which chain points the parent holds
+	phaseAsking                    // waiting for the parent to say which of the chain points in asked it holds
 	phaseResync                    // a reply was unexpected; waiting until no batch is in flight
 	phaseRefused                   // the parent currently refuses the stream
 )
@@ -28,7 +31,7 @@ type chainPoint struct {
 	head journal.Hash
 }
 
-// hasEndAt reports whether one of the branches in e ends at p.
+// hasEndAt reports whether one of the branches in ends has p as its last point.
 func hasEndAt(ends journal.Ends, p chainPoint) bool {
 	for _, branch := range ends {
 		if branch.Last == p.seq && branch.After == p.head {
@@ -38,16 +41,18 @@ func hasEndAt(ends journal.Ends, p chainPoint) bool {
 	return false
 }
 
-// streamState is a session's view of one record stream. Sequence numbers count the records within the stream. Positions
-// count the records in this site's journal, in which all streams of one class (a type of record) are interleaved.
+// streamState is the state of one record stream within a session, which is one upload connection to the parent.
+// Sequence numbers count the records within the stream. Positions count the records in this site's journal, in which
+// all streams of one class (a type of record) are interleaved.
 type streamState struct {
 	journal.Lane               // the stream
 	child        identity.Site // the child site whose share of the upload bandwidth this stream uses
 	phase        phase
 	// the branches that the parent will have once all batches in flight are acknowledged
 	parentEnds  journal.Ends
-	sharedHeads map[journal.Hash]bool // the heads in parentEnds that this site holds too
-	// whether the parent holds each head that it was asked about; valid only while its ends match parentEnds
+	sharedHeads map[journal.Hash]bool // the final heads of the parent's branches that this site holds too
+	// The parent's answers so far: for each head that it was asked about, whether it holds that head. The answers are
+	// valid only while the parent's actual ends match parentEnds.
 	heldByParent map[journal.Hash]bool
 	// asked lists the chain points of the pending request to the parent.
 	asked        []chainPoint
@@ -56,7 +61,8 @@ type streamState struct {
 	firstSkipped uint64       // lowest position that was skipped; 0 if none
 	// lowest position that cannot be sent because it does not fit the parent's branches; 0 if none
 	firstUnsendable uint64
-	// signedHeads tracks which signed heads have been sent to the parent.
+	// The site that produced the stream signs some of its heads. signedHeads tracks which of those signatures have been
+	// sent to the parent.
 	signedHeads headProgress
 }
 
@@ -67,15 +73,18 @@ func (s *streamState) skip(position uint64) {
 	}
 }
 
-// classify determines whether the parent holds the entry with the given link (its range of the hash chain), lacks it,
-// or must be asked. localEnds lists the branches that this site holds.
+// classify determines whether the parent holds the journal entry (batch) with the given link. The result is Held,
+// Missing, or Uncertain if the parent must be asked. localEnds lists the branches that this site holds.
 func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journal.DeliveryState {
+	// First compare the branches of the two sites. The callback reports whether this site holds the head at which one
+	// of the parent's branches ends.
 	delivery := journal.DeliveryStateOf(localEnds, s.parentEnds, link, func(_ uint64, head journal.Hash) bool {
 		return s.sharedHeads[head]
 	})
 	if delivery != journal.Uncertain {
 		return delivery
 	}
+	// The branches do not settle it, so look for an earlier answer from the parent.
 	held, known := s.heldByParent[link.After]
 	switch {
 	case !known:
@@ -86,12 +95,13 @@ func (s *streamState) classify(link journal.Link, localEnds journal.Ends) journa
 	return journal.Missing
 }
 
-// markSent records link as sent. If link does not extend one of the parent's branches, it opens a new branch. The
-// parent accepts that only if its ends have the hash expectedEndsHash, which is otherwise nil.
+// markSent records link as sent. If link extends one of the parent's branches, expectedEndsHash is nil. Otherwise link
+// opens a new branch, and expectedEndsHash must be sent with it. The parent accepts the new branch only if its own ends
+// have that hash.
 //
 // The number of branches is limited, and ok is false if no further branch can be opened. A session may run two cursors,
-// one over the newest records and one over the backlog. The last branch is reserved for the backlog, so it is
-// unavailable if fromNewestCursor is set.
+// one over the newest records and one over the backlog. The last available branch is reserved for the backlog, so it
+// cannot be opened if fromNewestCursor is set.
 func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (expectedEndsHash *journal.Hash, ok bool) {
 	extends := slices.ContainsFunc(s.parentEnds, func(branch journal.Link) bool {
 		return branch.Last+1 == link.First && branch.After == link.Before
@@ -118,8 +128,8 @@ func (s *streamState) markSent(link journal.Link, fromNewestCursor bool) (expect
 	return expectedEndsHash, true
 }
 
-// reset replaces parentEnds with theirs, the ends that the parent has reported. It is called once no batch is in
-// flight. ours[i] reports whether this site also holds the head at which theirs[i] ends.
+// reset replaces parentEnds with the ends that the parent has reported. It is called once no batch is in flight.
+// holdsHead[i] reports whether this site also holds the final head of reportedEnds[i].
 func (s *streamState) reset(reportedEnds journal.Ends, holdsHead []bool) {
 	s.phase = phaseReady
 	s.parentEnds = reportedEnds
@@ -135,7 +145,8 @@ func (s *streamState) reset(reportedEnds journal.Ends, holdsHead []bool) {
 // cursor iterates over the journal of a class in order of position.
 type cursor struct {
 	next uint64 // position of the first entry not yet examined
-	// for the backlog cursor, the position at which the cursor over the newest records started; otherwise 0
+	// Where the backlog cursor stops: the position at which the cursor over the newest records started. It is 0 for any
+	// other cursor.
 	backlogEnd uint64
 	pending    []*journal.Entry
 }

@@ -12,12 +12,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// readJournal runs f on the journal's bucket, and names the subject in any error.
+// readJournal runs f on the journal's bucket in the ledger, the site's replicated store. description names the data
+// being read, for error messages.
 //
-// The journal stores records in streams. A stream is the hash chain of one site's records of one class in one epoch,
-// which is a numbered generation of that site's ledger. A head is the hash of a chain up to some sequence number, and a
-// branch is an unbroken range of a stream. The error texts below and some of the journal's names say "lane" for a
-// stream and "life" for an epoch.
+// The functions in this file use these terms. A class is a priority class of records, and each class has its own
+// journal. An epoch is a numbered generation of a site's ledger. A stream is the hash chain of one site's records of
+// one class in one epoch. A head is the hash of that chain up to some sequence number, and a chainPoint is a sequence
+// number with its head. A branch is an unbroken range of a stream.
+//
+// The journal's Lane fields identify a stream, and its Ends type lists branches. In the error texts, "lanes" are
+// streams and "lives" are epochs.
 func readJournal(handle *ledger.Handle, description string, f func(b *bbolt.Bucket) error) error {
 	if err := handle.View(f); err != nil {
 		return fmt.Errorf("reading %s: %w", description, err)
@@ -57,8 +61,9 @@ func readPage(handle *ledger.Handle, class wire.Class, from uint64, maxBytes int
 	return page, err
 }
 
-// readNewestStart supports sending the newest records ahead of a large backlog. If more than maxBytes of records follow
-// position from, it returns the position that lies about newestBytes before the journal's end. Otherwise it returns 0.
+// readNewestStart supports sending the newest records ahead of a large backlog. If more than maxBacklogBytes of records
+// follow position from, it returns the position that lies about newestBytes before the journal's end. Otherwise it
+// returns 0.
 func readNewestStart(handle *ledger.Handle, class wire.Class, from, maxBacklogBytes uint64) (start uint64, err error) {
 	err = readJournal(handle, "a journal", func(b *bbolt.Bucket) error {
 		backlogBytes, err := journal.BytesFrom(b, class, from)
@@ -93,7 +98,8 @@ func readFollowing(handle *ledger.Handle, stream journal.Stream, p chainPoint) (
 	return e, err
 }
 
-// streamInfo is the local state of a stream, as needed to send or answer a hello.
+// streamInfo is the local state of a stream. It is needed to send or answer a hello, the message with which two sites
+// compare their copies of the stream.
 type streamInfo struct {
 	*journal.LaneState // the stream's state
 	// all recorded epochs with the stream's epoch number; different epochs can share a number
@@ -117,9 +123,9 @@ func readStream(handle *ledger.Handle, stream journal.Stream) (out streamInfo, e
 	return out, err
 }
 
-// readChainPoints reports, for each of the given points of a stream's hash chain, whether this site holds it. It also
-// returns ends, the branches of the stream that this site holds, read in the same transaction. archived is true if some
-// point was not found but may be in an archive segment, which this function does not search.
+// readChainPoints reports in held, for each of the given points, whether this site holds it. It also returns the
+// branches of the stream that this site holds, read in the same transaction. archived is true if some point was not
+// found but may be in an archive segment, which this function does not search.
 func readChainPoints(
 	handle *ledger.Handle, stream journal.Stream, points []chainPoint,
 ) (held []bool, branches journal.Ends, archived bool, err error) {
@@ -135,7 +141,8 @@ func readChainPoints(
 				return err
 			}
 			archived = archived || inArchive
-			// position is the journal position of the batch that ends at the point, or 0 if it is not in the ledger.
+			// position is the journal position of the batch that ends at the point, or 0 if the ledger has no such
+			// batch. A point at the end of a branch counts as held even then.
 			held = append(held, position > 0 || hasEndAt(branches, p))
 		}
 		return nil
