@@ -1,6 +1,6 @@
 package wire
 
-// Check implements Message.
+// Check implements Message. A QueryDown is a frame from the site that sends a query to the site that answers it.
 func (d *QueryDown) Check() error {
 	switch b := d.GetBody().(type) {
 	case *QueryDown_Query:
@@ -11,7 +11,7 @@ func (d *QueryDown) Check() error {
 	return malformed("body", "missing or unknown")
 }
 
-// Check implements Message.
+// Check implements Message. A QueryUp is a frame from the site that answers a query to the site that sent it.
 func (u *QueryUp) Check() error {
 	switch b := u.GetBody().(type) {
 	case *QueryUp_Hello:
@@ -27,7 +27,8 @@ func (u *QueryUp) Check() error {
 // Check implements Checker.
 func (h *QueryHello) Check() error { return checkPositive("version", uint64(h.GetVersion())) }
 
-// Check implements Checker.
+// Check implements Checker. Only restricts the query to the listed sites. Figure, if set, requests an aggregation of
+// the matching records.
 func (q *Query) Check() error {
 	err := firstError(
 		checkLen("id", q.GetId(), IDBytes),
@@ -61,7 +62,7 @@ func (q *Query) Check() error {
 }
 
 // Check implements Checker. A Figure requests an aggregation: either the most frequent values of Field, or counts per
-// time Step, but not both.
+// time Step, but not both. Top limits the number of values, and Only restricts the result to the listed values.
 func (f *Figure) Check() error {
 	err := firstError(
 		checkText("field", f.GetField(), NameBytesMax),
@@ -101,7 +102,8 @@ func (r *Row) Check() error {
 	)
 }
 
-// Check implements Checker.
+// Check implements Checker. It also sanitizes a.Text in place. Holdings lists the streams of the site's own alerts,
+// called lanes, and how much of each the site still holds.
 func (a *SiteAnswer) Check() error {
 	if a.GetCompleteness() <= 0 {
 		return malformed("completeness", "missing")

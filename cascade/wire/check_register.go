@@ -5,7 +5,9 @@ import (
 	"strings"
 )
 
-// Check implements Message.
+// Check implements Message. RegisterUp and RegisterDown are the messages with which a site enrols with its parent,
+// sends heartbeats and renews its certificate. In both, the body Chart concerns the site topology. For the body Ward,
+// see WardRequest.Check.
 func (u *RegisterUp) Check() error {
 	switch b := u.GetBody().(type) {
 	case *RegisterUp_Enrol:
@@ -33,14 +35,16 @@ func (r *RenewRequest) Check() error {
 	)
 }
 
-// Check implements Checker. A WardRequest asks for the certificate of a site that was moved below the requester, which
-// cannot sign for that site's code itself.
+// Check implements Checker. With a WardRequest, a site asks its parent for a certificate for another site, which was
+// moved below the requester. The moved site keeps its site code (its identifier), and the requester cannot sign a
+// certificate for that code itself.
 func (r *WardRequest) Check() error {
 	return firstError(checkMax("request: bytes", len(r.GetRequest()), CertBytesMax),
 		checkText("name", r.GetName(), NameBytesMax))
 }
 
-// Check implements Checker. A ChartOffer may carry the site topology, signed by the top site.
+// Check implements Checker. A ChartOffer may carry the site topology (Chart), signed by the top site. The last argument
+// of checkChain says whether a certificate chain is required. Here it is required only if the topology is present.
 func (o *ChartOffer) Check() error {
 	if o == nil {
 		return malformed("offer", "missing")
@@ -194,10 +198,10 @@ func (s *SiteState) Check() error {
 		checkEach("counts", s.GetCounts()),
 		sanitizeField("version", &s.Version, NameBytesMax),
 		checkMax("key: bytes", len(s.GetKey()), DigestBytes),
-		// Owes lists the sites that have moved away from this one and whose records it has yet to hand over.
+		// Owes lists the sites that have moved away from this site, and whose records this site still has to hand over.
 		checkMax("owes: bytes", len(strings.Join(s.GetOwes(), " ")), 4*TextBytesMax),
-		// Refuses says why the site accepts no sites that are moved to it. Trouble says why its uplink is not where the
-		// topology places it.
+		// Refuses is the reason why the site does not accept sites that are moved below it. Trouble is the reason why
+		// the site is not connected to the parent that the topology assigns to it.
 		sanitizeField("refuses", &s.Refuses, TextBytesMax),
 		sanitizeField("trouble", &s.Trouble, TextBytesMax),
 	)

@@ -2,9 +2,12 @@ package wire
 
 // Check implements Message. The frame must have exactly one valid body.
 //
-// A child site uploads records to its parent in UploadUp frames. The records form streams, called lanes in the
-// protocol. A stream is the hash chain of the records of one class from one origin site in one epoch (a numbered
-// generation of that site's journal). A "head" is the chain's hash after a given record.
+// A child site uploads records to its parent in UploadUp frames. A hello names the streams to upload, a batch carries
+// records, and an ask queries which records the parent holds. A head is a signed statement of a stream's hash after a
+// given record.
+//
+// A stream is a hash chain of records, and is represented by the type Lane. It holds the records of one class that one
+// origin site wrote in one epoch. An epoch is a numbered generation of that site's journal.
 func (u *UploadUp) Check() error {
 	switch b := u.GetBody().(type) {
 	case *UploadUp_Hello:
@@ -19,7 +22,9 @@ func (u *UploadUp) Check() error {
 	return malformed("body", "missing or unknown")
 }
 
-// Check implements Message. UploadDown is a frame from the parent to the child.
+// Check implements Message. UploadDown is a frame from the parent to the child. "ends" lists the ranges of records that
+// the parent holds, and "held" answers an ask. "end" is the final status of the session. "receipt" is the parent's
+// signed acknowledgement of records.
 func (d *UploadDown) Check() error {
 	switch b := d.GetBody().(type) {
 	case *UploadDown_Ends:
@@ -43,8 +48,8 @@ func (h *UploadHello) Check() error {
 	)
 }
 
-// Check implements Checker. A Lane names a stream. Its Lives identify the epochs that use the stream's epoch number;
-// normally there is only one.
+// Check implements Checker. A Lane names a stream by its origin and epoch number. Different epochs of a site can have
+// the same number, so Lives lists the unique IDs of all epochs with this number. Normally there is only one.
 func (l *Lane) Check() error {
 	return firstError(
 		checkSite("origin", l.GetOrigin()),
@@ -55,8 +60,8 @@ func (l *Lane) Check() error {
 	)
 }
 
-// Check implements Checker. A Life holds the unique ID of an epoch. It also holds the grant, once there is one: the
-// signed statement by which the origin's parent accepts the epoch.
+// Check implements Checker. The type Life identifies one epoch, by the unique ID in its field of the same name. Grant
+// is the signed statement by which the origin's parent accepts the epoch. It is absent until the parent has done so.
 func (l *Life) Check() error {
 	return firstError(checkDigest("life", l.GetLife()), checkOptional("grant", l.GetGrant()))
 }
@@ -73,7 +78,8 @@ func (e *UploadEnds) Check() error {
 	)
 }
 
-// Check implements Checker. LaneEnds lists the ranges (Strands) of one stream that the parent holds.
+// Check implements Checker. LaneEnds lists the ranges (Strands) of one stream that the parent holds. Its code is OK, or
+// else says why the parent accepts nothing from this stream.
 func (e *LaneEnds) Check() error {
 	if e.GetCode() <= 0 {
 		return malformed("code", "missing")
@@ -99,7 +105,7 @@ func (s *Strand) Check() error {
 		checkDigest("after", s.GetAfter()))
 }
 
-// Check implements Checker.
+// Check implements Checker. A Refusal says why the parent refused the batch with the given number.
 func (r *Refusal) Check() error {
 	if r.GetCode() <= 0 {
 		return malformed("code", "missing")
@@ -135,7 +141,9 @@ func (s *Statement) Check() error {
 		checkMax("signed: bytes", len(s.GetSigned()), StatementBytesMax))
 }
 
-// Check implements Checker. The records are validated when they are unpacked.
+// Check implements Checker. A Batch carries consecutive records of one stream. "number" counts the batches of the
+// session from 1, and "before" is the chain's hash before the first record. The records are validated when they are
+// unpacked.
 func (b *Batch) Check() error {
 	// This limit ensures that adding a record count to the sequence number cannot overflow.
 	if b.GetFirstSeq() > 1<<62 {

@@ -8,7 +8,7 @@ const (
 	// FrameBytesMax caps one frame of any interface, before it is allocated.
 	FrameBytesMax = 640 << 10
 
-	// PackedBytesMax caps a packed batch on the wire. cascade/journal caps its unpacked size.
+	// PackedBytesMax caps a batch of records in its packed form, as it is sent. cascade/journal caps its unpacked size.
 	PackedBytesMax = 516 << 10
 	// RecordPayloadBytesMax caps one record's payload.
 	RecordPayloadBytesMax = 224 << 10
@@ -19,14 +19,16 @@ const (
 	// DigestBytes is the length of an SM3 digest or fingerprint.
 	DigestBytes = 32
 
-	// HelloStreamsMax caps the streams of one UploadHello and of its reply. More streams need more hellos. A stream is
-	// the hash chain of one site's records of one class in one epoch. An epoch is a generation of a site's chains; a
-	// restored site begins a new one.
+	// HelloStreamsMax caps the streams of one UploadHello and of its reply. More streams need more hellos.
+	//
+	// A stream is the hash chain of one site's records of one class in one epoch. An epoch is a generation of a site's
+	// chains; a restored site begins a new one.
 	HelloStreamsMax = 256
 	// BranchesMax caps the branches of one stream that a site holds. A branch is an unbroken range of the stream's
 	// records.
 	BranchesMax = 8
-	// EpochsMax caps the epochs that share one stream because they began in the same second.
+	// EpochsMax caps the epochs that one stream's entry in a hello may list. Normally there is one, but epochs that
+	// began in the same second have the same number, and so share a stream.
 	EpochsMax = 16
 	// AskPlacesMax caps the positions in a stream's hash chain that one UploadAsk asks about.
 	AskPlacesMax = 64
@@ -66,13 +68,14 @@ const (
 	// DocumentChunkBytes is the size of a body's pieces on the wire and in the ledger; a
 	// body up to one chunk travels inside its document.
 	DocumentChunkBytes = 256 << 10
-	// DocumentTargetsMax caps a document's targets.
+	// DocumentTargetsMax caps the sites that a document is addressed to. Each target stands for a site and all below
+	// it.
 	DocumentTargetsMax = 1024
 	// TermsBytesMax caps a document's terms, which say where and when it is in force. They may list many sites.
 	TermsBytesMax = 96 << 10
-	// HelloVersionsMax caps the versions of one IssueHello.
+	// HelloVersionsMax caps the document versions that a site lists in one IssueHello as those that it already has.
 	HelloVersionsMax = 1024
-	// DocumentsMax caps the documents (issuer, kind, name) one site holds.
+	// DocumentsMax caps the documents that one site holds. A document is identified by its issuer, kind and name.
 	DocumentsMax = 16 << 10
 	// ReportStatesMax caps the document states, such as applied or refused, in one StateReport.
 	ReportStatesMax = 512
@@ -92,7 +95,7 @@ const (
 	QueryTimeMax = 5 * time.Minute
 	// QueriesOpenMax caps the concurrent queries of one session.
 	QueriesOpenMax = 64
-	// PageRowsMax and PageBytesMax cap a page, which ends when either is reached.
+	// PageRowsMax and PageBytesMax cap one page of a query's result. A page ends when either limit is reached.
 	PageRowsMax  = 256
 	PageBytesMax = 256 << 10
 
@@ -101,14 +104,15 @@ const (
 	ActBodyBytesMax = 64 << 10
 	PageActsMax     = 32
 
-	// ProofBytesMax caps the signature of one act or observation, ProofChainBytesMax the certificates of its key.
+	// ProofBytesMax caps a proof, which is the signature on one act or observation (see cascade/attest).
+	// ProofChainBytesMax caps the certificate chain of the signing key.
 	ProofBytesMax      = 255
 	ProofChainBytesMax = 8 << 10
 
 	// AlertLabelsMax caps the repeated fields of an alert.
 	AlertLabelsMax = 256
 
-	// AlertEventsMax caps the events an alert names.
+	// AlertEventsMax caps the events that an alert refers to.
 	AlertEventsMax = 16
 )
 
@@ -120,8 +124,8 @@ const (
 	HelloTimeout = 10 * time.Second
 	// ReceiptTimeout ends an upload session whose batches are not answered.
 	ReceiptTimeout = 30 * time.Second
-	// HeartbeatEvery is the interval between heartbeats. HeartbeatLost is the silence after which a child counts as
-	// offline; an outage must be visible within 10 s.
+	// HeartbeatEvery is the interval between heartbeats. HeartbeatLost is the silence after which a child site counts
+	// as offline. It is this short because an outage must be visible within 10 s.
 	HeartbeatEvery = 2 * time.Second
 	HeartbeatLost  = 7 * time.Second
 )
