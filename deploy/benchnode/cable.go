@@ -34,7 +34,7 @@ func (n *node) checkLinkDown(ctx context.Context) error {
 		{"up", "capture ran again", state("running")},
 		{"up", "the site reported no more of it", func() bool { return !n.reportsNoTraffic(ctx) }},
 	} {
-		if err := ip(ctx, "link", "set", soakOut, step.farEnd); err != nil {
+		if err := runIPCommand(ctx, "link", "set", soakOut, step.farEnd); err != nil {
 			return err
 		}
 		if err := n.waitUntil(ctx, step.what, 2*time.Second, step.happened); err != nil {

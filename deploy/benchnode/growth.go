@@ -21,8 +21,8 @@ const (
 
 	// A size counts as flat if its median grows by at most 5% plus a fixed allowance from the third quarter of the
 	// samples to the last. These constants are the allowances for memory and for files, in bytes.
-	memorySlack = 32 * mib
-	fileSlack   = mib
+	memoryAllowance = 32 * mib
+	fileAllowance   = mib
 )
 
 // sample holds the memory use, and the size of each top-level entry of the data directory, at one time, in bytes.
@@ -48,9 +48,9 @@ func (n *node) sample() sample {
 // of the run and within its bound, if it has one. It compares medians, because memory and journals fluctuate. A bound
 // may be exceeded by 25%, because quotas are enforced between writes and files grow in steps.
 //
-// slack is a factor for memorySlack and fileSlack. A value above 1 is for short runs, which do not reach the bounds, so
+// slack is a factor for memoryAllowance and fileAllowance. A value above 1 is for short runs, which do not reach the bounds, so
 // a size that has a bound may then still grow.
-func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (string, error) {
+func evaluateGrowth(samples []sample, bounds map[string]int64, allowanceFactor int64) (string, error) {
 	if len(samples) < 8 {
 		return "", fmt.Errorf("%d samples are too few to judge", len(samples))
 	}
@@ -67,9 +67,9 @@ func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (str
 		medians := quarterMedians(samples, name)
 		peak := peaks[name]
 		bound := bounds[name]
-		allowedGrowth := slack * fileSlack
+		allowedGrowth := allowanceFactor * fileAllowance
 		if name == nodeMemory || name == childMemory {
-			allowedGrowth = slack * memorySlack
+			allowedGrowth = allowanceFactor * memoryAllowance
 		}
 		verdict := "flat"
 		growth := medians[3] - medians[2]
@@ -79,7 +79,7 @@ func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (str
 		case bound > 0 && peak > bound+bound/4:
 			verdict = fmt.Sprintf("BEYOND its bound of %d", bound/mib)
 			errs = append(errs, fmt.Errorf("%s has reached %d MiB, beyond its bound of %d", name, peak/mib, bound/mib))
-		case bound > 0 && slack > 1:
+		case bound > 0 && allowanceFactor > 1:
 			verdict = fmt.Sprintf("bound of %d kept", bound/mib)
 		case bound > 0 && (flat || hasNoNewPeak(samples, name, allowedGrowth)):
 			verdict = fmt.Sprintf("flat, bound of %d kept", bound/mib)
@@ -97,7 +97,7 @@ func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (str
 			inMiB(medians[2]), inMiB(medians[3]), inMiB(peak), verdict)
 	}
 	table += fmt.Sprintf("\n%d more files stay below 0.1 MiB. Flat: the last quarter exceeds the third by at most 5 %% and %d MiB (memory: %d MiB).",
-		smallFiles, slack*fileSlack/mib, slack*memorySlack/mib)
+		smallFiles, allowanceFactor*fileAllowance/mib, allowanceFactor*memoryAllowance/mib)
 	return table, errors.Join(errs...)
 }
 

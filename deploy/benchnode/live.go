@@ -29,13 +29,13 @@ type counters struct {
 // liveTarget is a contestant (a program under test) that captures on its own link. It keeps running through all rounds.
 type liveTarget struct {
 	*process
-	name, link string
-	count      func() (counters, error)
-	check      func() error // called after the last round; may be nil
+	name, sendLink string
+	count          func() (counters, error)
+	check          func() error // called after the last round; may be nil
 
-	rate           float64 // starting rate of the next search
-	packets, mbits []float64
-	senderLimited  bool // the sender was the bottleneck in some round
+	startRate              float64 // starting rate of the next search
+	packetRates, mbitRates []float64
+	senderLimited          bool // the sender was the bottleneck in some round
 }
 
 // live finds the highest rate at which each contestant loses nothing.
@@ -48,8 +48,8 @@ func (b *bench) live(ctx context.Context) error {
 	for i, contestant := range []string{withNode, withBuiltin, withDetect, withSuricata} {
 		notInstalled := contestant == withSuricata && b.suricata == nil
 		// To save time, only one node runs: the one with built-in detection, if it was selected.
-		superseded := contestant == withNode && b.has(withBuiltin)
-		if !b.has(contestant) || notInstalled || superseded {
+		superseded := contestant == withNode && b.isSelected(withBuiltin)
+		if !b.isSelected(contestant) || notInstalled || superseded {
 			continue
 		}
 		progress("live: starting %s", contestant)
@@ -62,16 +62,16 @@ func (b *bench) live(ctx context.Context) error {
 	}
 	for round := range b.rounds {
 		for _, target := range targets {
-			best, limited, err := highestRate(target.rate, func(rate float64) (sendRate, float64, error) {
+			best, limited, err := highestRate(target.startRate, func(rate float64) (sendRate, float64, error) {
 				return target.trial(ctx, s, b.livePackets, rate)
 			})
 			if err != nil {
 				return fmt.Errorf("%s: %w", target.name, err)
 			}
 			progress("live, round %d: %s: %.0f packets/s", round+1, target.name, best.packets)
-			target.rate = best.packets
-			target.packets = append(target.packets, best.packets)
-			target.mbits = append(target.mbits, best.mbits)
+			target.startRate = best.packets
+			target.packetRates = append(target.packetRates, best.packets)
+			target.mbitRates = append(target.mbitRates, best.mbits)
 			target.senderLimited = target.senderLimited || limited
 		}
 	}
@@ -90,8 +90,8 @@ func (b *bench) live(ctx context.Context) error {
 		if target.senderLimited {
 			note = "; the sender was the limit"
 		}
-		fmt.Printf("| %s | %s%s | %s |\n", b.label(target.name), formatSpread("%.0f", target.packets), note,
-			formatSpread("%.0f", target.mbits))
+		fmt.Printf("| %s | %s%s | %s |\n", b.label(target.name), formatSpread("%.0f", target.packetRates), note,
+			formatSpread("%.0f", target.mbitRates))
 	}
 	return nil
 }
@@ -107,7 +107,7 @@ func highestRate(
 ) (best sendRate, limited bool, err error) {
 	lowering := false // an earlier trial lost packets
 	for {
-		got, captured, err := trial(rate)
+		achieved, captured, err := trial(rate)
 		lostPackets := captured < 1
 		hadLosslessTrial := best.packets > 0
 		atFullSpeed := rate == 0
@@ -119,23 +119,23 @@ func highestRate(
 			return best, false, nil
 		// Start the search one step below the rate that was captured.
 		case lostPackets && atFullSpeed:
-			rate = max(got.packets*captured/rateStep, rateMin)
+			rate = max(achieved.packets*captured/rateStep, rateMin)
 		case lostPackets:
 			lowering = true
-			rate = got.packets / rateStep
+			rate = achieved.packets / rateStep
 			if rate < rateMin {
-				return sendRate{}, false, fmt.Errorf("it loses packets even at %.0f a second", got.packets)
+				return sendRate{}, false, fmt.Errorf("it loses packets even at %.0f a second", achieved.packets)
 			}
 		// The first trial without loss while lowering the rate ends the search.
 		case lowering:
-			return got, false, nil
+			return achieved, false, nil
 		// Nothing was lost, but the sender ran at full speed or missed the requested rate.
-		case atFullSpeed || got.packets < 0.95*rate:
-			return slices.MaxFunc([]sendRate{best, got}, func(a, b sendRate) int {
+		case atFullSpeed || achieved.packets < 0.95*rate:
+			return slices.MaxFunc([]sendRate{best, achieved}, func(a, b sendRate) int {
 				return int(a.packets - b.packets)
 			}), true, nil
 		default:
-			best = got
+			best = achieved
 			rate *= rateStep
 		}
 	}
@@ -150,34 +150,34 @@ func (l *liveTarget) trial(
 	if err != nil {
 		return got, 0, err
 	}
-	got, err = s.send(ctx, l.link, packets, rate)
+	got, err = s.send(ctx, l.sendLink, packets, rate)
 	if err != nil {
 		return got, 0, err
 	}
 	if err := l.waitUntilIdle(ctx); err != nil {
 		return got, 0, err
 	}
-	now := before
-	ended := time.Now()
+	after := before
+	waitStart := time.Now()
 	if waitErr := l.waitUntil(ctx, "it had counted the packets", 200*time.Millisecond, func() bool {
-		now, err = l.count()
-		allCounted := now.read+now.dropped >= before.read+before.dropped+uint64(packets)
-		return err != nil || allCounted || time.Since(ended) > countTimeout
+		after, err = l.count()
+		allCounted := after.read+after.dropped >= before.read+before.dropped+uint64(packets)
+		return err != nil || allCounted || time.Since(waitStart) > countTimeout
 	}); waitErr != nil {
 		return got, 0, waitErr
 	}
-	captured = float64(now.read-before.read) / float64(packets)
-	if now.dropped > before.dropped || now.shed > before.shed {
+	captured = float64(after.read-before.read) / float64(packets)
+	if after.dropped > before.dropped || after.shed > before.shed {
 		captured = min(captured, 0.999) // any value below 1 marks the trial as lossy
 	}
 	return got, captured, err
 }
 
 // listen creates a veth pair and starts a contestant on one end.
-func (b *bench) listen(ctx context.Context, contestant, number string, mtu int) (*liveTarget, error) {
-	l := &liveTarget{name: contestant, link: "send" + number}
-	in := "capture" + number
-	if err := addVeth(ctx, l.link, in, mtu); err != nil {
+func (b *bench) listen(ctx context.Context, contestant, suffix string, mtu int) (*liveTarget, error) {
+	l := &liveTarget{name: contestant, sendLink: "send" + suffix}
+	captureLink := "capture" + suffix
+	if err := addVeth(ctx, l.sendLink, captureLink, mtu); err != nil {
 		return nil, err
 	}
 	dir, err := os.MkdirTemp(b.dir, contestant)
@@ -186,11 +186,11 @@ func (b *bench) listen(ctx context.Context, contestant, number string, mtu int) 
 	}
 	switch contestant {
 	case withDetect:
-		err = b.listenDetect(ctx, l, dir, in)
+		err = b.listenDetect(ctx, l, dir, captureLink)
 	case withSuricata:
-		err = b.listenSuricata(ctx, l, dir, in, mtu)
+		err = b.listenSuricata(ctx, l, dir, captureLink, mtu)
 	default:
-		err = b.listenNode(ctx, l, in)
+		err = b.listenNode(ctx, l, captureLink)
 	}
 	if err == nil {
 		err = l.waitUntilIdle(ctx)
@@ -202,14 +202,14 @@ func (b *bench) listen(ctx context.Context, contestant, number string, mtu int) 
 }
 
 func addVeth(ctx context.Context, out, in string, mtu int) error {
-	if err := ip(ctx, "link", "add", out, "type", "veth", "peer", "name", in); err != nil {
+	if err := runIPCommand(ctx, "link", "add", out, "type", "veth", "peer", "name", in); err != nil {
 		return err
 	}
 	for _, end := range []string{out, in} { // without an address, the interface sends no packets of its own
-		if err := ip(ctx, "link", "set", end, "mtu", strconv.Itoa(mtu), "addrgenmode", "none"); err != nil {
+		if err := runIPCommand(ctx, "link", "set", end, "mtu", strconv.Itoa(mtu), "addrgenmode", "none"); err != nil {
 			return err
 		}
-		if err := ip(ctx, "link", "set", end, "up"); err != nil {
+		if err := runIPCommand(ctx, "link", "set", end, "up"); err != nil {
 			return err
 		}
 	}

@@ -72,14 +72,14 @@ func run(ctx context.Context) error {
 	}
 	defer func() { _ = os.RemoveAll(b.dir) }()
 	if os.Getenv(inNamespaceEnv) != "" {
-		if err := ip(ctx, "link", "set", "lo", "up"); err != nil {
+		if err := runIPCommand(ctx, "link", "set", "lo", "up"); err != nil {
 			return err
 		}
 	}
 	if slices.Contains(b.parts, "soak") {
 		return b.runSoak(ctx)
 	}
-	if b.has(withSuricata) {
+	if b.isSelected(withSuricata) {
 		b.suricata, err = findSuricata(ctx, b)
 		if err != nil {
 			return err
@@ -112,7 +112,7 @@ func readFlags() (*bench, error) {
 	flag.IntVar(&b.livePackets, "live-packets", 300_000, "packets in one live trial")
 	flag.DurationVar(&b.soak.length, "soak", 2*time.Hour, "length of the soak")
 	flag.Float64Var(&b.soak.rate, "rate", 4000, "packets a second in the soak")
-	flag.Int64Var(&b.soak.slack, "slack", 1,
+	flag.Int64Var(&b.soak.growthFactor, "slack", 1,
 		"multiplies the growth that counts as flat, for a soak too short to fill the node's tables")
 	parts := flag.String("parts", "replay,live", "what is measured; or soak alone")
 	contestants := flag.String("contestants", strings.Join(all, ","),
@@ -121,7 +121,7 @@ func readFlags() (*bench, error) {
 	if b.pcap == "" || b.rules == "" || b.rounds < 1 || b.livePackets < 1 {
 		return nil, errors.New("-pcap and -rules are required, and -rounds and -live-packets are at least 1")
 	}
-	soakTooSmall := b.soak.length < 20*time.Second || b.soak.rate < 100 || b.soak.slack < 1
+	soakTooSmall := b.soak.length < 20*time.Second || b.soak.rate < 100 || b.soak.growthFactor < 1
 	soakNotAlone := *parts != "soak" && strings.Contains(*parts, "soak")
 	if soakTooSmall || soakNotAlone {
 		return nil, errors.New("-soak is at least 20s, -rate 100 and -slack 1, and the part soak runs alone")
@@ -151,7 +151,7 @@ func parseChoices(name, list string, known []string) ([]string, error) {
 	return words, nil
 }
 
-func (b *bench) has(contestant string) bool { return slices.Contains(b.contestants, contestant) }
+func (b *bench) isSelected(contestant string) bool { return slices.Contains(b.contestants, contestant) }
 
 // label returns a contestant's name in the tables.
 func (b *bench) label(contestant string) string {

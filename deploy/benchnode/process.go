@@ -24,10 +24,10 @@ const (
 
 // process is a running contestant, a program under test.
 type process struct {
-	cmd   *exec.Cmd
-	log   string // path of the file with its output
-	ended chan struct{}
-	err   error // valid once ended is closed
+	cmd     *exec.Cmd
+	logPath string // path of the file with its output
+	ended   chan struct{}
+	err     error // valid once ended is closed
 }
 
 // start starts cmd with its output in a log file in dir.
@@ -47,7 +47,7 @@ func start(cmd *exec.Cmd, dir string) (*process, error) {
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
-	p := &process{cmd: cmd, log: log.Name(), ended: make(chan struct{})}
+	p := &process{cmd: cmd, logPath: log.Name(), ended: make(chan struct{})}
 	go func() { // stop and wait join this goroutine
 		p.err = cmd.Wait()
 		close(p.ended)
@@ -56,7 +56,7 @@ func start(cmd *exec.Cmd, dir string) (*process, error) {
 }
 
 func (p *process) readLog() string {
-	text, _ := os.ReadFile(p.log) // an unreadable log counts as empty
+	text, _ := os.ReadFile(p.logPath) // an unreadable log counts as empty
 	return string(text)
 }
 
@@ -81,7 +81,7 @@ func (p *process) stop() {
 }
 
 // waitUntil polls until happened returns true. It fails if the process exits first.
-func (p *process) waitUntil(ctx context.Context, what string, every time.Duration, happened func() bool) error {
+func (p *process) waitUntil(ctx context.Context, description string, interval time.Duration, happened func() bool) error {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	for !happened() {
@@ -90,11 +90,11 @@ func (p *process) waitUntil(ctx context.Context, what string, every time.Duratio
 			if happened() {
 				return nil
 			}
-			return p.failure(fmt.Errorf("it ended before %s", what))
+			return p.failure(fmt.Errorf("it ended before %s", description))
 		default:
 		}
-		if !task.Sleep(ctx, every) {
-			return p.failure(fmt.Errorf("wait for %s: %w", what, context.Cause(ctx)))
+		if !task.Sleep(ctx, interval) {
+			return p.failure(fmt.Errorf("wait for %s: %w", description, context.Cause(ctx)))
 		}
 	}
 	return nil
@@ -107,7 +107,7 @@ func (p *process) waitForLog(ctx context.Context, text string, onPoll func()) er
 		if onPoll != nil {
 			onPoll()
 		}
-		info, err := os.Stat(p.log)
+		info, err := os.Stat(p.logPath)
 		if err != nil || info.Size() == lastSize {
 			return false
 		}
@@ -118,9 +118,9 @@ func (p *process) waitForLog(ctx context.Context, text string, onPoll func()) er
 
 // waitUntilIdle waits until the process and its children use almost no CPU.
 func (p *process) waitUntilIdle(ctx context.Context) error {
-	const every, maxIdleCPUSeconds = 300 * time.Millisecond, 0.035
+	const interval, maxIdleCPUSeconds = 300 * time.Millisecond, 0.035
 	last := -1.0 // negative, so that the first poll never counts as idle
-	return p.waitUntil(ctx, "it was idle", every, func() bool {
+	return p.waitUntil(ctx, "it was idle", interval, func() bool {
 		own, children := p.cpu()
 		used := own + children - last
 		last = own + children
@@ -164,7 +164,7 @@ func processMemory(pid string) (own, children int64) {
 }
 
 // statCPU reads utime and stime, and cutime and cstime, of /proc/PID/stat.
-func statCPU(stat []byte) (own, ended float64) {
+func statCPU(stat []byte) (own, exitedChildren float64) {
 	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:]) // the command name may contain any character
 	// among the fields after the command name; the other three times follow it
 	const utimeIndex = 11
@@ -189,7 +189,7 @@ func output(cmd *exec.Cmd) ([]byte, error) {
 	return out, nil
 }
 
-func ip(ctx context.Context, args ...string) error {
+func runIPCommand(ctx context.Context, args ...string) error {
 	_, err := output(exec.CommandContext(ctx, "ip", args...))
 	return err
 }

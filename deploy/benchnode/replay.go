@@ -26,49 +26,49 @@ const storeFlushWait = 15 * time.Second
 // cost holds the measurements of one replay.
 type cost struct {
 	// CPU seconds of all processes, and the part of them used by the event store's child processes
-	cpu, engines   float64
+	cpu, storeCPU  float64
 	alerts, events uint64
 }
 
 // replay measures the CPU time that each contestant (program under test) needs for the capture file, and prints a
 // table. Every contestant is restarted for each round.
 func (b *bench) replay(ctx context.Context) error {
-	order := slices.DeleteFunc([]string{withNode, withBuiltin, withDetect, withSM3, withSuricata}, func(c string) bool {
-		notInstalled := c == withSuricata && b.suricata == nil
-		return !b.has(c) || notInstalled
+	contestants := slices.DeleteFunc([]string{withNode, withBuiltin, withDetect, withSM3, withSuricata}, func(contestant string) bool {
+		notInstalled := contestant == withSuricata && b.suricata == nil
+		return !b.isSelected(contestant) || notInstalled
 	})
 	costs := map[string][]cost{}
-	for _, c := range order {
-		costs[c] = make([]cost, b.rounds)
+	for _, contestant := range contestants {
+		costs[contestant] = make([]cost, b.rounds)
 	}
-	if err := b.runReplayRounds(ctx, order, costs); err != nil {
+	if err := b.runReplayRounds(ctx, contestants, costs); err != nil {
 		return err
 	}
 	fmt.Print("\nCPU seconds for the replayed capture, without start-up and the loading of rules. A node's are those of all its processes until every event is stored.\n\n" +
 		"| contestant | CPU seconds | in the store's engines | ÷ `detect` | alerts | events stored |\n|---|---|---|---|---|---|\n")
-	for _, c := range order {
-		var cpu, engines, ratio, alerts, events []float64
-		for round, roundCost := range costs[c] {
+	for _, contestant := range contestants {
+		var cpu, storeCPU, ratio, alerts, events []float64
+		for round, roundCost := range costs[contestant] {
 			cpu = append(cpu, roundCost.cpu)
 			alerts = append(alerts, float64(roundCost.alerts))
-			if c == withNode || c == withBuiltin {
-				engines = append(engines, roundCost.engines)
+			if contestant == withNode || contestant == withBuiltin {
+				storeCPU = append(storeCPU, roundCost.storeCPU)
 				events = append(events, float64(roundCost.events))
 			}
-			if b.has(withDetect) {
+			if b.isSelected(withDetect) {
 				ratio = append(ratio, roundCost.cpu/costs[withDetect][round].cpu)
 			}
 		}
-		fmt.Printf("| %s | %s | %s | %s | %s | %s |\n", b.label(c), formatSpread("%.2f", cpu),
-			formatSpread("%.2f", engines), formatSpread("%.2f", ratio), formatSpread("%.0f", alerts),
+		fmt.Printf("| %s | %s | %s | %s | %s | %s |\n", b.label(contestant), formatSpread("%.2f", cpu),
+			formatSpread("%.2f", storeCPU), formatSpread("%.2f", ratio), formatSpread("%.0f", alerts),
 			formatSpread("%.0f", events))
 	}
 	// A node does at least the work of detect with SM3 file hashing, and also stores events. The sum of these two costs
 	// is therefore a lower bound for the node's cost.
-	if b.has(withNode) && b.has(withDetect) && b.has(withSM3) {
+	if b.isSelected(withNode) && b.isSelected(withDetect) && b.isSelected(withSM3) {
 		var lowerBound []float64
 		for round, roundCost := range costs[withNode] {
-			lowerBound = append(lowerBound, (costs[withSM3][round].cpu+roundCost.engines)/costs[withDetect][round].cpu)
+			lowerBound = append(lowerBound, (costs[withSM3][round].cpu+roundCost.storeCPU)/costs[withDetect][round].cpu)
 		}
 		fmt.Printf("\nFloor for the node, (`detect` with SM3 + the store's engines) ÷ `detect`: %s\n",
 			formatSpread("%.2f", lowerBound))
@@ -78,34 +78,34 @@ func (b *bench) replay(ctx context.Context) error {
 
 // runReplayRounds runs every contestant once per round, and fills costs. After its replay, a node is nearly idle while
 // it waits for its event store to flush, so the next contestant starts during that wait.
-func (b *bench) runReplayRounds(ctx context.Context, order []string, costs map[string][]cost) error {
+func (b *bench) runReplayRounds(ctx context.Context, contestants []string, costs map[string][]cost) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	var storing sync.WaitGroup
 	for round := range b.rounds {
-		for _, c := range order {
+		for _, contestant := range contestants {
 			if ctx.Err() != nil {
 				break
 			}
-			progress("replay, round %d: %s", round+1, c)
-			into := &costs[c][round]
+			progress("replay, round %d: %s", round+1, contestant)
+			result := &costs[contestant][round]
 			err := warmPageCache(b.pcap)
 			if err != nil {
 				fail(err)
 				continue
 			}
-			switch c {
+			switch contestant {
 			case withDetect, withSM3:
-				*into, err = b.replayDetect(ctx, c == withSM3)
+				*result, err = b.replayDetect(ctx, contestant == withSM3)
 			case withSuricata:
-				*into, err = b.replaySuricata(ctx)
+				*result, err = b.replaySuricata(ctx)
 			default:
 				var finish func() (cost, error)
-				finish, err = b.replayNode(ctx, c == withBuiltin)
+				finish, err = b.replayNode(ctx, contestant == withBuiltin)
 				if err == nil {
 					storing.Go(func() {
 						var err error
-						*into, err = finish()
+						*result, err = finish()
 						if err != nil {
 							fail(err)
 						}
@@ -134,52 +134,52 @@ func warmPageCache(path string) error {
 
 // replayNode replays the capture in a new node. finish waits until the events are stored, and stops the node.
 func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (cost, error), err error) {
-	n, err := b.startNode(ctx, builtin)
+	node, err := b.startNode(ctx, builtin)
 	if err != nil {
 		return nil, err
 	}
 	// cpu returns the CPU seconds of the node's own process and of its child processes. The children are the engines of
 	// its event store.
-	ownBefore, enginesBefore := n.cpu()
+	ownBefore, storeBefore := node.cpu()
 	var job struct {
 		State  string
 		Raised uint64
 	}
-	if err = n.call(ctx, &job, "capture", "replay", b.pcap, "--wait"); err == nil && job.State != "done" {
+	if err = node.call(ctx, &job, "capture", "replay", b.pcap, "--wait"); err == nil && job.State != "done" {
 		err = fmt.Errorf("the replay is %s", job.State)
 	}
 	ended := time.Now()
 	if err == nil {
-		err = n.waitUntilIdle(ctx)
+		err = node.waitUntilIdle(ctx)
 	}
 	if err != nil {
-		n.close()
+		node.close()
 		return nil, err
 	}
 	return func() (cost, error) {
-		defer n.close()
+		defer node.close()
 		task.Sleep(ctx, storeFlushWait-time.Since(ended))
-		var s nodeStatus
-		if err := n.waitUntil(ctx, "its events were stored", time.Second, func() bool {
+		var status nodeStatus
+		if err := node.waitUntil(ctx, "its events were stored", time.Second, func() bool {
 			var err error
-			s, err = n.status(ctx)
-			return err == nil && s.Events.Classes[0].Waiting == 0
+			status, err = node.status(ctx)
+			return err == nil && status.Events.Classes[0].Waiting == 0
 		}); err != nil {
 			return cost{}, err
 		}
-		ownNow, enginesNow := n.cpu()
-		found, err := n.countSearchable(ctx)
-		stored := s.Events.Classes[0].Stored
-		complete := found == s.Events.Taken && stored == found && s.shed() == 0
+		ownNow, storeNow := node.cpu()
+		searchable, err := node.countSearchable(ctx)
+		stored := status.Events.Classes[0].Stored
+		complete := searchable == status.Events.Taken && stored == searchable && status.shed() == 0
 		if err == nil && !complete {
 			err = fmt.Errorf("the node took %d events, stored %d and finds %d; it shed %d events and alerts",
-				s.Events.Taken, stored, found, s.shed())
+				status.Events.Taken, stored, searchable, status.shed())
 		}
 		return cost{
-			cpu:     ownNow - ownBefore + enginesNow - enginesBefore,
-			engines: enginesNow - enginesBefore,
-			alerts:  job.Raised,
-			events:  found,
+			cpu:      ownNow - ownBefore + storeNow - storeBefore,
+			storeCPU: storeNow - storeBefore,
+			alerts:   job.Raised,
+			events:   searchable,
 		}, err
 	}, nil
 }

@@ -90,7 +90,7 @@ func (s *sender) send(ctx context.Context, link string, packets int, rate float6
 		return sendRate{}, fmt.Errorf("bind to %s: %w", link, err)
 	}
 	var frame []byte
-	size := 0
+	sentBytes := 0
 	began := time.Now()
 	for i := range packets {
 		if i%len(s.frames) == 0 {
@@ -109,10 +109,10 @@ func (s *sender) send(ctx context.Context, link string, packets int, rate float6
 		if _, err := unix.Write(fd, frame); err != nil {
 			return sendRate{}, fmt.Errorf("send packet %d of %d bytes on %s: %w", i, len(frame), link, err)
 		}
-		size += len(frame)
+		sentBytes += len(frame)
 	}
-	took := time.Since(began).Seconds()
-	return sendRate{packets: float64(packets) / took, mbits: float64(size) * 8 / 1e6 / took}, nil
+	seconds := time.Since(began).Seconds()
+	return sendRate{packets: float64(packets) / seconds, mbits: float64(sentBytes) * 8 / 1e6 / seconds}, nil
 }
 
 // readdress adds delta to the last two bytes of the outer unicast addresses, and updates the checksums. A flow that was
@@ -164,9 +164,9 @@ func readdress(frame []byte, delta uint16) {
 		if !net.IP(address).IsGlobalUnicast() {
 			continue
 		}
-		low := address[len(address)-2:]
-		old := be.Uint16(low)
-		be.PutUint16(low, old+delta)
+		lastTwoBytes := address[len(address)-2:]
+		old := be.Uint16(lastTwoBytes)
+		be.PutUint16(lastTwoBytes, old+delta)
 		for _, checksum := range checksums { // incremental checksum update, as in RFC 1624
 			n := uint32(^be.Uint16(checksum)) + uint32(^old) + uint32(old+delta)
 			n = n&0xffff + n>>16

@@ -31,9 +31,9 @@ const (
 )
 
 type soakOptions struct {
-	length time.Duration
-	rate   float64 // packets a second
-	slack  int64   // multiplies the growth that still counts as flat
+	length       time.Duration
+	rate         float64 // packets a second
+	growthFactor int64   // multiplies the growth that still counts as flat
 }
 
 // soakLimits are small, so that the node reaches them early.
@@ -65,14 +65,14 @@ var soakBounds = map[string]int64{
 
 // runSoak sends traffic and logs to a whole node, and evaluates the growth of its memory and files.
 func (b *bench) runSoak(ctx context.Context) error {
-	s, err := soakSender(b.pcap)
+	packetSender, err := soakSender(b.pcap)
 	if err != nil {
 		return err
 	}
 	// Disable IPv6. Otherwise the kernel answers router advertisements in the capture, and its packets distort the
 	// counts. The error is ignored, because the file is absent on a system without IPv6.
 	_ = os.WriteFile("/proc/sys/net/ipv6/conf/default/disable_ipv6", []byte("1"), 0o600)
-	if err := addVeth(ctx, soakOut, soakIn, s.mtu); err != nil {
+	if err := addVeth(ctx, soakOut, soakIn, packetSender.mtu); err != nil {
 		return err
 	}
 	n, err := b.startNode(ctx, true /* built-in detections */, soakLimits...)
@@ -87,20 +87,20 @@ func (b *bench) runSoak(ctx context.Context) error {
 		return err
 	}
 	packets := int(b.soak.rate * b.soak.length.Seconds())
-	var first *nodeAlert
-	rate, samples, err := b.feed(ctx, n, s, packets, func() {
-		if first == nil { // fetch it early, because the small archive quota soon removes it from the ledger
-			first = n.firstCritical(ctx)
+	var firstCritical *nodeAlert
+	rate, samples, err := b.feed(ctx, n, packetSender, packets, func() {
+		if firstCritical == nil { // fetch it early, because the small archive quota soon removes it from the ledger
+			firstCritical = n.firstCritical(ctx)
 		}
 	})
 	if err != nil {
 		return err
 	}
 	fmt.Printf("%s at %.0f packets/s (%.1f Mbit/s) on %d cores, %d passes with new addresses.\n\n", b.soak.length,
-		rate.packets, rate.mbits, runtime.NumCPU(), s.pass)
-	table, growthErr := evaluateGrowth(samples, soakBounds, b.soak.slack)
+		rate.packets, rate.mbits, runtime.NumCPU(), packetSender.pass)
+	table, growthErr := evaluateGrowth(samples, soakBounds, b.soak.growthFactor)
 	fmt.Println(table)
-	return errors.Join(growthErr, n.checkPacketCounts(ctx, uint64(packets)), n.checkEvidence(ctx, first),
+	return errors.Join(growthErr, n.checkPacketCounts(ctx, uint64(packets)), n.checkEvidence(ctx, firstCritical),
 		n.checkLinkDown(ctx))
 }
 
@@ -133,10 +133,10 @@ func (b *bench) feed(
 	ctx context.Context, n *node, s *sender, packets int, afterSample func(),
 ) (rate sendRate, samples []sample, err error) {
 	group, ctx := errgroup.WithContext(ctx)
-	sending, done := context.WithCancel(ctx)
-	defer done()
+	sending, stopSending := context.WithCancel(ctx)
+	defer stopSending()
 	group.Go(func() (err error) {
-		defer done()
+		defer stopSending()
 		rate, err = s.send(ctx, soakOut, packets, b.soak.rate)
 		return err
 	})
@@ -151,13 +151,13 @@ func (b *bench) feed(
 				return n.failure(errors.New("the node has ended"))
 			default:
 			}
-			now := n.sample()
+			usage := n.sample()
 			afterSample()
-			samples = append(samples, now)
+			samples = append(samples, usage)
 			// Report progress twelve times per run.
 			if len(samples)%(soakSamples/12) == 0 {
 				progress("soak, %s: node %d MiB, children %d MiB", time.Since(began).Round(time.Second),
-					now[nodeMemory]/mib, now[childMemory]/mib)
+					usage[nodeMemory]/mib, usage[childMemory]/mib)
 			}
 		}
 		return nil
@@ -245,7 +245,7 @@ func (n *node) checkEvidence(ctx context.Context, a *nodeAlert) error {
 	case len(a.Metadata.Evidence) == 0:
 		return fmt.Errorf("the first critical alert, %s, never had packets", a.ID)
 	}
-	file := filepath.Join(filepath.Dir(n.log), "first.pcapng")
+	file := filepath.Join(filepath.Dir(n.logPath), "first.pcapng")
 	if err := n.call(ctx, nil, "alert", "packets", a.Metadata.Evidence[0], "--reason", "soak",
 		"--out", file); err != nil {
 		return fmt.Errorf("the first critical alert, %s, has lost its packets: %w", a.ID, err)

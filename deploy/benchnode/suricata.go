@@ -47,27 +47,27 @@ outputs:
 // findSuricata locates Suricata through $SURICATA, which names a program or a Debian root file system, or else on PATH.
 // It returns nil if $SURICATA is unset and Suricata is not on PATH.
 func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
-	name := os.Getenv("SURICATA")
-	etc := "/etc/suricata"
+	location := os.Getenv("SURICATA")
+	configDir := "/etc/suricata"
 	s := &suricata{}
-	if info, err := os.Stat(name); err == nil && info.IsDir() {
-		loaders, _ := filepath.Glob(filepath.Join(name, "lib*", "ld-linux*.so.*"))
-		libraries, _ := filepath.Glob(filepath.Join(name, "usr/lib/*-linux-gnu"))
+	if info, err := os.Stat(location); err == nil && info.IsDir() {
+		loaders, _ := filepath.Glob(filepath.Join(location, "lib*", "ld-linux*.so.*"))
+		libraries, _ := filepath.Glob(filepath.Join(location, "usr/lib/*-linux-gnu"))
 		if len(loaders) == 0 || len(libraries) == 0 {
 			return nil, fmt.Errorf(
-				"%s holds no loader or no libraries: SURICATA must name a program or a whole Debian tree", name)
+				"%s holds no loader or no libraries: SURICATA must name a program or a whole Debian tree", location)
 		}
 		s.program = []string{
 			loaders[0],
 			"--library-path",
 			strings.Join(libraries, ":"),
-			filepath.Join(name, "usr/bin/suricata"),
+			filepath.Join(location, "usr/bin/suricata"),
 		}
-		etc = filepath.Join(name, etc)
-		s.env = []string{"MAGIC=" + filepath.Join(name, "usr/lib/file/magic.mgc")}
-	} else if path, err := exec.LookPath(cmp.Or(name, "suricata")); err == nil {
+		configDir = filepath.Join(location, configDir)
+		s.env = []string{"MAGIC=" + filepath.Join(location, "usr/lib/file/magic.mgc")}
+	} else if path, err := exec.LookPath(cmp.Or(location, "suricata")); err == nil {
 		s.program = []string{path}
-	} else if name != "" {
+	} else if location != "" {
 		return nil, fmt.Errorf("SURICATA: %w", err)
 	} else {
 		progress("Suricata is left out: SURICATA is not set, and it is not on PATH")
@@ -85,7 +85,7 @@ func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
 	}
 	rules := filepath.Join(b.dir, "all.rules")
 	outputs := filepath.Join(b.dir, "outputs.yaml")
-	s.args = []string{"-c", filepath.Join(etc, "suricata.yaml"), "--include", outputs, "-S", rules, "-k", "none"}
+	s.args = []string{"-c", filepath.Join(configDir, "suricata.yaml"), "--include", outputs, "-S", rules, "-k", "none"}
 	for _, setting := range []string{
 		"vars.address-groups.EXTERNAL_NET=any",
 		"stream.midstream=true",
@@ -98,7 +98,7 @@ func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
 		s.args = append(s.args, "--set", setting)
 	}
 	return s, errors.Join(os.WriteFile(rules, text, 0o600),
-		os.WriteFile(outputs, fmt.Appendf(nil, suricataOutputs, etc), 0o600))
+		os.WriteFile(outputs, fmt.Appendf(nil, suricataOutputs, configDir), 0o600))
 }
 
 // ruleText returns the contents of a rule file, or of all rule files in a .tar.gz.
