@@ -48,8 +48,8 @@ func (n *node) sample() sample {
 // of the run and within its bound, if it has one. It compares medians, because memory and journals fluctuate. A bound
 // may be exceeded by 25%, because quotas are enforced between writes and files grow in steps.
 //
-// slack is a factor for memoryAllowance and fileAllowance. A value above 1 is for short runs, which do not reach the bounds, so
-// a size that has a bound may then still grow.
+// allowanceFactor multiplies memoryAllowance and fileAllowance. A factor above 1 also marks the run as short. A short
+// run does not reach the bounds, so a size that has a bound is then allowed to keep growing.
 func evaluateGrowth(samples []sample, bounds map[string]int64, allowanceFactor int64) (string, error) {
 	if len(samples) < 8 {
 		return "", fmt.Errorf("%d samples are too few to judge", len(samples))
@@ -89,6 +89,7 @@ func evaluateGrowth(samples []sample, bounds map[string]int64, allowanceFactor i
 				fmt.Errorf("%s grows in the second half, from %.1f to %.1f MiB", name, inMiB(medians[2]),
 					inMiB(medians[3])))
 		case peak < mib/10:
+			// A flat entry below 0.1 MiB is only counted, and gets no row in the table.
 			smallFiles++
 			continue
 		}

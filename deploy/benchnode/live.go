@@ -33,7 +33,8 @@ type liveTarget struct {
 	count          func() (counters, error)
 	check          func() error // called after the last round; may be nil
 
-	startRate              float64 // starting rate of the next search
+	startRate float64 // where the next search starts; 0 at first, for full speed
+	// packetRates and mbitRates hold the highest rate without loss of each round, per second.
 	packetRates, mbitRates []float64
 	senderLimited          bool // the sender was the bottleneck in some round
 }
@@ -105,7 +106,7 @@ func (b *bench) live(ctx context.Context) error {
 func highestRate(
 	rate float64, trial func(rate float64) (sendRate, float64, error),
 ) (best sendRate, limited bool, err error) {
-	lowering := false // an earlier trial lost packets
+	lowering := false // set once a trial at a requested rate has lost packets
 	for {
 		achieved, captured, err := trial(rate)
 		lostPackets := captured < 1
@@ -141,8 +142,8 @@ func highestRate(
 	}
 }
 
-// trial sends the packets once and returns the fraction that was captured. The fraction is also below 1 if events or
-// alerts were shed.
+// trial sends the packets once and returns the fraction that was captured. The fraction is also below 1 if the
+// contestant dropped events or alerts under load.
 func (l *liveTarget) trial(
 	ctx context.Context, s *sender, packets int, rate float64,
 ) (got sendRate, captured float64, err error) {
@@ -173,7 +174,7 @@ func (l *liveTarget) trial(
 	return got, captured, err
 }
 
-// listen creates a veth pair and starts a contestant on one end.
+// listen creates a veth pair and starts a contestant on one end. suffix makes the names of the two ends unique.
 func (b *bench) listen(ctx context.Context, contestant, suffix string, mtu int) (*liveTarget, error) {
 	l := &liveTarget{name: contestant, sendLink: "send" + suffix}
 	captureLink := "capture" + suffix
@@ -235,7 +236,7 @@ func (b *bench) listenDetect(ctx context.Context, l *liveTarget, dir, in string)
 }
 
 func (b *bench) listenSuricata(ctx context.Context, l *liveTarget, dir, in string, mtu int) (err error) {
-	// Suricata sizes its ring in frames of the largest size, each with a header.
+	// Give Suricata a ring of ringBytes. It sizes its ring in frames of the largest size, each with a header.
 	const blockBytes, headerBytes = 1 << 20, 128
 	const vlanTagsBytes = 8
 	frame := mtu + ethernetBytes + vlanTagsBytes
@@ -250,6 +251,7 @@ func (b *bench) listenSuricata(ctx context.Context, l *liveTarget, dir, in strin
 		args = append(args, "--set", "af-packet.0."+setting)
 	}
 	l.count = func() (counters, error) {
+		// kernel_packets includes the dropped packets.
 		all := suricataCounter(dir, "capture.kernel_packets")
 		dropped := min(all, suricataCounter(dir, "capture.kernel_drops"))
 		return counters{read: all - dropped, dropped: dropped}, nil

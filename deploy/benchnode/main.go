@@ -1,10 +1,12 @@
 //go:build linux
 
-// Command benchnode compares a whole node with `fengsui detect` and Suricata, which it calls contestants. It measures
-// the CPU time for a replayed capture, and the highest rate of live traffic without loss. It runs the built programs as
-// subprocesses and prints Markdown. `make bench-node` runs it.
+// Command benchnode compares a whole node with `fengsui detect` and Suricata. The programs that it compares are called
+// contestants. It runs the built programs as subprocesses and prints Markdown. `make bench-node` runs it.
 //
-// The soak test (`make soak-node`) runs a node alone for a long time, and fails unless its memory and files stop
+// The flag -parts selects the measurements. The part "replay" measures the CPU time for a replayed capture. The part
+// "live" finds the highest rate of live traffic without loss.
+//
+// The part "soak" (`make soak-node`) runs a node alone for a long time, and fails unless its memory and files stop
 // growing.
 package main
 
@@ -24,10 +26,11 @@ import (
 	"time"
 )
 
-// The programs under test, by their names in -contestants.
+// The contestants, by their names in -contestants. withNode is a node with its event store, and withBuiltin is such a
+// node with its built-in detection also enabled.
 const (
 	withDetect   = "detect"
-	withSM3      = "sm3" // detect that also hashes files with SM3, as a node does; replay only
+	withSM3      = "sm3" // `fengsui detect` that also hashes files with SM3, as a node does; replay only
 	withNode     = "node"
 	withBuiltin  = "builtin"
 	withSuricata = "suricata"
@@ -112,6 +115,7 @@ func readFlags() (*bench, error) {
 	flag.IntVar(&b.livePackets, "live-packets", 300_000, "packets in one live trial")
 	flag.DurationVar(&b.soak.length, "soak", 2*time.Hour, "length of the soak")
 	flag.Float64Var(&b.soak.rate, "rate", 4000, "packets a second in the soak")
+	// The soak tolerates a small growth of memory and files. -slack multiplies that tolerance.
 	flag.Int64Var(&b.soak.growthFactor, "slack", 1,
 		"multiplies the growth that counts as flat, for a soak too short to fill the node's tables")
 	parts := flag.String("parts", "replay,live", "what is measured; or soak alone")
@@ -130,6 +134,7 @@ func readFlags() (*bench, error) {
 	b.parts, errs[0] = parseChoices("parts", *parts, []string{"replay", "live", "soak"})
 	b.contestants, errs[1] = parseChoices("contestants", *contestants, all)
 	err := errors.Join(errs[:]...)
+	// Make each path absolute and check that it exists. The first error ends the checks.
 	for _, path := range []*string{&b.program, &b.pcap, &b.rules} {
 		if err == nil {
 			*path, err = filepath.Abs(*path)
@@ -153,7 +158,7 @@ func parseChoices(name, list string, known []string) ([]string, error) {
 
 func (b *bench) isSelected(contestant string) bool { return slices.Contains(b.contestants, contestant) }
 
-// label returns a contestant's name in the tables.
+// label returns a contestant's name in the tables. EVE is Suricata's JSON log format.
 func (b *bench) label(contestant string) string {
 	switch contestant {
 	case withDetect:

@@ -62,6 +62,7 @@ func (b *bench) startNode(ctx context.Context, builtin bool, settings ...string)
 	}
 	_ = free.Close() // only needed to find a free port
 	n := &node{program: b.program, data: data}
+	// A site is identified by an administrative division code. 440106 is that of a county-level district.
 	args := []string{
 		"node",
 		"init",
@@ -91,9 +92,11 @@ func (b *bench) startNode(ctx context.Context, builtin bool, settings ...string)
 	return n, nil
 }
 
-// loadRules waits until the node is ready, issues the rules as a policy, and waits until they are applied and the node
-// is idle. The node is ready once it is the leader, its event store has started for every class of events and, with
-// builtin, its built-in scenarios are loaded.
+// loadRules waits until the node is ready, and issues the rules file as a rule set policy named "rules". It then waits
+// until the rules are applied and the node is idle.
+//
+// The node is ready once it is the leader and its event store has started for every class of events. With builtin, its
+// built-in detection scenarios must be loaded too.
 func (n *node) loadRules(ctx context.Context, rules string, builtin bool) error {
 	err := n.waitUntil(ctx, "the node was ready", 300*time.Millisecond, func() bool {
 		s, err := n.status(ctx)

@@ -22,7 +22,7 @@ const (
 	waitTimeout    = 10 * time.Minute // for every wait; Suricata may take minutes to compile its rules
 )
 
-// process is a running contestant, a program under test.
+// process is a running program that the benchmark measures.
 type process struct {
 	cmd     *exec.Cmd
 	logPath string // path of the file with its output
@@ -60,6 +60,7 @@ func (p *process) readLog() string {
 	return string(text)
 }
 
+// failure wraps err with the command line and the last 500 bytes of the process's log.
 func (p *process) failure(err error) error {
 	logText := strings.TrimSpace(p.readLog())
 	return fmt.Errorf("%s: %w; it said last: %s", strings.Join(p.cmd.Args, " "), err,
@@ -163,10 +164,11 @@ func processMemory(pid string) (own, children int64) {
 	return own << 10, children // RssAnon is in KiB
 }
 
-// statCPU reads utime and stime, and cutime and cstime, of /proc/PID/stat.
+// statCPU parses /proc/PID/stat. It returns the CPU seconds of the process itself (utime + stime), and those of its
+// children that have exited (cutime + cstime).
 func statCPU(stat []byte) (own, exitedChildren float64) {
 	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:]) // the command name may contain any character
-	// among the fields after the command name; the other three times follow it
+	// utimeIndex is the index of utime among the fields after the command name. stime, cutime and cstime follow it.
 	const utimeIndex = 11
 	if len(fields) < utimeIndex+4 {
 		return 0, 0

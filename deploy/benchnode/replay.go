@@ -25,13 +25,17 @@ const storeFlushWait = 15 * time.Second
 
 // cost holds the measurements of one replay.
 type cost struct {
-	// CPU seconds of all processes, and the part of them used by the event store's child processes
+	// cpu is the CPU seconds of all processes. storeCPU is the part of it that was used by the child processes that run
+	// a node's event store, which the output calls its engines.
 	cpu, storeCPU  float64
 	alerts, events uint64
 }
 
 // replay measures the CPU time that each contestant (program under test) needs for the capture file, and prints a
 // table. Every contestant is restarted for each round.
+//
+// The contestants are a whole node (withNode), a node with the built-in detection enabled (withBuiltin), the standalone
+// command `fengsui detect` (withDetect), that command with SM3 file hashing (withSM3), and Suricata.
 func (b *bench) replay(ctx context.Context) error {
 	contestants := slices.DeleteFunc([]string{withNode, withBuiltin, withDetect, withSM3, withSuricata}, func(contestant string) bool {
 		notInstalled := contestant == withSuricata && b.suricata == nil
@@ -138,8 +142,7 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 	if err != nil {
 		return nil, err
 	}
-	// cpu returns the CPU seconds of the node's own process and of its child processes. The children are the engines of
-	// its event store.
+	// cpu returns the CPU seconds of the node's own process, and those of the child processes that run its event store.
 	ownBefore, storeBefore := node.cpu()
 	var job struct {
 		State  string
@@ -159,6 +162,7 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 	return func() (cost, error) {
 		defer node.close()
 		task.Sleep(ctx, storeFlushWait-time.Since(ended))
+		// The store keeps separate counters for each class of events. The benchmark uses those of the first class.
 		var status nodeStatus
 		if err := node.waitUntil(ctx, "its events were stored", time.Second, func() bool {
 			var err error
@@ -170,6 +174,8 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 		ownNow, storeNow := node.cpu()
 		searchable, err := node.countSearchable(ctx)
 		stored := status.Events.Classes[0].Stored
+		// The measurement is valid only if every event that the node accepted (Taken) is stored and searchable, and
+		// nothing was dropped under load.
 		complete := searchable == status.Events.Taken && stored == searchable && status.shed() == 0
 		if err == nil && !complete {
 			err = fmt.Errorf("the node took %d events, stored %d and finds %d; it shed %d events and alerts",
@@ -214,7 +220,7 @@ func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	args := []string{"--pcap", "-", "--pcap", b.pcap}
-	if sm3 { // detect computes SM3 only if an indicator needs it
+	if sm3 { // detect computes SM3 only if an indicator needs it, so give it an arbitrary SM3 indicator
 		list := filepath.Join(dir, "indicators")
 		if err := os.WriteFile(list, []byte("sm3 "+strings.Repeat("5a", 32)+"\n"), 0o600); err != nil {
 			return cost{}, err
@@ -254,6 +260,7 @@ func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 	return cost{cpu: totalCPU - loadingCPU, alerts: lastNumber(p.readLog(), ", alerts")}, errors.Join(err, waitErr)
 }
 
+// copyHeader writes only the file header of pcap, which makes a capture without packets.
 func copyHeader(to io.Writer, pcap string) error {
 	f, err := os.Open(pcap)
 	if err != nil {

@@ -45,7 +45,7 @@ func newSender(path string, maxFrames int) (*sender, error) {
 			return nil, fmt.Errorf("%s is cut off in the packet at byte %d", path, at)
 		}
 		size := int(le.Uint32(data[at+8:]))
-		if size >= ethernetBytes+8 && size <= ethernetBytes+mtuMax { // other sizes cannot be sent on a link
+		if size >= ethernetBytes+8 && size <= ethernetBytes+mtuMax { // Skip frames that are too short or too long to be sent on a link.
 			s.frames = append(s.frames, data[at+packetHeaderBytes:][:size])
 			s.mtu = max(s.mtu, size-ethernetBytes)
 		}
@@ -96,6 +96,7 @@ func (s *sender) send(ctx context.Context, link string, packets int, rate float6
 		if i%len(s.frames) == 0 {
 			s.pass++
 		}
+		// Keep to the rate by sleeping once per burst of packets.
 		const burstPackets = 64
 		if i%burstPackets == 0 && rate > 0 {
 			due := time.Duration(float64(i) / rate * float64(time.Second))
@@ -105,7 +106,7 @@ func (s *sender) send(ctx context.Context, link string, packets int, rate float6
 			}
 		}
 		frame = append(frame[:0], s.frames[i%len(s.frames)]...)
-		readdress(frame, s.pass*0x0101) // each pass changes both of the last two address bytes
+		readdress(frame, s.pass*0x0101) // Multiplying by 0x0101 adds the pass number to each of the last two address bytes.
 		if _, err := unix.Write(fd, frame); err != nil {
 			return sendRate{}, fmt.Errorf("send packet %d of %d bytes on %s: %w", i, len(frame), link, err)
 		}
@@ -135,6 +136,8 @@ func readdress(frame []byte, delta uint16) {
 	var checksums [][]byte
 	var protocol byte
 	var transport []byte
+	// Locate the source and destination addresses, the IPv4 header checksum, the protocol and the transport header.
+	// Each slice in checksums begins at a checksum field.
 	switch etherType := be.Uint16(frame[at-2:]); {
 	case etherType == etherTypeIPv4 && len(header) >= 20:
 		addresses = [2][]byte{header[12:16], header[16:20]}

@@ -33,10 +33,11 @@ const (
 type soakOptions struct {
 	length       time.Duration
 	rate         float64 // packets a second
-	growthFactor int64   // multiplies the growth that still counts as flat
+	growthFactor int64   // multiplies the tolerated growth of memory and files; above 1 for short runs
 }
 
-// soakLimits are small, so that the node reaches them early.
+// soakLimits are the node's settings for the soak test, a long run under constant load. The limits are small, so that
+// the node reaches them early.
 var soakLimits = []string{
 	"limits.traffic_memory=16MiB", "limits.events=256MiB", "limits.free_disk=64MiB",
 	"limits.raft_log=48MiB", "store.quota=128MiB", "history.quota=6MiB",
@@ -55,15 +56,16 @@ var soakLimits = []string{
 var soakBounds = map[string]int64{
 	"events":   256 * mib,
 	"evidence": 32 * mib,
-	// This file stores observations, and has the two observation limits above.
+	// This file stores observations. Its bound is the sum of limits.observations and limits.observations_below.
 	"shelves.db": (16 + 16) * mib,
-	"archive":    (6 + 6) * mib, // the quota, plus a new segment until the oldest is deleted
+	"archive":    (6 + 6) * mib, // history.quota, plus a new segment until the oldest is deleted
 	"store":      128 * mib,
 	"state":      96 * mib,               // records that are not yet archived
-	"raft":       (48 + 32 + 2*96) * mib, // the log, the reserve, and two snapshots
+	"raft":       (48 + 32 + 2*96) * mib, // limits.raft_log, a reserve, and two snapshots of "state"
 }
 
-// runSoak sends traffic and logs to a whole node, and evaluates the growth of its memory and files.
+// runSoak sends traffic and logs to a whole node, and evaluates the growth of its memory and files. It then checks the
+// packet counts, the evidence of an early alert, and the node's reaction to a link failure.
 func (b *bench) runSoak(ctx context.Context) error {
 	packetSender, err := soakSender(b.pcap)
 	if err != nil {
@@ -89,7 +91,7 @@ func (b *bench) runSoak(ctx context.Context) error {
 	packets := int(b.soak.rate * b.soak.length.Seconds())
 	var firstCritical *nodeAlert
 	rate, samples, err := b.feed(ctx, n, packetSender, packets, func() {
-		if firstCritical == nil { // fetch it early, because the small archive quota soon removes it from the ledger
+		if firstCritical == nil { // fetch the alert early, because the small archive quota soon deletes it
 			firstCritical = n.firstCritical(ctx)
 		}
 	})
@@ -141,6 +143,7 @@ func (b *bench) feed(
 		return err
 	})
 	group.Go(func() error {
+		// Send one log line in the time that packetsPerLogLine packets take.
 		return sendLogs(sending, time.Duration(packetsPerLogLine/b.soak.rate*float64(time.Second)))
 	})
 	group.Go(func() error {
@@ -237,7 +240,7 @@ func (n *node) firstCritical(ctx context.Context) *nodeAlert {
 	return nil
 }
 
-// checkEvidence exports the packets of the first critical alert.
+// checkEvidence checks that the packets of a, the first critical alert, can still be exported.
 func (n *node) checkEvidence(ctx context.Context, a *nodeAlert) error {
 	switch {
 	case a == nil:

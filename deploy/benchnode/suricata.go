@@ -45,12 +45,14 @@ outputs:
 `
 
 // findSuricata locates Suricata through $SURICATA, which names a program or a Debian root file system, or else on PATH.
-// It returns nil if $SURICATA is unset and Suricata is not on PATH.
+// It also writes the benchmark's rules and output settings to b.dir. It returns nil if $SURICATA is unset and Suricata
+// is not on PATH.
 func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
 	location := os.Getenv("SURICATA")
 	configDir := "/etc/suricata"
 	s := &suricata{}
 	if info, err := os.Stat(location); err == nil && info.IsDir() {
+		// Run the program from the Debian root file system, with that system's own dynamic loader and libraries.
 		loaders, _ := filepath.Glob(filepath.Join(location, "lib*", "ld-linux*.so.*"))
 		libraries, _ := filepath.Glob(filepath.Join(location, "usr/lib/*-linux-gnu"))
 		if len(loaders) == 0 || len(libraries) == 0 {
@@ -73,6 +75,7 @@ func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
 		progress("Suricata is left out: SURICATA is not set, and it is not on PATH")
 		return nil, nil
 	}
+	// The version is the word after "version " in the output of -V.
 	out, err := output(s.command(ctx, "-V"))
 	if err != nil {
 		return nil, err
@@ -85,9 +88,12 @@ func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
 	}
 	rules := filepath.Join(b.dir, "all.rules")
 	outputs := filepath.Join(b.dir, "outputs.yaml")
+	// -S loads only the given rules. "-k none" turns off checksum validation, which the benchmark also does for
+	// Fengsui.
 	s.args = []string{"-c", filepath.Join(configDir, "suricata.yaml"), "--include", outputs, "-S", rules, "-k", "none"}
 	for _, setting := range []string{
 		"vars.address-groups.EXTERNAL_NET=any",
+		// Also inspect TCP sessions whose handshake was not captured, or of which only one direction was.
 		"stream.midstream=true",
 		"stream.async-oneside=true",
 		"stats.interval=1",
@@ -154,6 +160,7 @@ func suricataCounter(dir, name string) uint64 {
 	if at < 0 {
 		return 0
 	}
+	// The columns of a line are separated by "|", and the value is in the last one.
 	line, _, _ := strings.Cut(string(text[at+1:]), "\n")
 	return lastNumber(line, "|")
 }
