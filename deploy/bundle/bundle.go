@@ -23,10 +23,10 @@ const (
 	format = 1
 	// magic begins a skippable zstd frame, which holds the manifest and its signature. The frame's prefix consists of
 	// the magic and a length.
-	magic        = 0x184D2A5F
-	prefixBytes  = 8
-	headBytesMax = 4 << 10
-	programName  = "fengsui"
+	magic             = 0x184D2A5F
+	prefixBytes       = 8
+	frameBodyBytesMax = 4 << 10
+	programName       = "fengsui"
 
 	label gmcrypto.Label = "fengsui bundle v1"
 )
@@ -60,7 +60,7 @@ type Bundle struct {
 
 // Open verifies a whole bundle. trusted holds the fingerprints of the accepted signing keys.
 func Open(r io.ReaderAt, size int64, trusted []string) (*Bundle, error) {
-	b, headBytes, err := readHead(io.NewSectionReader(r, 0, size))
+	b, frameBytes, err := readManifest(io.NewSectionReader(r, 0, size))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
@@ -72,10 +72,10 @@ func Open(r io.ReaderAt, size int64, trusted []string) (*Bundle, error) {
 			b.Format, format)
 	case !versionPattern.MatchString(b.Version) || b.ProgramBytes <= 0 || b.ProgramBytes > BytesMax:
 		return nil, fmt.Errorf("%w: its manifest names no version or no program", ErrDamaged)
-	case size-headBytes != b.Bytes:
-		return nil, fmt.Errorf("%w: it has %d bytes instead of %d", ErrDamaged, size, headBytes+b.Bytes)
+	case size-frameBytes != b.Bytes:
+		return nil, fmt.Errorf("%w: it has %d bytes instead of %d", ErrDamaged, size, frameBytes+b.Bytes)
 	}
-	b.archive = io.NewSectionReader(r, headBytes, b.Bytes)
+	b.archive = io.NewSectionReader(r, frameBytes, b.Bytes)
 	sum := gmcrypto.NewSM3()
 	if _, err := io.Copy(sum, b.archive); err != nil {
 		return nil, fmt.Errorf("read the bundle: %w", err)
@@ -86,7 +86,7 @@ func Open(r io.ReaderAt, size int64, trusted []string) (*Bundle, error) {
 	return b, nil
 }
 
-func readHead(r io.Reader) (*Bundle, int64, error) {
+func readManifest(r io.Reader) (*Bundle, int64, error) {
 	b := &Bundle{}
 	signer, size, err := readFrame(r, label, &b.Manifest, &b.Key)
 	b.Signer = signer
@@ -96,36 +96,36 @@ func readHead(r io.Reader) (*Bundle, int64, error) {
 // readFrame decodes the manifest at the start of a file into the value into, and verifies its signature with the key
 // that the manifest contains. keyField must point to that key's field within into. size is the length of the frame.
 func readFrame(
-	r io.Reader, label gmcrypto.Label, into any, keyField *[]byte,
+	r io.Reader, label gmcrypto.Label, dest any, keyField *[]byte,
 ) (signer gmcrypto.Fingerprint, size int64, err error) {
 	var prefix struct{ Magic, Length uint32 }
 	err = binary.Read(r, binary.LittleEndian, &prefix)
-	if err != nil || prefix.Magic != magic || prefix.Length > headBytesMax {
+	if err != nil || prefix.Magic != magic || prefix.Length > frameBodyBytesMax {
 		return signer, 0, errors.New("it does not begin with a manifest")
 	}
-	head := make([]byte, prefix.Length)
-	if _, err := io.ReadFull(r, head); err != nil {
+	frameBody := make([]byte, prefix.Length)
+	if _, err := io.ReadFull(r, frameBody); err != nil {
 		return signer, 0, err
 	}
-	manifest, signature, _ := bytes.Cut(head, []byte("\n"))
-	if err := json.Unmarshal(manifest, into); err != nil {
+	manifest, signature, _ := bytes.Cut(frameBody, []byte("\n"))
+	if err := json.Unmarshal(manifest, dest); err != nil {
 		return signer, 0, err
 	}
 	key, err := gmcrypto.ParsePublicKey(*keyField)
 	if err != nil {
 		return signer, 0, err
 	}
-	return key.Fingerprint(), prefixBytes + int64(len(head)), key.Verify(label, manifest, signature)
+	return key.Fingerprint(), prefixBytes + int64(len(frameBody)), key.Verify(label, manifest, signature)
 }
 
 // Program unpacks the program, which is the archive's first file.
 func (b *Bundle) Program() ([]byte, error) {
-	plain, err := zstd.NewReader(io.NewSectionReader(b.archive, 0, b.Bytes), zstd.WithDecoderConcurrency(1))
+	decompressed, err := zstd.NewReader(io.NewSectionReader(b.archive, 0, b.Bytes), zstd.WithDecoderConcurrency(1))
 	if err != nil {
 		return nil, fmt.Errorf("unpack the bundle: %w", err)
 	}
-	defer plain.Close()
-	files := tar.NewReader(plain)
+	defer decompressed.Close()
+	files := tar.NewReader(decompressed)
 	if h, err := files.Next(); err != nil || h.Name != programName || h.Size != b.ProgramBytes {
 		return nil, errors.Join(errors.New("the bundle does not hold the program that its manifest names"), err)
 	}

@@ -22,7 +22,7 @@ import (
 type Content struct {
 	Version, Arch string
 	Program       []byte
-	With          fs.FS // additional files, such as rules, packs and manuals; may be nil
+	ExtraFiles    fs.FS // additional files, such as rules, packs and manuals; may be nil
 }
 
 // ArchOf returns the architecture (GOARCH) for which a program was built.
@@ -63,8 +63,8 @@ func Make(c Content, key *gmcrypto.PrivateKey) ([]byte, error) {
 }
 
 // prependManifest signs the manifest and puts it in front of an archive.
-func prependManifest(key *gmcrypto.PrivateKey, label gmcrypto.Label, archive []byte, fields any) ([]byte, error) {
-	manifest, err := json.Marshal(fields)
+func prependManifest(key *gmcrypto.PrivateKey, label gmcrypto.Label, archive []byte, manifestValue any) ([]byte, error) {
+	manifest, err := json.Marshal(manifestValue)
 	if err != nil {
 		return nil, fmt.Errorf("write the manifest: %w", err)
 	}
@@ -87,15 +87,15 @@ type file struct {
 // reads.
 func (c Content) files() ([]file, error) {
 	files := []file{{programName, 0o755, c.Program}}
-	if c.With != nil {
-		err := fs.WalkDir(c.With, ".", func(name string, d fs.DirEntry, err error) error {
+	if c.ExtraFiles != nil {
+		err := fs.WalkDir(c.ExtraFiles, ".", func(name string, d fs.DirEntry, err error) error {
 			if err != nil || d.IsDir() {
 				return err
 			}
 			if name == programName {
 				return fmt.Errorf("a file named %s would replace the program", name)
 			}
-			data, err := fs.ReadFile(c.With, name)
+			data, err := fs.ReadFile(c.ExtraFiles, name)
 			files = append(files, file{name, 0o644, data})
 			return err
 		})
@@ -118,13 +118,13 @@ func pack(files []file) ([]byte, error) {
 		return nil, err
 	}
 	w := tar.NewWriter(packer)
-	fixed := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC) // makes the archive reproducible
+	fixedModTime := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC) // makes the archive reproducible
 	for _, f := range files {
 		if err := w.WriteHeader(&tar.Header{
 			Name:    f.name,
 			Mode:    f.mode,
 			Size:    int64(len(f.data)),
-			ModTime: fixed,
+			ModTime: fixedModTime,
 		}); err != nil {
 			return nil, err
 		}

@@ -281,7 +281,7 @@ func runBundleMake(_ context.Context, e command.Env, args []string) error {
 	out := f.String("out", "", "file to write")
 	program := f.String("program", "", "program to pack")
 	f.StringVar(&c.Version, "version", "", "its version")
-	f.Func("with", "directory of more files", func(dir string) error { c.With = os.DirFS(dir); return nil })
+	f.Func("with", "directory of more files", func(dir string) error { c.ExtraFiles = os.DirFS(dir); return nil })
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
