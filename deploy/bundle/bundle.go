@@ -17,7 +17,8 @@ import (
 )
 
 const (
-	// BytesMax limits the size of a bundle, and of the program in it.
+	// BytesMax limits the size of a bundle, and of the program in it. A bundle is the signed file in which a release is
+	// distributed: a frame with the manifest, followed by a tar archive compressed with zstd.
 	BytesMax = 512 << 20
 
 	format = 1
@@ -93,8 +94,9 @@ func readManifest(r io.Reader) (*Bundle, int64, error) {
 	return b, size, err
 }
 
-// readFrame decodes the manifest at the start of a file into the value into, and verifies its signature with the key
-// that the manifest contains. keyField must point to that key's field within into. size is the length of the frame.
+// readFrame reads the frame at the start of a file, and decodes its JSON manifest into dest. It verifies the signature
+// with the public key that the manifest itself contains, so the caller must still check that signer is trusted.
+// keyField must point to the field of dest that receives that key. size is the length of the frame.
 func readFrame(
 	r io.Reader, label gmcrypto.Label, dest any, keyField *[]byte,
 ) (signer gmcrypto.Fingerprint, size int64, err error) {

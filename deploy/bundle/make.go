@@ -18,7 +18,7 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Content is the input from which a bundle is made.
+// Content is the input from which a bundle is made. A bundle is a signed archive of one release of the program.
 type Content struct {
 	Version, Arch string
 	Program       []byte
@@ -62,7 +62,11 @@ func Make(c Content, key *gmcrypto.PrivateKey) ([]byte, error) {
 	})
 }
 
-// prependManifest signs the manifest and puts it in front of an archive.
+// prependManifest encodes manifestValue as JSON, signs it, and puts both in front of a zstd-compressed archive. label
+// is signed too, and distinguishes the kinds of signed data.
+//
+// The manifest and its signature are wrapped in a skippable zstd frame, which begins with magic and the length of its
+// content. The result is therefore still a valid zstd file.
 func prependManifest(key *gmcrypto.PrivateKey, label gmcrypto.Label, archive []byte, manifestValue any) ([]byte, error) {
 	manifest, err := json.Marshal(manifestValue)
 	if err != nil {
