@@ -47,13 +47,13 @@ type Relay struct {
 	closeOnce sync.Once
 	closeErr  error
 
-	passed, wasCut, lost, refused, sendErrors atomic.Uint64
+	passed, droppedByCut, lost, refused, sendErrors atomic.Uint64
 }
 
 type front struct {
 	conn   *net.UDPConn
 	target *net.UDPAddr
-	number uint64
+	index  uint64
 
 	mu            sync.Mutex
 	stopped       bool
@@ -91,7 +91,7 @@ func Open(c Config) (*Relay, error) {
 		r.fronts = append(r.fronts, &front{
 			conn:          conn,
 			target:        to,
-			number:        uint64(i),
+			index:         uint64(i),
 			conversations: map[netip.AddrPort]*conversation{},
 		})
 	}
@@ -180,7 +180,7 @@ func (r *Relay) Shape(f Faults) error {
 func (r *Relay) Stats() Stats {
 	return Stats{
 		Passed:     r.passed.Load(),
-		Cut:        r.wasCut.Load(),
+		Cut:        r.droppedByCut.Load(),
 		Lost:       r.lost.Load(),
 		Refused:    r.refused.Load(),
 		SendErrors: r.sendErrors.Load(),
@@ -195,7 +195,7 @@ func (r *Relay) serve(f *front) error {
 		if err != nil {
 			return fmt.Errorf("relay front: %w", err)
 		}
-		c, err := r.conversation(f, from)
+		c, err := r.conversationFor(f, from)
 		if err != nil {
 			return err
 		}
@@ -207,8 +207,8 @@ func (r *Relay) serve(f *front) error {
 	}
 }
 
-// conversation returns a sender's conversation, creating it if needed. It returns nil if there are too many.
-func (r *Relay) conversation(f *front, from netip.AddrPort) (*conversation, error) {
+// conversationFor returns a sender's conversation, creating it if needed. It returns nil if there are too many.
+func (r *Relay) conversationFor(f *front, from netip.AddrPort) (*conversation, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if c := f.conversations[from]; c != nil {
@@ -226,8 +226,8 @@ func (r *Relay) conversation(f *front, from netip.AddrPort) (*conversation, erro
 	}
 	enlargeBuffers(upstream)
 	// Give each direction of each conversation its own random stream.
-	stream := (f.number*conversationsMax + uint64(len(f.conversations))) * 2
-	c := &conversation{peer: from, upstream: upstream, up: newShaper(r.seed, stream), down: newShaper(r.seed, stream+1)}
+	streamNumber := (f.index*conversationsMax + uint64(len(f.conversations))) * 2
+	c := &conversation{peer: from, upstream: upstream, up: newShaper(r.seed, streamNumber), down: newShaper(r.seed, streamNumber+1)}
 	f.conversations[from] = c
 	r.wg.Go(func() { r.relayReplies(f, c) })
 	return c, nil
@@ -250,11 +250,11 @@ func (r *Relay) relayReplies(f *front, c *conversation) {
 }
 
 // forward applies the current faults to one packet. It copies b if the packet is delayed.
-func (r *Relay) forward(b []byte, s *shaper, send func([]byte) error) {
+func (r *Relay) forward(b []byte, s *shaper, write func([]byte) error) {
 	// There is one delay for each copy to send: none for a lost packet, and several for a duplicated one.
 	delays := s.nextDelays(*r.faults.Load())
 	if r.cut.Load() {
-		r.wasCut.Add(1)
+		r.droppedByCut.Add(1)
 		return
 	}
 	if len(delays) == 0 {
@@ -263,23 +263,23 @@ func (r *Relay) forward(b []byte, s *shaper, send func([]byte) error) {
 	}
 	for _, delay := range delays {
 		if delay == 0 {
-			r.send(b, send)
+			r.write(b, write)
 			continue
 		}
 		held := append([]byte(nil), b...)
-		if !r.queue.put(time.Now().Add(delay), func() { r.send(held, send) }) {
+		if !r.queue.put(time.Now().Add(delay), func() { r.write(held, write) }) {
 			r.refused.Add(1)
 		}
 	}
 }
 
-func (r *Relay) send(b []byte, send func([]byte) error) {
+func (r *Relay) write(b []byte, write func([]byte) error) {
 	if r.cut.Load() {
-		r.wasCut.Add(1)
+		r.droppedByCut.Add(1)
 		return
 	}
 	r.passed.Add(1) // count before sending, so that the receiver always sees the packet in Stats
-	if err := send(b); err != nil {
+	if err := write(b); err != nil {
 		// Undo the increment.
 		r.passed.Add(^uint64(0))
 		r.sendErrors.Add(1)
