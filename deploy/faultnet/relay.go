@@ -15,14 +15,14 @@ import (
 const (
 	packetBytesMax   = 64 << 10 // the maximum UDP payload
 	socketBytes      = 4 << 20  // kernel buffers, large enough not to drop bursts
-	conversationsMax = 256      // senders to one front; more are dropped and counted
+	conversationsMax = 256      // limit on the senders to one target; packets of further senders are dropped and counted
 	waitingMax       = 1 << 15  // packets held back at once by delays; more are dropped and counted
 )
 
 // Config of a Relay.
 type Config struct {
-	Listen  string   // IP address of the fronts, default 127.0.0.1; ports are chosen automatically
-	Targets []string // UDP addresses (IP:port); one front is opened for each
+	Listen  string   // IP address on which senders reach the relay, default 127.0.0.1; ports are chosen automatically
+	Targets []string // UDP addresses (IP:port); each gets its own local port, called its front
 	Seed    uint64   // seeds all random decisions
 }
 
@@ -128,12 +128,14 @@ func (r *Relay) Run(ctx context.Context) error {
 	for _, f := range r.fronts {
 		r.wg.Go(func() { errs <- r.serve(f) })
 	}
+	// Wait for every front to stop. The first real failure closes the relay, which stops the other fronts.
 	var all []error
 	for range r.fronts {
 		if err := <-errs; err != nil && !errors.Is(err, net.ErrClosed) {
 			all = append(all, err, r.Close())
 		}
 	}
+	// Without fronts there was nothing to wait for above, but Run must still block until ctx ends.
 	if len(r.fronts) == 0 {
 		<-ctx.Done()
 	}
@@ -278,9 +280,9 @@ func (r *Relay) write(b []byte, write func([]byte) error) {
 		r.droppedByCut.Add(1)
 		return
 	}
-	r.passed.Add(1) // count before sending, so that the receiver always sees the packet in Stats
+	r.passed.Add(1) // count before sending, so that a receiver that has the packet also finds it in Stats
 	if err := write(b); err != nil {
-		// Undo the increment.
+		// Undo the increment. Adding ^uint64(0) subtracts one.
 		r.passed.Add(^uint64(0))
 		r.sendErrors.Add(1)
 	}
