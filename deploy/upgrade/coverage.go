@@ -35,8 +35,8 @@ type Inspector interface {
 	IsConfigured(source string) bool
 }
 
-// lostSources lists the sources of c that are missing now, except those that the operator has removed.
-func (c *Coverage) lostSources(current Coverage, isConfigured func(string) bool) []string {
+// missingSources lists the sources of c that are missing now, except those that the operator has removed.
+func (c *Coverage) missingSources(current Coverage, isConfigured func(string) bool) []string {
 	var lost []string
 	for _, source := range c.Sources {
 		if !slices.Contains(current.Sources, source) && isConfigured(source) {
@@ -75,19 +75,19 @@ func (e *coverageError) Error() string { return e.reason.Error() }
 // watchCoverage compares the coverage of the program on trial with that of its predecessor. The program's own
 // confirmation is not enough, because it may be an earlier release that makes no such check. watchCoverage returns nil
 // when the trial has passed or ctx has ended.
-func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started State) error {
-	trial := started.Trial
+func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, stateAtStart State) error {
+	trial := stateAtStart.Trial
 	ticker := time.NewTicker(coveragePollInterval)
 	defer ticker.Stop()
 	var lostSince, silentSince time.Time
-	rulesSeen := false
+	rulesRestored := false
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-ticker.C:
 		}
-		trialEnded := !d.isOnTrial(started)
+		trialEnded := !d.isOnTrial(stateAtStart)
 		// trial.Within is the time limit of the whole trial. It also serves as the timeout of one query, and as the
 		// time for which the program may fail to answer after the trial has ended.
 		current, err := readCoverageWithin(ctx, inspector, trial.HealthyDeadline)
@@ -103,10 +103,10 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started Sta
 			}
 			continue
 		}
-		lost := trial.Coverage.lostSources(current, inspector.IsConfigured)
-		if !rulesSeen { // once the rules were in force, only a policy can take them away
+		lost := trial.Coverage.missingSources(current, inspector.IsConfigured)
+		if !rulesRestored { // once the rules were in force, only a policy can take them away
 			lostRules := trial.Coverage.lostRules(current)
-			rulesSeen = len(lostRules) == 0
+			rulesRestored = len(lostRules) == 0
 			lost = append(lost, lostRules...)
 		}
 		switch {
@@ -130,11 +130,11 @@ func readCoverageWithin(ctx context.Context, inspector Inspector, timeout time.D
 }
 
 // reject rolls back to the program before a trial, even if the program on trial has confirmed itself meanwhile.
-func (d Dir) reject(started State, reason string) error {
+func (d Dir) reject(stateAtStart State, reason string) error {
 	return d.updateState(func(s *State) {
-		s.Current = started.Current
+		s.Current = stateAtStart.Current
 		s.Trial = nil
-		s.Order = started.Trial.Order
-		s.Failure = started.Trial.Version + " " + reason
+		s.LastRequestID = stateAtStart.Trial.RequestID
+		s.Failure = stateAtStart.Trial.Version + " " + reason
 	})
 }

@@ -89,7 +89,7 @@ func TestCoverageIsComparedDuringTrial(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				d, before, began := Dir(t.TempDir()), fullCoverage(), time.Now()
-				trial := Trial{Order: 1, HealthyFor: 30 * time.Second, HealthyDeadline: time.Minute, Coverage: &before}
+				trial := Trial{RequestID: 1, HealthyFor: 30 * time.Second, HealthyDeadline: time.Minute, Coverage: &before}
 				check(t, d.Begin(trial))
 				read := func() (Coverage, error) {
 					if time.Since(began) >= trial.HealthyFor { // the program finds itself healthy in every case
@@ -115,7 +115,7 @@ func TestProgramWithoutRulesIsRolledBackAfterConfirmingItself(t *testing.T) {
 	d, before := upgraded(t), fullCoverage()
 	r, err := d.Stage(packed(t, "3.0.0", runtime.GOARCH, "#!/bin/sh\nexec /bin/sleep 1000"))
 	check(t, err)
-	check(t, d.Begin(Trial{Release: r, Order: 2, HealthyDeadline: time.Hour, Coverage: &before}))
+	check(t, d.Begin(Trial{Release: r, RequestID: 2, HealthyDeadline: time.Hour, Coverage: &before}))
 	var out strings.Builder
 	check(t, d.Supervise(t.Context(), Supervisor{
 		Version: "1.0.0", Stdout: &out, Logger: slog.New(slog.DiscardHandler),
@@ -123,7 +123,7 @@ func TestProgramWithoutRulesIsRolledBackAfterConfirmingItself(t *testing.T) {
 	}))
 	s, err := d.State()
 	check(t, err)
-	if out.String() != "2.0.0\n" || s.Order != 2 ||
+	if out.String() != "2.0.0\n" || s.LastRequestID != 2 ||
 		!strings.Contains(s.Failure, "3.0.0 lost sources or rules: source eth0") {
 		t.Errorf("%q ran, and the state is %+v", out.String(), s)
 	}

@@ -37,8 +37,8 @@ type Release struct {
 // Trial is a release that is being tested before it becomes current.
 type Trial struct {
 	Release
-	// Order is the ID of the upgrade request that began this trial.
-	Order           int64          `json:"order"`
+	// RequestID is the ID of the upgrade request that began this trial.
+	RequestID       int64          `json:"order"`
 	HealthyFor      time.Duration  `json:"settle"` // time for which the release must stay healthy
 	HealthyDeadline time.Duration  `json:"within"` // time from its start by which it must have done so
 	HealthBefore    map[string]int `json:"before"` // severity of each health check under the previous program
@@ -50,11 +50,11 @@ type Trial struct {
 // State is the content of the state file. Its format must stay compatible, because the installed program reads it, and
 // may be years older than the release that it runs.
 type State struct {
-	Installed string   `json:"installed,omitempty"` // version of the installed program
-	Current   *Release `json:"current,omitempty"`   // nil = the installed program
-	Trial     *Trial   `json:"trial,omitempty"`
-	Order     int64    `json:"order,omitempty"`   // ID of the upgrade request whose trial ended last
-	Failure   string   `json:"failure,omitempty"` // reason for the rollback; empty if there was none
+	Installed     string   `json:"installed,omitempty"` // version of the installed program
+	Current       *Release `json:"current,omitempty"`   // nil = the installed program
+	Trial         *Trial   `json:"trial,omitempty"`
+	LastRequestID int64    `json:"order,omitempty"`   // ID of the upgrade request whose trial ended last
+	Failure       string   `json:"failure,omitempty"` // reason for the rollback; empty if there was none
 }
 
 // Running returns the release that should run, or nil for the installed program.
@@ -142,7 +142,7 @@ func (d Dir) Confirm() error {
 		if t := s.Trial; t != nil {
 			s.Current = &t.Release
 			s.Trial = nil
-			s.Order = t.Order
+			s.LastRequestID = t.RequestID
 			s.Failure = ""
 		}
 	})
@@ -153,7 +153,7 @@ func (d Dir) Fail(reason string) error {
 	return d.updateState(func(s *State) {
 		if t := s.Trial; t != nil {
 			s.Trial = nil
-			s.Order = t.Order
+			s.LastRequestID = t.RequestID
 			s.Failure = t.Version + " " + reason
 		}
 	})

@@ -29,7 +29,7 @@ const (
 )
 
 const (
-	startsMax = 3 // per trial of a new release, so that one that crashes the machine is not restarted forever
+	maxTrialStarts = 3 // per trial of a new release, so that one that crashes the machine is not restarted forever
 	// StopBudget is how long a node may take to stop. It is longer than the stop timeouts of all its services together,
 	// and shorter than TimeoutStopSec in the systemd unit.
 	StopBudget = 280 * time.Second
@@ -120,11 +120,11 @@ func (d Dir) SuperviseTrial(ctx context.Context, sup Supervisor) error {
 func (d Dir) runAndEvaluate(ctx context.Context, sup Supervisor, s State) error {
 	runErr := d.run(ctx, sup, s)
 	var exit *exec.ExitError
-	var lost *coverageError
+	var coverageLoss *coverageError
 	var reason string
 	switch {
-	case errors.As(runErr, &lost):
-		reason = lost.Error()
+	case errors.As(runErr, &coverageLoss):
+		reason = coverageLoss.Error()
 	case errors.Is(runErr, context.Canceled):
 		return nil
 	case errors.As(runErr, &exit) && exit.ExitCode() == ExitSwitch:
@@ -154,8 +154,8 @@ func (d Dir) selectRelease(installed string) (State, error) {
 	if s.Running() == nil || nothingToRecord {
 		return s, nil
 	}
-	if s.Trial != nil && s.Trial.Starts >= startsMax {
-		if err := d.Fail(fmt.Sprintf("was interrupted %d times before it had proved itself", startsMax)); err != nil {
+	if s.Trial != nil && s.Trial.Starts >= maxTrialStarts {
+		if err := d.Fail(fmt.Sprintf("was interrupted %d times before it had proved itself", maxTrialStarts)); err != nil {
 			return s, err
 		}
 	}
@@ -167,7 +167,7 @@ func (d Dir) selectRelease(installed string) (State, error) {
 		// Installing a package supersedes a trial that has already started. Order records the upgrade order whose trial
 		// ended last.
 		if reinstalled && next.Trial != nil && next.Trial.Starts > 0 {
-			next.Order = next.Trial.Order
+			next.LastRequestID = next.Trial.RequestID
 			next.Trial = nil
 			next.Failure = ""
 		}
@@ -184,19 +184,19 @@ func (d Dir) selectRelease(installed string) (State, error) {
 // started.
 func (d Dir) isOnTrial(started State) bool {
 	s, _ := d.State() // the next selectRelease reports an unreadable state
-	return started.Trial != nil && s.Trial != nil && s.Trial.Order == started.Trial.Order
+	return started.Trial != nil && s.Trial != nil && s.Trial.RequestID == started.Trial.RequestID
 }
 
 // run starts the release that s selects, forwards signals to it, and waits until it exits. During a trial, it also
 // stops a program that loses sources or rules, and kills one that does not finish the trial in time.
 func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
-	r := s.Running()
+	program := s.Running()
 	var watcher sync.WaitGroup
 	defer watcher.Wait()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	cmd := exec.CommandContext(ctx, d.Path(r.File), sup.Args...)
-	cmd.Env = append(slices.Clone(sup.Environ), EnvRelease+"="+r.Version, EnvChecksCoverage+"=1")
+	cmd := exec.CommandContext(ctx, d.Path(program.File), sup.Args...)
+	cmd.Env = append(slices.Clone(sup.Environ), EnvRelease+"="+program.Version, EnvChecksCoverage+"=1")
 	cmd.Stdout = sup.Stdout
 	cmd.Stderr = sup.Stderr
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
@@ -207,8 +207,8 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	ended := make(chan error, 1)
-	go func() { ended <- cmd.Wait() }()
+	exited := make(chan error, 1)
+	go func() { exited <- cmd.Wait() }()
 	var deadline <-chan time.Time
 	if s.Trial != nil {
 		// Trial.Within is the time in which the release must prove healthy. Allow twice as long, so that a release that
@@ -224,10 +224,10 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	}
 	for {
 		select {
-		case err := <-ended:
-			var lost *coverageError
-			if errors.As(context.Cause(ctx), &lost) {
-				return lost
+		case err := <-exited:
+			var coverageLoss *coverageError
+			if errors.As(context.Cause(ctx), &coverageLoss) {
+				return coverageLoss
 			}
 			return err
 		case sig := <-sup.Signals:
@@ -235,7 +235,7 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 		case <-deadline:
 			if d.isOnTrial(s) {
 				_ = cmd.Process.Kill() // fails only if it has just exited
-				<-ended                //nolint:errcheck // it says that it was killed
+				<-exited               //nolint:errcheck // it says that it was killed
 				return fmt.Errorf("no word from it in %s", 2*s.Trial.HealthyDeadline)
 			}
 		}

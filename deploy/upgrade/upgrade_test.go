@@ -40,7 +40,7 @@ func try(t *testing.T, d Dir, version, program string, within time.Duration) {
 	t.Helper()
 	r, err := d.Stage(packed(t, version, runtime.GOARCH, program))
 	check(t, err)
-	check(t, d.Begin(Trial{Release: r, Order: 1, HealthyDeadline: within}))
+	check(t, d.Begin(Trial{Release: r, RequestID: 1, HealthyDeadline: within}))
 }
 
 // upgraded is a node with 1.0.0 installed, on which 2.0.0 has proved itself.
@@ -109,7 +109,7 @@ func TestAnUpgradeIsInterruptedAtEachStep(t *testing.T) {
 		t.Errorf("programs: %v", files)
 	}
 	check(t, d.Begin(Trial{Release: r, HealthyDeadline: time.Hour}))
-	for i := range startsMax {
+	for i := range maxTrialStarts {
 		ctx, cancel := context.WithCancel(t.Context())
 		_ = d.Supervise(ctx, Supervisor{Version: "1.0.0", Stdout: interrupter(cancel)}) // sleep does not stop in order
 		if s, err := d.State(); s.Trial == nil || s.Trial.Starts != i+1 {

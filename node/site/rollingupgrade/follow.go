@@ -146,7 +146,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	// time and Within, the deadline of the trial.
 	extension := max(upgrade.MinHealthyFor-o.HealthyFor, 0)
 	trial := upgrade.Trial{
-		Release: f.staged, Order: o.ID, HealthyFor: o.HealthyFor + extension, HealthyDeadline: o.Within + extension,
+		Release: f.staged, RequestID: o.ID, HealthyFor: o.HealthyFor + extension, HealthyDeadline: o.Within + extension,
 		HealthBefore: map[string]int{}, Coverage: &coverage,
 	}
 	if err := f.Site.ReportStage(ctx, o, Trying, ""); err != nil {
@@ -170,16 +170,16 @@ func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detai
 	direction := release.Compare(o.Version, f.Version)
 	// An order's ID is its time of issue. A later order that was tried here is disregarded in two cases. This order may
 	// override it, as the order of a higher site does. Or it may be dated implausibly far in the future.
-	laterOrderTried := o.ID < state.Order
-	lastOrderOverridden := state.Order <= o.maxOverriddenID
-	lastOrderPlausible := time.Until(time.Unix(0, state.Order)) < maxClockSkew
+	laterOrderTried := o.ID < state.LastRequestID
+	lastOrderOverridden := state.LastRequestID <= o.maxOverriddenID
+	lastOrderPlausible := time.Until(time.Unix(0, state.LastRequestID)) < maxClockSkew
 	switch {
 	case len(o.Bundles) == 0, direction == release.Same:
 		return Done, runsPrefix + f.Version
 	// This order was carried out here, and another program has been installed since.
-	case o.ID == state.Order && state.Failure == "":
+	case o.ID == state.LastRequestID && state.Failure == "":
 		return Done, overtakenDetail(f.Version)
-	case o.ID == state.Order:
+	case o.ID == state.LastRequestID:
 		return Failed, fmt.Sprintf("back on %s: %s", f.Version, state.Failure)
 	case laterOrderTried && !lastOrderOverridden && lastOrderPlausible:
 		return Failed, "a later order has been carried out here"

@@ -199,8 +199,8 @@ func TestWhatASiteAboveCannotOrder(t *testing.T) {
 			"behind the package":          {"0.9.0", false, upgraded, Failed},
 			"behind a package that runs":  {"1.0.0", false, upgrade.State{}, Failed},
 			"the site itself may":         {"0.9.0", true, upgraded, ""},
-			"after a later order":         {"3.0.0", false, upgrade.State{Order: now + 1}, Failed},
-			"after one that is far ahead": {"3.0.0", false, upgrade.State{Order: 1<<63 - 1}, ""},
+			"after a later order":         {"3.0.0", false, upgrade.State{LastRequestID: now + 1}, Failed},
+			"after one that is far ahead": {"3.0.0", false, upgrade.State{LastRequestID: 1<<63 - 1}, ""},
 		} {
 			o := &StoredOrder{own: c.own}
 			o.Order = Order{

@@ -39,7 +39,7 @@ func TestADateDoesNotOutrankTheProvince(t *testing.T) {
 			t.Errorf("%s: the order of %s counts", name, got.Issuer)
 		}
 		if stage, detail := (&Follower{Version: "2.0.0"}).finalStage(got,
-			upgrade.State{Order: c.id}); got == province && stage != "" {
+			upgrade.State{LastRequestID: c.id}); got == province && stage != "" {
 			t.Errorf("%s: after the city's was carried out: %s", name, detail)
 		}
 	}
