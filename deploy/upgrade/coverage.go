@@ -10,9 +10,10 @@ import (
 )
 
 const (
-	// MinHealthyFor is the lower bound of Trial.HealthyFor, the time for which an upgraded program must stay healthy
-	// before it is accepted. It gives the supervisor time to stop a program that lacks sources or rules before that
-	// program declares itself healthy.
+	// MinHealthyFor is the lower bound of Trial.HealthyFor. After an upgrade, the new program runs on trial: it must
+	// stay healthy for HealthyFor, and then confirms itself. The supervisor, which is the process that started the
+	// program, rolls back a program that has lost sources or rules. The lower bound gives it time to do so before the
+	// confirmation.
 	MinHealthyFor = 4 * time.Second
 
 	coveragePollInterval = 500 * time.Millisecond
@@ -35,7 +36,8 @@ type Inspector interface {
 	IsConfigured(source string) bool
 }
 
-// missingSources lists the sources of c that are missing now, except those that the operator has removed.
+// missingSources lists the sources that were monitored before and are missing now, except those that the operator has
+// removed.
 func (c *Coverage) missingSources(current Coverage, isConfigured func(string) bool) []string {
 	var lost []string
 	for _, source := range c.Sources {
@@ -46,8 +48,11 @@ func (c *Coverage) missingSources(current Coverage, isConfigured func(string) bo
 	return lost
 }
 
-// lostRules lists the rules of c that are missing now, except where the operator has changed a policy.
-// A release may retire some built-in rules, so a count matters only when more than half are gone.
+// lostRules lists the rules that were in force before and are missing now, except where the operator has changed a
+// policy.
+//
+// The numbers of rules are compared only if no policy has changed. A release may retire some built-in rules, so a kind
+// of rule counts as lost only when more than half of its rules are gone.
 func (c *Coverage) lostRules(current Coverage) []string {
 	var lost []string
 	isChanged := func(policy string) bool { return current.Versions[policy] > c.Versions[policy] }
@@ -73,8 +78,9 @@ type coverageError struct{ reason error }
 func (e *coverageError) Error() string { return e.reason.Error() }
 
 // watchCoverage compares the coverage of the program on trial with that of its predecessor. The program's own
-// confirmation is not enough, because it may be an earlier release that makes no such check. watchCoverage returns nil
-// when the trial has passed or ctx has ended.
+// confirmation is not enough, because it may be an earlier release that makes no such check. stateAtStart is the
+// upgrade state at the time when the program was started. watchCoverage returns nil when the trial has passed or ctx
+// has ended.
 func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, stateAtStart State) error {
 	trial := stateAtStart.Trial
 	ticker := time.NewTicker(coveragePollInterval)
@@ -88,7 +94,7 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, stateAtStar
 		case <-ticker.C:
 		}
 		trialEnded := !d.isOnTrial(stateAtStart)
-		// trial.Within is the time limit of the whole trial. It also serves as the timeout of one query, and as the
+		// HealthyDeadline is the time limit of the whole trial. It also serves as the timeout of one query, and as the
 		// time for which the program may fail to answer after the trial has ended.
 		current, err := readCoverageWithin(ctx, inspector, trial.HealthyDeadline)
 		if err != nil {
@@ -104,7 +110,7 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, stateAtStar
 			continue
 		}
 		lost := trial.Coverage.missingSources(current, inspector.IsConfigured)
-		if !rulesRestored { // once the rules were in force, only a policy can take them away
+		if !rulesRestored { // once all rules are back, only a policy can remove them, so stop checking
 			lostRules := trial.Coverage.lostRules(current)
 			rulesRestored = len(lostRules) == 0
 			lost = append(lost, lostRules...)
@@ -129,7 +135,8 @@ func readCoverageWithin(ctx context.Context, inspector Inspector, timeout time.D
 	return inspector.ReadCoverage(ctx)
 }
 
-// reject rolls back to the program before a trial, even if the program on trial has confirmed itself meanwhile.
+// reject rolls back to the program before a trial, even if the program on trial has confirmed itself meanwhile. It
+// records the reason, and the ID of the upgrade request (Order) that began the trial.
 func (d Dir) reject(stateAtStart State, reason string) error {
 	return d.updateState(func(s *State) {
 		s.Current = stateAtStart.Current

@@ -28,7 +28,7 @@ type Dir string
 // In returns the Dir inside a node's data directory.
 func In(data string) Dir { return Dir(filepath.Join(data, "releases")) }
 
-// Release is a program from a bundle.
+// Release is a program that was unpacked from a bundle, the file in which an upgrade is distributed.
 type Release struct {
 	Version string `json:"version"`
 	File    string `json:"file"`
@@ -40,11 +40,12 @@ type Trial struct {
 	// RequestID is the ID of the upgrade request that began this trial.
 	RequestID       int64          `json:"order"`
 	HealthyFor      time.Duration  `json:"settle"` // time for which the release must stay healthy
-	HealthyDeadline time.Duration  `json:"within"` // time from its start by which it must have done so
+	HealthyDeadline time.Duration  `json:"within"` // time limit for staying healthy for HealthyFor, counted from the release's start
 	HealthBefore    map[string]int `json:"before"` // severity of each health check under the previous program
-	Starts          int            `json:"starts"`
+	// Starts counts how often the release has been started. A release that is interrupted too often fails its trial.
+	Starts int `json:"starts"`
 
-	Coverage *Coverage `json:"coverage,omitempty"` // sources and rules of the previous program; nil if unknown
+	Coverage *Coverage `json:"coverage,omitempty"` // the data sources and detection rules that the previous program ran; nil if unknown
 }
 
 // State is the content of the state file. Its format must stay compatible, because the installed program reads it, and
@@ -96,7 +97,7 @@ func (d Dir) updateState(edit func(*State)) error {
 	return durable.WriteFile(d.Path(stateFile), b, 0o600)
 }
 
-// Stage unpacks a bundle's program next to the current one, and removes all others.
+// Stage unpacks a bundle's program into the directory. It first removes all programs except the current release.
 func (d Dir) Stage(b *bundle.Bundle) (Release, error) {
 	if b.Arch != runtime.GOARCH {
 		return Release{}, fmt.Errorf("the bundle is for %s, this machine is %s", b.Arch, runtime.GOARCH)
@@ -126,6 +127,7 @@ func (d Dir) removeUnusedPrograms() error {
 	}
 	entries, err := os.ReadDir(string(d))
 	for _, e := range entries {
+		// Contains also matches the temporary file of an interrupted write, whose name has a dot before filePrefix.
 		if strings.Contains(e.Name(), filePrefix) && (s.Current == nil || s.Current.File != e.Name()) {
 			err = errors.Join(err, durable.Remove(d.Path(e.Name())))
 		}

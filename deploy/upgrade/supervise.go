@@ -17,9 +17,10 @@ import (
 	"fengsui/federation/durable"
 )
 
-// The protocol between a supervisor and its child, which is the same in all versions.
+// These constants are the protocol between a supervisor process and the program that it runs as its child. The protocol
+// is the same in all versions.
 const (
-	// EnvRelease is set for a supervised program, and holds the version of its bundle.
+	// EnvRelease is set for a supervised program, and holds the version of the upgrade bundle that it came from.
 	EnvRelease = "SUPERVISED_RELEASE"
 	// EnvChecksCoverage is set if the supervisor checks coverage. Coverage is the traffic and log sources that a node
 	// monitors and the rules that it applies; a new release must not lose any of them.
@@ -29,7 +30,7 @@ const (
 )
 
 const (
-	maxTrialStarts = 3 // per trial of a new release, so that one that crashes the machine is not restarted forever
+	maxTrialStarts = 3 // starts per trial, so that a release that crashes the machine is not restarted forever
 	// StopBudget is how long a node may take to stop. It is longer than the stop timeouts of all its services together,
 	// and shorter than TimeoutStopSec in the systemd unit.
 	StopBudget = 280 * time.Second
@@ -47,16 +48,17 @@ type Supervisor struct {
 	Stdout, Stderr io.Writer
 	Signals        <-chan os.Signal // forwarded to the child
 	Logger         *slog.Logger
-	Inspector      Inspector // needed for a trial that has a Coverage
+	Inspector      Inspector // queries the running node; needed if the trial checks coverage
 }
 
-// Supervise runs releases until ctx ends or the current release exits. It returns ErrSwitch if the caller must run the
-// node itself, and does so immediately if the node was never upgraded.
+// Supervise runs releases until ctx ends or the current release exits. It returns ErrSwitch if the installed program,
+// which is the caller, must run the node itself. It does so immediately if the node was never upgraded.
 func (d Dir) Supervise(ctx context.Context, sup Supervisor) error {
 	initial, err := d.State()
 	if err != nil {
 		return err
 	}
+	// Running returns the release that should run, or nil if the installed program should.
 	if initial.Running() == nil {
 		return ErrSwitch
 	}
@@ -90,8 +92,9 @@ func (d Dir) HasUnstartedTrial() bool {
 	return err == nil && s.Trial != nil && s.Trial.Starts == 0
 }
 
-// SuperviseTrial is for a machine whose installed program does not check coverage. There the current release acts as a
-// second supervisor: it runs the release on trial as its own child, and does the same for each trial that follows.
+// SuperviseTrial is for a machine whose installed program does not check coverage. On such a machine the current
+// release calls SuperviseTrial, and so becomes a second supervisor below the installed program. It runs the release on
+// trial as its own child and checks the coverage. It does the same for each trial that follows.
 //
 // SuperviseTrial does not lock the directory, because the installed program holds the lock. After ErrSwitch, the
 // installed program selects the next release.
@@ -121,6 +124,7 @@ func (d Dir) runAndEvaluate(ctx context.Context, sup Supervisor, s State) error 
 	runErr := d.run(ctx, sup, s)
 	var exit *exec.ExitError
 	var coverageLoss *coverageError
+	// The cases that set reason are failed trials, which are rolled back below. All other cases return.
 	var reason string
 	switch {
 	case errors.As(runErr, &coverageLoss):
@@ -129,6 +133,7 @@ func (d Dir) runAndEvaluate(ctx context.Context, sup Supervisor, s State) error 
 		return nil
 	case errors.As(runErr, &exit) && exit.ExitCode() == ExitSwitch:
 		return ErrSwitch
+	// An exit during shutdown or outside a trial is no reason for a rollback.
 	case ctx.Err() != nil || !d.isOnTrial(s):
 		return runErr
 	case runErr != nil:
@@ -162,10 +167,10 @@ func (d Dir) selectRelease(installed string) (State, error) {
 	err = d.updateState(func(next *State) {
 		reinstalled := next.Installed != installed
 		if reinstalled && next.Current != nil && release.Compare(installed, next.Current.Version) != release.Older {
-			next.Current = nil // the installed package has caught up with the bundle
+			next.Current = nil // the installed package is at least as new as the release, so it runs instead
 		}
-		// Installing a package supersedes a trial that has already started. Order records the upgrade order whose trial
-		// ended last.
+		// Installing a package cancels a trial that has already started. Order is the ID of an upgrade request. The
+		// state keeps the ID of the request whose trial ended last.
 		if reinstalled && next.Trial != nil && next.Trial.Starts > 0 {
 			next.LastRequestID = next.Trial.RequestID
 			next.Trial = nil
@@ -180,7 +185,7 @@ func (d Dir) selectRelease(installed string) (State, error) {
 	return s, err
 }
 
-// isOnTrial reports whether a trial is still in progress. started is the state at the time when the release was
+// isOnTrial reports whether a release is still on trial. started is the state at the time when that release was
 // started.
 func (d Dir) isOnTrial(started State) bool {
 	s, _ := d.State() // the next selectRelease reports an unreadable state
@@ -211,8 +216,8 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	go func() { exited <- cmd.Wait() }()
 	var deadline <-chan time.Time
 	if s.Trial != nil {
-		// Trial.Within is the time in which the release must prove healthy. Allow twice as long, so that a release that
-		// is still responsive can first report its own reason for failing.
+		// The release must prove healthy within HealthyDeadline. Allow twice as long, so that a release that is still
+		// responsive can first report its own reason for failing.
 		deadline = time.After(2 * s.Trial.HealthyDeadline)
 	}
 	if s.Trial != nil && s.Trial.Coverage != nil {
