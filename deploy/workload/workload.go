@@ -29,13 +29,13 @@ const ConfigEnv = "FENGSUI_HEAT"
 
 // Parameters of the workload.
 const (
-	RecordBytes = 300
-	Window      = 8192 // maximum number of records that the first server has not acknowledged
-	Clients     = 512  // concurrent writers in the cluster benchmark
-	maxInFlight = 4 * Window
-	steadyRate  = 10_000
-	cutRate     = 20_000
-	urgentEvery = 10 * time.Millisecond
+	RecordBytes            = 300
+	Window                 = 8192 // maximum number of records that the first server has not acknowledged
+	Clients                = 512  // concurrent writers in the cluster benchmark
+	maxInFlight            = 4 * Window
+	steadyRecordsPerSecond = 10_000
+	outageRecordsPerSecond = 20_000
+	urgentEvery            = 10 * time.Millisecond
 )
 
 // RunConfig is the configuration of one benchmark run.
@@ -161,8 +161,8 @@ func (r *run) drain(ctx context.Context, maxPending uint64) error {
 // from each record's scheduled time, so that a blocked sender does not hide delays.
 func (r *run) pace(ctx context.Context, rate int, timed bool) error {
 	began := time.Now()
-	for at := time.Duration(0); at < r.Time; at += time.Second / time.Duration(rate) {
-		due := began.Add(at)
+	for offset := time.Duration(0); offset < r.Time; offset += time.Second / time.Duration(rate) {
+		due := began.Add(offset)
 		if time.Now().Before(due) {
 			if !task.Sleep(ctx, time.Millisecond) {
 				return ctx.Err()
@@ -179,7 +179,7 @@ func (r *run) pace(ctx context.Context, rate int, timed bool) error {
 }
 
 func (r *run) steady(ctx context.Context) error {
-	if err := r.pace(ctx, steadyRate, true /* timed */); err != nil {
+	if err := r.pace(ctx, steadyRecordsPerSecond, true /* timed */); err != nil {
 		return err
 	}
 	return r.drain(ctx, 0)
@@ -209,7 +209,7 @@ func (r *run) flood(ctx context.Context) error {
 // drained, it measures the latency of urgent records.
 func (r *run) outage(ctx context.Context) error {
 	r.chain.Cut()
-	if err := r.pace(ctx, cutRate, false /* timed */); err != nil {
+	if err := r.pace(ctx, outageRecordsPerSecond, false /* timed */); err != nil {
 		return err
 	}
 	sentBeforeRestore := r.sent.Load()
