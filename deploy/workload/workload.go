@@ -30,7 +30,7 @@ const ConfigEnv = "FENGSUI_HEAT"
 // Parameters of the workload.
 const (
 	RecordBytes            = 300
-	Window                 = 8192 // maximum number of records that the first server has not acknowledged
+	Window                 = 8192 // limit on the records that were sent to the first server but not acknowledged by it
 	Clients                = 512  // concurrent writers in the cluster benchmark
 	maxInFlight            = 4 * Window
 	steadyRecordsPerSecond = 10_000
@@ -41,16 +41,21 @@ const (
 // RunConfig is the configuration of one benchmark run.
 type RunConfig struct {
 	Hops int           // links between the sender's server and the receiver's; 0 selects a three-node cluster instead
-	Cut  bool          // if set, the first link is taken down for the duration Time
+	Cut  bool          // if set, the run measures an outage of the first link, which lasts for Time
 	Time time.Duration // duration of each phase
 }
 
 // Results holds the measurements of a run, by name.
+//
+// "p50" and "p99" are latencies in milliseconds. "rate" is in records per second, "cpu" in microseconds per record, and
+// "memory" in megabytes. After an outage, "first" is the seconds until the first record arrives, and "catch-up" is the
+// records per second at which the backlog drains.
 type Results map[string]float64
 
-// Chain controls a chain of servers, each of which stores the records that it forwards.
+// Chain controls a chain of servers, each of which stores the records that it forwards. The first server receives the
+// records from the sender, and the receiver reads them from the last.
 type Chain struct {
-	// Send sends one record, and takes ownership of it. It blocks only while the window is full.
+	// Send sends one record, and takes ownership of it. It blocks only while Window records are unacknowledged.
 	Send         func(record []byte, urgent bool) error
 	Cut, Restore func() // take the first link down and bring it back
 }
@@ -62,17 +67,17 @@ type Stopwatch struct {
 	mu         sync.Mutex
 	seen       []bool
 	duplicates int
-	latencies  []time.Duration // only of timed records
+	latencies  []time.Duration // only of the records that carry a due time
 }
 
-// recordBody is the constant part of a record. The rest is its number, its time and 128 random digits, so that it
-// compresses about as well as an alert.
+// recordBody is the constant part of a record. The rest is the record's number, its time and 128 random digits, so that
+// a record compresses about as well as an alert.
 const recordBody = `{"site":"440106","detector":"signature","msg":"WEB_SERVER Possible SQL injection in a request","category":"web-application-attack","severity":1,"payload":"`
 
 // newRecord returns the next record. Its latency is measured from due, unless due is zero.
 func (s *Stopwatch) newRecord(due time.Time) []byte {
-	// The header holds the record's number and then due, in 8 bytes each. The spare capacity is for the random digits
-	// that are cut off at the end.
+	// The header holds the record's number and then due, in 8 bytes each. Random digits are appended 16 at a time, so
+	// the buffer has 16 bytes to spare; the excess is cut off.
 	r := make([]byte, 16, RecordBytes+16)
 	binary.BigEndian.PutUint64(r, s.sent.Add(1)-1)
 	if !due.IsZero() {
@@ -157,12 +162,13 @@ func (r *run) drain(ctx context.Context, maxPending uint64) error {
 	return nil
 }
 
-// pace sends rate records per second for the length of a phase. If timed is set, their latency is measured. It counts
-// from each record's scheduled time, so that a blocked sender does not hide delays.
+// pace sends rate records per second for the length of a phase. If timed is set, their latency is measured. The latency
+// counts from each record's scheduled time, so that a blocked sender does not hide delays.
 func (r *run) pace(ctx context.Context, rate int, timed bool) error {
 	began := time.Now()
 	for offset := time.Duration(0); offset < r.Time; offset += time.Second / time.Duration(rate) {
 		due := began.Add(offset)
+		// The interval between records is below a millisecond, so one sleep of that length is enough to reach due.
 		if time.Now().Before(due) {
 			if !task.Sleep(ctx, time.Millisecond) {
 				return ctx.Err()
@@ -185,7 +191,8 @@ func (r *run) steady(ctx context.Context) error {
 	return r.drain(ctx, 0)
 }
 
-// flood sends as fast as records arrive.
+// flood sends as fast as the chain delivers, with at most about maxInFlight records under way. It measures the rate and
+// the CPU time per record.
 func (r *run) flood(ctx context.Context) error {
 	began, before := time.Now(), r.sent.Load()
 	cpuBefore, _ := resourceUsage()
@@ -206,7 +213,7 @@ func (r *run) flood(ctx context.Context) error {
 }
 
 // outage builds a backlog behind a cut link, and then restores the link. From the first arrival until the backlog has
-// drained, it measures the latency of urgent records.
+// drained, it sends urgent records and measures their latency.
 func (r *run) outage(ctx context.Context) error {
 	r.chain.Cut()
 	if err := r.pace(ctx, outageRecordsPerSecond, false /* timed */); err != nil {
@@ -219,6 +226,7 @@ func (r *run) outage(ctx context.Context) error {
 	}
 	r.chain.Restore()
 	restored := time.Now()
+	// The record from connect is not part of the backlog.
 	backlog := sentBeforeRestore - 1
 	// Wait for the first record of the backlog.
 	if err := r.drain(ctx, backlog-1); err != nil {
