@@ -89,15 +89,15 @@ const footerAAD = "fengsui segment footer v1"
 
 // seal builds an encrypted block. Its content is frames, which holds zstd frames that are already compressed, followed
 // by batches, which holds encoded batches that are not compressed yet.
-func (p *packer) seal(run Run, block int, frames, batches []byte) []byte {
+func (p *packer) seal(run Run, block int, zstdFrames, uncompressed []byte) []byte {
 	// The first byte is the encoding, initially encodingPlain. Run.Plain disables compression.
-	plaintext := append(make([]byte, 1, 1+len(frames)+len(batches)), frames...)
+	plaintext := append(make([]byte, 1, 1+len(zstdFrames)+len(uncompressed)), zstdFrames...)
 	if run.Plain {
-		plaintext = append(plaintext, batches...)
+		plaintext = append(plaintext, uncompressed...)
 	} else {
 		plaintext[0] = encodingZstd
-		if len(batches) > 0 {
-			plaintext = p.enc.EncodeAll(batches, plaintext)
+		if len(uncompressed) > 0 {
+			plaintext = p.enc.EncodeAll(uncompressed, plaintext)
 		}
 	}
 	return p.sealer.Seal(make([]byte, 0, len(plaintext)+gmcrypto.SealOverhead+sealerHeaderBytes), plaintext,
@@ -108,13 +108,13 @@ func (p *packer) seal(run Run, block int, frames, batches []byte) []byte {
 const sealerHeaderBytes = 16
 
 // open decrypts block i and decodes its batches.
-func (p *packer) open(f *Footer, i int, sealed []byte) ([]Batch, error) {
-	plaintext, err := p.sealer.Open(make([]byte, 0, len(sealed)), sealed, f.Run.blockAAD(i))
+func (p *packer) open(f *Footer, blockIndex int, sealed []byte) ([]Batch, error) {
+	plaintext, err := p.sealer.Open(make([]byte, 0, len(sealed)), sealed, f.Run.blockAAD(blockIndex))
 	if err != nil {
-		return nil, fmt.Errorf("opening block %d: %w", i, err)
+		return nil, fmt.Errorf("opening block %d: %w", blockIndex, err)
 	}
 	if len(plaintext) == 0 {
-		return nil, fmt.Errorf("%w: block %d is empty", ErrDamaged, i)
+		return nil, fmt.Errorf("%w: block %d is empty", ErrDamaged, blockIndex)
 	}
 	encoded := plaintext[1:]
 	switch plaintext[0] {
@@ -122,12 +122,12 @@ func (p *packer) open(f *Footer, i int, sealed []byte) ([]Batch, error) {
 	case encodingZstd:
 		encoded, err = p.dec.DecodeAll(encoded, nil)
 		if err != nil { // limited to plainBytesMax, whatever size the block declares
-			return nil, fmt.Errorf("%w: block %d does not decompress: %w", ErrDamaged, i, err)
+			return nil, fmt.Errorf("%w: block %d does not decompress: %w", ErrDamaged, blockIndex, err)
 		}
 	default:
-		return nil, fmt.Errorf("block %d has form %d, unknown here: upgrade this node", i, plaintext[0])
+		return nil, fmt.Errorf("block %d has form %d, unknown here: upgrade this node", blockIndex, plaintext[0])
 	}
-	return decodeBatches(f, i, encoded)
+	return decodeBatches(f, blockIndex, encoded)
 }
 
 // appendBatch encodes one batch: the stretch index and the record count (uvarints), the ingest time relative to the
@@ -143,29 +143,29 @@ func appendBatch(dst []byte, stretch int, b *Batch, prevIngest int64, bodyLen in
 
 // decodeBatches decodes the plaintext of block i. Streams, sequence numbers and positions are not stored in the block,
 // and are derived from the footer.
-func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
-	block := &f.Blocks[i]
-	next := make(map[uint64]uint64) // next sequence number, by stretch index
+func decodeBatches(f *Footer, blockIndex int, plain []byte) ([]Batch, error) {
+	block := &f.Blocks[blockIndex]
+	nextSequence := make(map[uint64]uint64) // next sequence number, by stretch index
 	var batches []Batch
 	// A cursor consumes c.b field by field, and sets c.failed if a read fails.
 	c := cursor{b: plain}
 	position, ingest := block.First, int64(0)
 	for len(c.b) > 0 {
-		stretch := c.uvarint()
+		stretchIndex := c.uvarint()
 		records := c.uvarint()
 		ingest += c.varint()
 		size := c.uvarint()
-		stretchExists := stretch < uint64(len(f.Stretches))
+		stretchExists := stretchIndex < uint64(len(f.Stretches))
 		validRecordCount := records > 0 && records <= uint64(block.Records)
 		if c.failed || !stretchExists || !validRecordCount || size > BodyBytesMax {
-			return nil, fmt.Errorf("%w: block %d: batch %d is invalid", ErrDamaged, i, len(batches))
+			return nil, fmt.Errorf("%w: block %d: batch %d is invalid", ErrDamaged, blockIndex, len(batches))
 		}
-		s := &f.Stretches[stretch]
-		sequence, seen := next[stretch]
+		s := &f.Stretches[stretchIndex]
+		sequence, seen := nextSequence[stretchIndex]
 		if !seen {
-			sequence = s.firstSequenceIn(i)
+			sequence = s.firstSequenceIn(blockIndex)
 		}
-		next[stretch] = sequence + records
+		nextSequence[stretchIndex] = sequence + records
 		body := c.take(int(size))
 		batches = append(batches, Batch{
 			Lane:     s.Lane,
@@ -174,25 +174,25 @@ func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 			Records:  uint32(records),
 			Ingest:   ingest,
 			Body:     body,
-			Stretch:  int(stretch),
+			Stretch:  int(stretchIndex),
 		})
 		position += records
 	}
 	if c.failed || position != block.First+uint64(block.Records) {
-		return nil, fmt.Errorf("%w: block %d does not hold what its footer says", ErrDamaged, i)
+		return nil, fmt.Errorf("%w: block %d does not hold what its footer says", ErrDamaged, blockIndex)
 	}
 	return batches, nil
 }
 
 // firstSequenceIn returns the stretch's first sequence number in block i. s.marks has one element for each block that
 // holds records of the stretch, with the number of those records.
-func (s *Stretch) firstSequenceIn(i int) uint64 {
+func (s *Stretch) firstSequenceIn(blockIndex int) uint64 {
 	sequence := s.First
-	for _, m := range s.parts {
-		if int(m.block) >= i {
+	for _, part := range s.parts {
+		if int(part.block) >= blockIndex {
 			break
 		}
-		sequence += uint64(m.records)
+		sequence += uint64(part.records)
 	}
 	return sequence
 }

@@ -33,16 +33,16 @@ type Built struct {
 // Build writes one segment: a file of encrypted blocks of batches, followed by an index (the footer). After an error,
 // only Discard may be called.
 type Build struct {
-	a      *Archive
-	run    Run
-	file   *os.File
-	footer Footer
+	archive *Archive
+	run     Run
+	file    *os.File
+	footer  Footer
 	// indexes into footer.Stretches, by the point at which each stretch can be extended
 	openStretches map[stretchEnd]int
 	writtenBytes  int64
 
 	// The current block consists of frames followed by pending.
-	frames            []byte // already compressed
+	compressedFrames  []byte // already compressed
 	pending           []byte
 	uncompressedBytes int // uncompressed size of frames and pending
 	block             Block
@@ -64,13 +64,13 @@ func (a *Archive) Create(run Run) (*Build, error) {
 	if err != nil {
 		return nil, fmt.Errorf("creating a segment: %w", err)
 	}
-	b := &Build{a: a, run: run, file: f, footer: Footer{Run: run}, openStretches: map[stretchEnd]int{}}
+	b := &Build{archive: a, run: run, file: f, footer: Footer{Run: run}, openStretches: map[stretchEnd]int{}}
 	b.startBlock(run.First)
 	return b, nil
 }
 
 func (b *Build) startBlock(position uint64) {
-	b.frames = b.frames[:0]
+	b.compressedFrames = b.compressedFrames[:0]
 	b.pending = b.pending[:0]
 	b.uncompressedBytes = 0
 	b.prevIngest = 0
@@ -96,7 +96,7 @@ func (b *Build) AddFrame(ctx context.Context, batch Batch, outline Outline, fram
 		return err
 	}
 	// Compress the pending bytes, which end with this batch's header and batch.Body, so that the frame can follow them.
-	b.frames = append(b.a.packer.enc.EncodeAll(b.pending, b.frames), frame...)
+	b.compressedFrames = append(b.archive.packer.enc.EncodeAll(b.pending, b.compressedFrames), frame...)
 	b.pending = b.pending[:0]
 	return nil
 }
@@ -117,7 +117,7 @@ func (b *Build) add(ctx context.Context, batch *Batch, outline *Outline, length 
 		if err := b.flushBlock(); err != nil {
 			return err
 		}
-		if !task.Sleep(ctx, b.a.blockPause()) {
+		if !task.Sleep(ctx, b.archive.blockPause()) {
 			return context.Cause(ctx)
 		}
 	}
@@ -172,10 +172,10 @@ func (b *Block) add(batch *Batch, outline *Outline) {
 // extendStretch also updates the stretchPart of the current block. The outline's Before and After are the heads of the
 // hash chain before and after the batch.
 func (b *Build) extendStretch(batch *Batch, outline *Outline, length int) int {
-	from := stretchEnd{Lane: batch.Lane, sequence: batch.Sequence, head: outline.Before}
-	i, known := b.openStretches[from]
+	batchStart := stretchEnd{Lane: batch.Lane, sequence: batch.Sequence, head: outline.Before}
+	i, known := b.openStretches[batchStart]
 	if known {
-		delete(b.openStretches, from)
+		delete(b.openStretches, batchStart)
 	} else {
 		i = len(b.footer.Stretches)
 		b.footer.Stretches = append(b.footer.Stretches, Stretch{
@@ -187,14 +187,14 @@ func (b *Build) extendStretch(batch *Batch, outline *Outline, length int) int {
 	s := &b.footer.Stretches[i]
 	s.Last, s.After = batch.Sequence+uint64(batch.Records)-1, outline.After
 	b.openStretches[stretchEnd{Lane: batch.Lane, sequence: s.Last + 1, head: s.After}] = i
-	block := uint32(len(b.footer.Blocks))
-	if n := len(s.parts); n == 0 || s.parts[n-1].block != block {
-		s.parts = append(s.parts, stretchPart{block: block, before: outline.Before})
+	blockIndex := uint32(len(b.footer.Blocks))
+	if n := len(s.parts); n == 0 || s.parts[n-1].block != blockIndex {
+		s.parts = append(s.parts, stretchPart{block: blockIndex, before: outline.Before})
 	}
-	m := &s.parts[len(s.parts)-1]
-	m.records += batch.Records
+	part := &s.parts[len(s.parts)-1]
+	part.records += batch.Records
 	if !outline.Gap {
-		m.bytes += uint32(length)
+		part.bytes += uint32(length)
 	}
 	return i
 }
@@ -205,7 +205,7 @@ func (b *Build) flushBlock() error {
 		return fmt.Errorf("writing the segment of class %d, run %d: more than %d blocks", b.run.Class, b.run.Number,
 			blocksMax)
 	}
-	sealed := b.a.packer.seal(b.run, len(b.footer.Blocks), b.frames, b.pending)
+	sealed := b.archive.packer.seal(b.run, len(b.footer.Blocks), b.compressedFrames, b.pending)
 	if _, err := b.file.Write(sealed); err != nil {
 		return fmt.Errorf("writing the segment of class %d, run %d: %w", b.run.Class, b.run.Number, err)
 	}
@@ -231,13 +231,13 @@ func (b *Build) Finish() (*Built, error) {
 	if len(b.footer.Blocks) == 0 {
 		return nil, fmt.Errorf("finishing the segment of class %d, run %d: it is empty", b.run.Class, b.run.Number)
 	}
-	sealed := b.a.packer.sealer.Seal(nil, b.footer.appendEncoded(nil), []byte(footerAAD))
+	sealed := b.archive.packer.sealer.Seal(nil, b.footer.appendEncoded(nil), []byte(footerAAD))
 	if len(sealed) > footerBytesMax {
 		return nil, fmt.Errorf("finishing the segment of class %d, run %d: footer of %d bytes, at most %d",
 			b.run.Class, b.run.Number, len(sealed), footerBytesMax)
 	}
 	digest := Digest(gmcrypto.SM3(sealed))
-	if err := b.a.commitFile(b.file, digest, sealed); err != nil {
+	if err := b.archive.commitFile(b.file, digest, sealed); err != nil {
 		return nil, err
 	}
 	return &Built{Digest: digest, Bytes: b.writtenBytes + int64(len(sealed)) + trailerBytes, Footer: &b.footer}, nil

@@ -63,61 +63,61 @@ func (a *Archive) restore(ctx context.Context, d Digest) error {
 // fillBlocks writes all blocks to the partial file. It keeps each block that is already intact there, and otherwise
 // copies it from the damaged local file or, failing that, fetches it. On return the file ends with the last block, and
 // its offset is at the end.
-func (a *Archive) fillBlocks(ctx context.Context, d Digest, f *Footer, part *os.File) error {
+func (a *Archive) fillBlocks(ctx context.Context, d Digest, footer *Footer, part *os.File) error {
 	damagedFile, err := os.Open(a.path(d))
 	if err == nil {
 		defer func() { _ = damagedFile.Close() }() // read-only file
 	}
-	for i := 0; i < len(f.Blocks); {
-		if _, err := readSealedBlock(part, &f.Blocks[i]); err == nil {
+	for i := 0; i < len(footer.Blocks); {
+		if _, err := readSealedBlock(part, &footer.Blocks[i]); err == nil {
 			i++
 			continue
 		}
 		if damagedFile != nil {
-			if sealed, err := readSealedBlock(damagedFile, &f.Blocks[i]); err == nil {
-				if _, err := part.WriteAt(sealed, f.Blocks[i].offset); err != nil {
+			if sealed, err := readSealedBlock(damagedFile, &footer.Blocks[i]); err == nil {
+				if _, err := part.WriteAt(sealed, footer.Blocks[i].offset); err != nil {
 					return err
 				}
 				i++
 				continue
 			}
 		}
-		n := 1
+		fetchCount := 1
 		// Without a damaged local file, fetch all remaining blocks at once: an interrupted fetch leaves a prefix, so
 		// all later blocks are missing too.
 		if damagedFile == nil {
-			n = len(f.Blocks) - i
+			fetchCount = len(footer.Blocks) - i
 		}
-		if err := a.fetchBlocks(ctx, d, f, i, n, part); err != nil {
+		if err := a.fetchBlocks(ctx, d, footer, i, fetchCount, part); err != nil {
 			return err
 		}
-		i += n
+		i += fetchCount
 	}
-	if err := part.Truncate(f.blocksEnd()); err != nil {
+	if err := part.Truncate(footer.blocksEnd()); err != nil {
 		return err
 	}
-	_, err = part.Seek(f.blocksEnd(), io.SeekStart)
+	_, err = part.Seek(footer.blocksEnd(), io.SeekStart)
 	return err
 }
 
 // fetchBlocks gets n blocks from the Source, starting at block i, and writes them to part.
-func (a *Archive) fetchBlocks(ctx context.Context, d Digest, f *Footer, i, n int, part *os.File) error {
+func (a *Archive) fetchBlocks(ctx context.Context, d Digest, footer *Footer, first, count int, part *os.File) error {
 	if a.source == nil {
-		return fmt.Errorf("%w: no source to fetch block %d from", ErrMissing, i)
+		return fmt.Errorf("%w: no source to fetch block %d from", ErrMissing, first)
 	}
-	next := i
+	next := first
 	// Piece 0 is the footer, so block i is piece i+1.
-	err := a.source.Pieces(ctx, d, i+1, n, func(p []byte) error {
-		if next == i+n || Digest(gmcrypto.SM3(p)) != f.Blocks[next].Digest {
+	err := a.source.Pieces(ctx, d, first+1, count, func(block []byte) error {
+		if next == first+count || Digest(gmcrypto.SM3(block)) != footer.Blocks[next].Digest {
 			return fmt.Errorf("%w: received block %d differs from the one requested", ErrDamaged, next)
 		}
-		_, err := part.WriteAt(p, f.Blocks[next].offset)
-		durable.WriteBack(part, f.Blocks[next].offset, int64(len(p)))
+		_, err := part.WriteAt(block, footer.Blocks[next].offset)
+		durable.WriteBack(part, footer.Blocks[next].offset, int64(len(block)))
 		next++
 		a.counters.blocksFetched.Add(1)
 		return err
 	})
-	if err == nil && next < i+n {
+	if err == nil && next < first+count {
 		err = fmt.Errorf("%w: block %d was not received", ErrMissing, next)
 	}
 	return err
@@ -202,20 +202,20 @@ func (a *Archive) check(ctx context.Context, d Digest, pause time.Duration) erro
 		return err
 	}
 	defer func() { _ = file.Close() }() // read-only file
-	sealed, err := readSealedFooter(file, d)
+	sealedFooter, err := readSealedFooter(file, d)
 	if err != nil {
 		return err
 	}
-	f, err := a.openFooter(sealed)
+	footer, err := a.openFooter(sealedFooter)
 	if err != nil {
 		return err
 	}
-	for i := range f.Blocks {
-		sealedBlock, err := readSealedBlock(file, &f.Blocks[i])
+	for i := range footer.Blocks {
+		sealedBlock, err := readSealedBlock(file, &footer.Blocks[i])
 		if err != nil {
 			return fmt.Errorf("block %d: %w", i, err)
 		}
-		if _, err := a.packer.open(f, i, sealedBlock); err != nil {
+		if _, err := a.packer.open(footer, i, sealedBlock); err != nil {
 			return err
 		}
 		if !task.Sleep(ctx, pause) {
@@ -226,7 +226,7 @@ func (a *Archive) check(ctx context.Context, d Digest, pause time.Duration) erro
 	if err != nil {
 		return err
 	}
-	wantSize := f.blocksEnd() + int64(len(sealed)) + trailerBytes
+	wantSize := footer.blocksEnd() + int64(len(sealedFooter)) + trailerBytes
 	if info.Size() != wantSize {
 		return fmt.Errorf("%w: %d bytes are too many", errLocalDamage, info.Size()-wantSize)
 	}

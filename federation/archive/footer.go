@@ -128,17 +128,17 @@ func (f *Footer) Records() uint64 {
 func (f *Footer) Shares() map[string]uint64 {
 	blockTotals := make([]uint64, len(f.Blocks))
 	for i := range f.Stretches {
-		for _, m := range f.Stretches[i].parts {
-			blockTotals[m.block] += uint64(m.bytes)
+		for _, part := range f.Stretches[i].parts {
+			blockTotals[part.block] += uint64(part.bytes)
 		}
 	}
 	shares := map[string]uint64{}
 	for i := range f.Stretches {
 		s := &f.Stretches[i]
-		for _, m := range s.parts {
-			if m.bytes > 0 {
-				storedBytes := uint64(f.Blocks[m.block].length)
-				share := storedBytes * uint64(m.bytes) / blockTotals[m.block]
+		for _, part := range s.parts {
+			if part.bytes > 0 {
+				storedBytes := uint64(f.Blocks[part.block].length)
+				share := storedBytes * uint64(part.bytes) / blockTotals[part.block]
 				shares[s.Origin] += max(1, share)
 			}
 		}
@@ -179,30 +179,30 @@ type Place struct {
 // Find returns the places of a stream's record with the given sequence number. There is more than one if the stream has
 // branched and used that number twice.
 func (f *Footer) Find(stream Stream, sequence uint64) []Place {
-	var all []Place
+	var places []Place
 	for i := range f.Stretches {
 		s := &f.Stretches[i]
 		if s.Lane != stream || sequence < s.First || sequence > s.Last {
 			continue
 		}
 		firstInBlock := s.First
-		for _, m := range s.parts {
-			if sequence-firstInBlock < uint64(m.records) {
-				all = append(all, Place{Block: int(m.block), Sequence: firstInBlock, Before: m.before})
+		for _, part := range s.parts {
+			if sequence-firstInBlock < uint64(part.records) {
+				places = append(places, Place{Block: int(part.block), Sequence: firstInBlock, Before: part.before})
 				break
 			}
-			firstInBlock += uint64(m.records)
+			firstInBlock += uint64(part.records)
 		}
 	}
-	return all
+	return places
 }
 
 // HeadIn returns the chain head before a stretch's first batch of records in the given block. Both arguments are
 // indexes into the footer's lists. The caller can compute the later heads from the batches.
 func (f *Footer) HeadIn(stretch, block int) Head {
-	for _, m := range f.Stretches[stretch].parts {
-		if int(m.block) == block {
-			return m.before
+	for _, part := range f.Stretches[stretch].parts {
+		if int(part.block) == block {
+			return part.before
 		}
 	}
 	return Head{}
@@ -243,11 +243,11 @@ func (f *Footer) appendEncoded(b []byte) []byte {
 		b = be.AppendUint64(b, s.First)
 		b = append(b, s.After[:]...)
 		b = be.AppendUint32(b, uint32(len(s.parts)))
-		for _, m := range s.parts {
-			b = be.AppendUint32(b, m.block)
-			b = be.AppendUint32(b, m.records)
-			b = be.AppendUint32(b, m.bytes)
-			b = append(b, m.before[:]...)
+		for _, part := range s.parts {
+			b = be.AppendUint32(b, part.block)
+			b = be.AppendUint32(b, part.records)
+			b = be.AppendUint32(b, part.bytes)
+			b = append(b, part.before[:]...)
 		}
 	}
 	return b
@@ -314,13 +314,13 @@ func (c *cursor) idRanges() []IDs {
 		c.failed = true
 		return nil
 	}
-	all := make([]IDs, n)
-	for i := range all {
-		copy(all[i].First[:], c.take(idProcessBytes+idCounterBytes))
-		copy(all[i].Last[:idProcessBytes], all[i].First[:idProcessBytes])
-		copy(all[i].Last[idProcessBytes:], c.take(idCounterBytes))
+	ranges := make([]IDs, n)
+	for i := range ranges {
+		copy(ranges[i].First[:], c.take(idProcessBytes+idCounterBytes))
+		copy(ranges[i].Last[:idProcessBytes], ranges[i].First[:idProcessBytes])
+		copy(ranges[i].Last[idProcessBytes:], c.take(idCounterBytes))
 	}
-	return all
+	return ranges
 }
 
 // stretch reads one stretch into s and adds its record counts to the per-block totals in blockRecords.
@@ -330,15 +330,15 @@ func (c *cursor) stretch(s *Stretch, blockRecords []uint64) error {
 	s.parts = make([]stretchPart, c.count(stretchPartBytes, len(blockRecords)))
 	records := uint64(0)
 	for i := range s.parts {
-		m := stretchPart{block: c.u32(), records: c.u32(), bytes: c.u32(), before: c.hash()}
-		blockExists := int64(m.block) < int64(len(blockRecords))
-		inBlockOrder := i == 0 || m.block > s.parts[i-1].block
-		if c.failed || !blockExists || m.records == 0 || !inBlockOrder {
+		part := stretchPart{block: c.u32(), records: c.u32(), bytes: c.u32(), before: c.hash()}
+		blockExists := int64(part.block) < int64(len(blockRecords))
+		inBlockOrder := i == 0 || part.block > s.parts[i-1].block
+		if c.failed || !blockExists || part.records == 0 || !inBlockOrder {
 			return fmt.Errorf("%w: its blocks are invalid", ErrDamaged)
 		}
-		s.parts[i] = m
-		blockRecords[m.block] += uint64(m.records)
-		records += uint64(m.records)
+		s.parts[i] = part
+		blockRecords[part.block] += uint64(part.records)
+		records += uint64(part.records)
 	}
 	sequenceOverflows := s.First+records < s.First
 	if c.failed || records == 0 || sequenceOverflows {

@@ -27,7 +27,7 @@ type Source interface {
 type Segment struct {
 	Digest Digest
 	*Footer
-	a *Archive
+	archive *Archive
 }
 
 // Segment opens a segment by its digest. If the local file is missing or its footer is damaged, the footer is fetched
@@ -82,13 +82,13 @@ func (a *Archive) cacheFooter(d Digest, f *Footer) {
 	}
 	a.footers[d] = f
 	a.footerCacheFree -= f.memorySize()
-	for old, g := range a.footers {
+	for otherDigest, otherFooter := range a.footers {
 		if a.footerCacheFree >= 0 {
 			break
 		}
-		if old != d { // random eviction is fine: reloading a footer costs one read
-			delete(a.footers, old)
-			a.footerCacheFree += g.memorySize()
+		if otherDigest != d { // random eviction is fine: reloading a footer costs one read
+			delete(a.footers, otherDigest)
+			a.footerCacheFree += otherFooter.memorySize()
 		}
 	}
 }
@@ -127,12 +127,12 @@ func (s *Segment) Block(ctx context.Context, i int) ([]Batch, error) {
 	if i < 0 || i >= len(s.Blocks) {
 		return nil, fmt.Errorf("reading segment %s: it has no block %d", s.Digest, i)
 	}
-	sealed, err := s.a.loadSealedBlock(ctx, s.Digest, s.Footer, i)
+	sealed, err := s.archive.loadSealedBlock(ctx, s.Digest, s.Footer, i)
 	if err != nil {
 		return nil, fmt.Errorf("reading segment %s, block %d (positions %d to %d): %w", s.Digest, i, s.Blocks[i].First,
 			s.Blocks[i].First+uint64(s.Blocks[i].Records)-1, err)
 	}
-	batches, err := s.a.packer.open(s.Footer, i, sealed)
+	batches, err := s.archive.packer.open(s.Footer, i, sealed)
 	if err != nil {
 		return nil, fmt.Errorf("reading segment %s: %w", s.Digest, err)
 	}
