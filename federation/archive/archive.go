@@ -60,11 +60,12 @@ type Config struct {
 	Dir    string
 	Sealer Sealer
 	Source Source               // provides pieces that are missing locally; may be nil
-	Rest   func() time.Duration // pause after building each block; nil = no pause
+	Rest   func() time.Duration // returns how long to pause after building each block, to limit the load; nil means no pause
 }
 
 // Archive is the directory of a node's segments. A segment is an immutable, encrypted file that holds a range of the
-// journal as blocks of batches, followed by an index (the footer).
+// journal, the site's replicated log of records. The file consists of blocks, each with several batches of records,
+// followed by an index (the footer).
 type Archive struct {
 	dir        string
 	packer     *packer
@@ -227,8 +228,10 @@ func (a *Archive) Remove(d Digest) error {
 }
 
 // Sweep removes the segments that were last modified before the given time and for which isReferenced returns false.
-// Call it only after the state machine has applied everything that was committed before it was opened. Only then is an
-// unreferenced segment certain to stay unreferenced.
+//
+// The references to segments are kept in the site's replicated state machine. Call Sweep only after the state machine
+// has caught up with all commands that were committed before this node opened it. Until then, a command that is yet to
+// be applied may refer to a segment that looks unreferenced.
 func (a *Archive) Sweep(before time.Time, isReferenced func(Digest) bool) (removed int, err error) {
 	err = a.Files(func(f File) error {
 		if !f.Time.Before(before) || isReferenced(f.Digest) {
@@ -257,7 +260,7 @@ func (a *Archive) Sweep(before time.Time, isReferenced func(Digest) bool) (remov
 	return removed, nil
 }
 
-// markDamaged records that a segment needs repair.
+// markDamaged counts one damaged block, and records that its segment needs repair.
 func (a *Archive) markDamaged(d Digest) {
 	a.counters.blocksDamaged.Add(1)
 	a.mu.Lock()

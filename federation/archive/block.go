@@ -12,7 +12,8 @@ import (
 const (
 	// BodyBytesMax is the maximum size of a batch's body.
 	BodyBytesMax = 640 << 10
-	// blockBytes is the maximum size of a block before compression. Only a single larger batch can exceed it.
+	// blockBytes is the maximum size of a block before compression. A block is a group of batches that is compressed
+	// and encrypted as a unit. It exceeds this size only if it consists of a single larger batch.
 	blockBytes = 128 << 10
 
 	// batchHeaderMax is an upper bound on the size of the varints that appendBatch writes before a batch's body.
@@ -31,11 +32,14 @@ const (
 )
 
 // Batch is one batch of journal records. The archive stores and returns it unchanged. Ingest is the time at which the
-// batch was ingested. Each batch belongs to one stretch, a contiguous part of a stream within a segment (one file of
-// the archive).
+// batch was ingested.
+//
+// The archive consists of files called segments. A segment holds blocks of batches, and a footer that indexes them.
+// Each batch belongs to one stream, which is the numbered sequence of records from one origin site in one epoch (a
+// generation of that site's journal). A stretch is an unbroken range of a stream within one segment.
 type Batch struct {
-	Lane            // the stream: the records of one origin in one epoch
-	Position uint64 // journal position of the first record
+	Lane            // identifies the stream
+	Position uint64 // number of the first record in the journal, across all streams
 	Sequence uint64 // sequence number of the first record in its stream
 	Records  uint32
 	Ingest   int64
@@ -43,13 +47,14 @@ type Batch struct {
 	Stretch  int // index into Footer.Stretches; set only when reading
 }
 
-// Outline is the metadata by which a batch is indexed. It is stored in the segment's footer. Event is the range of the
-// records' event times, and Level is their highest severity.
+// Outline is the metadata by which a batch is indexed. It is stored in the segment's footer. The records of a stream
+// form a hash chain, and a Head is the chain's hash at one point. Event is the range of the records' event times, and
+// Level is their highest severity.
 type Outline struct {
 	Before, After Head // the hash of the stream's chain before and after the batch
 	Event         Span
 	Level         uint8
-	IDs           IDs  // the records' IDs; zero if several processes generated them
+	IDs           IDs  // the range of the records' IDs; zero if several processes generated them
 	Gap           bool // the batch stands in for records dropped under load, and has no IDs
 }
 
@@ -75,8 +80,9 @@ func newPacker(s Sealer) (*packer, error) {
 	return &packer{sealer: s, enc: enc, dec: dec}, nil
 }
 
-// blockAAD returns the additional authenticated data that binds a block to its index and its run (the journal range
-// that the segment holds), so that one block cannot be substituted for another.
+// blockAAD returns the additional authenticated data for the block with the given index. A Run identifies the range of
+// the journal that one segment holds. Binding a block to its run and its index prevents one block from being
+// substituted for another.
 func (r Run) blockAAD(block int) []byte {
 	b := append([]byte("fengsui segment block v1"), r.Class)
 	b = binary.BigEndian.AppendUint64(b, r.Number)
@@ -87,8 +93,8 @@ func (r Run) blockAAD(block int) []byte {
 // requested by its own digest.
 const footerAAD = "fengsui segment footer v1"
 
-// seal builds an encrypted block. Its content is frames, which holds zstd frames that are already compressed, followed
-// by batches, which holds encoded batches that are not compressed yet.
+// seal builds an encrypted block from two pieces of content, in this order. zstdFrames holds data that is already
+// compressed. uncompressed holds encoded batches that seal still has to compress, unless the run is Plain.
 func (p *packer) seal(run Run, block int, zstdFrames, uncompressed []byte) []byte {
 	// The first byte is the encoding, initially encodingPlain. Run.Plain disables compression.
 	plaintext := append(make([]byte, 1, 1+len(zstdFrames)+len(uncompressed)), zstdFrames...)
@@ -131,8 +137,10 @@ func (p *packer) open(f *Footer, blockIndex int, sealed []byte) ([]Batch, error)
 }
 
 // appendBatch encodes one batch: the stretch index and the record count (uvarints), the ingest time relative to the
-// previous batch (varint), bodyLen (uvarint) and the body. bodyLen exceeds len(b.Body) if the rest of the body follows
-// in a zstd frame (see Build.AddFrame).
+// previous batch (varint), bodyLen (uvarint) and the body.
+//
+// bodyLen is the length of the whole body. It exceeds len(b.Body) if b.Body is only the beginning, and the caller
+// appends the rest as an already compressed zstd frame (see Build.AddFrame).
 func appendBatch(dst []byte, stretch int, b *Batch, prevIngest int64, bodyLen int) []byte {
 	dst = binary.AppendUvarint(dst, uint64(stretch))
 	dst = binary.AppendUvarint(dst, uint64(b.Records))
@@ -141,8 +149,8 @@ func appendBatch(dst []byte, stretch int, b *Batch, prevIngest int64, bodyLen in
 	return append(dst, b.Body...)
 }
 
-// decodeBatches decodes the plaintext of block i. Streams, sequence numbers and positions are not stored in the block,
-// and are derived from the footer.
+// decodeBatches decodes the batches of one block from its decompressed content. Streams, sequence numbers and positions
+// are not stored in the block, and are derived from the footer.
 func decodeBatches(f *Footer, blockIndex int, plain []byte) ([]Batch, error) {
 	block := &f.Blocks[blockIndex]
 	nextSequence := make(map[uint64]uint64) // next sequence number, by stretch index
@@ -184,8 +192,8 @@ func decodeBatches(f *Footer, blockIndex int, plain []byte) ([]Batch, error) {
 	return batches, nil
 }
 
-// firstSequenceIn returns the stretch's first sequence number in block i. s.marks has one element for each block that
-// holds records of the stretch, with the number of those records.
+// firstSequenceIn returns the stretch's first sequence number in the block with the given index. s.parts has one
+// element for each block that holds records of the stretch, with the number of those records.
 func (s *Stretch) firstSequenceIn(blockIndex int) uint64 {
 	sequence := s.First
 	for _, part := range s.parts {

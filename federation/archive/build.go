@@ -30,19 +30,20 @@ type Built struct {
 	Footer *Footer
 }
 
-// Build writes one segment: a file of encrypted blocks of batches, followed by an index (the footer). After an error,
-// only Discard may be called.
+// Build writes one segment: a file of encrypted blocks, followed by an index (the footer). A block holds several
+// batches, and a batch holds consecutive records of one origin. After an error, only Discard may be called.
 type Build struct {
 	archive *Archive
 	run     Run
 	file    *os.File
 	footer  Footer
-	// indexes into footer.Stretches, by the point at which each stretch can be extended
+	// openStretches maps the end of each stretch to its index in footer.Stretches, so that a batch can find the stretch
+	// that it continues.
 	openStretches map[stretchEnd]int
 	writtenBytes  int64
 
-	// The current block consists of frames followed by pending.
-	compressedFrames  []byte // already compressed
+	// The content of the current block is compressedFrames followed by pending, which is not compressed yet.
+	compressedFrames  []byte // zstd frames
 	pending           []byte
 	uncompressedBytes int // uncompressed size of frames and pending
 	block             Block
@@ -79,14 +80,15 @@ func (b *Build) startBlock(position uint64) {
 }
 
 // Add appends the next batch of the run, and does not retain the batch's bytes. outline is the metadata by which the
-// batch is indexed. After writing a full block, Add pauses for the duration that Config.Rest returns, to leave the disk
-// and the CPU free for commits.
+// batch is indexed. After writing a full block, Add pauses, so that the disk and the CPU stay free for the site's
+// commits. The function Config.Rest gives the length of the pause.
 func (b *Build) Add(ctx context.Context, batch Batch, outline Outline) error {
 	return b.add(ctx, &batch, &outline, len(batch.Body))
 }
 
-// AddFrame is like Add, for a batch whose body is batch.Body followed by the content of a zstd frame, which
-// decompresses to size bytes. The frame is not recompressed.
+// AddFrame is like Add, for a batch that is already mostly compressed. The batch's complete body consists of
+// batch.Body, followed by the content of frame. frame is a zstd frame that decompresses to size bytes, and is stored
+// without being recompressed.
 func (b *Build) AddFrame(ctx context.Context, batch Batch, outline Outline, frame []byte, size int) error {
 	if !b.AcceptsFrame(frame, size) {
 		return fmt.Errorf("adding to the segment of class %d, run %d: a batch of %d records, %d bytes", b.run.Class,
@@ -132,7 +134,8 @@ func (b *Build) add(ctx context.Context, batch *Batch, outline *Outline, length 
 	return nil
 }
 
-// add extends the block's ranges to cover a batch.
+// add extends the block's index data to cover a batch: the ranges of ingest times, event times and record ids, and the
+// highest severity (Level).
 func (b *Block) add(batch *Batch, outline *Outline) {
 	b.Records += batch.Records
 	b.Ingest = b.Ingest.union(Span{First: batch.Ingest, Last: batch.Ingest})
@@ -141,16 +144,16 @@ func (b *Block) add(batch *Batch, outline *Outline) {
 	if outline.Gap {
 		return // the batch is a placeholder for dropped records, and has no ids
 	}
-	// The block keeps one range of record ids for each process that created its records. A nil list means that the
-	// block may hold any id, and stays nil. The list becomes nil if the batch has no id range, or if there would be too
-	// many ranges.
+	// A record id consists of an identifier of the process that created the record, and a counter. The block keeps one
+	// range of ids for each process. A nil list means that the block may hold any id, and stays nil. The list becomes
+	// nil if the batch has no id range, or if there would be too many ranges.
 	if b.ids == nil || outline.IDs == (IDs{}) {
 		b.ids = nil
 		return
 	}
 	for i := range b.ids {
 		if r := &b.ids[i]; r.process() == outline.IDs.process() {
-			// The rest of an id, after the process, is its counter, which is compared as a big-endian number.
+			// Comparing the counters as strings compares them as big-endian numbers.
 			if string(outline.IDs.First[idProcessBytes:]) < string(r.First[idProcessBytes:]) {
 				r.First = outline.IDs.First
 			}
@@ -164,13 +167,15 @@ func (b *Block) add(batch *Batch, outline *Outline) {
 		b.ids = nil
 		return
 	}
+	// This is the block's first batch from that process.
 	b.ids = append(b.ids, outline.IDs)
 }
 
 // extendStretch adds the batch to the stretch that it continues, or to a new stretch, and returns the stretch's index.
+// The outline's Before and After are the heads of the hash chain before and after the batch.
+//
 // A stretch has one stretchPart for each block that it occurs in, which counts its records and bytes there.
-// extendStretch also updates the stretchPart of the current block. The outline's Before and After are the heads of the
-// hash chain before and after the batch.
+// extendStretch also updates the part for the current block.
 func (b *Build) extendStretch(batch *Batch, outline *Outline, length int) int {
 	batchStart := stretchEnd{Lane: batch.Lane, sequence: batch.Sequence, head: outline.Before}
 	i, known := b.openStretches[batchStart]

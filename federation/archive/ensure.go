@@ -14,9 +14,12 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Ensure makes sure that a complete segment is durably stored on this node. It reuses the intact blocks of a damaged
-// file or an interrupted fetch, and gets the others from the Source. Each block is verified before it is written, and
-// only one is in memory at a time.
+// Ensure makes sure that a complete segment is durably stored on this node. A segment is an archive file that is
+// identified by its digest d. It consists of sealed (encrypted) blocks, followed by a sealed footer that lists them.
+//
+// Ensure reuses the intact blocks of a damaged file or an interrupted fetch. It gets the others from the Source, which
+// provides them from the site's other nodes or from a backup. Each block is verified before it is written, and only one
+// is in memory at a time.
 func (a *Archive) Ensure(ctx context.Context, d Digest) error {
 	if a.Has(d) {
 		return nil
@@ -64,6 +67,7 @@ func (a *Archive) restore(ctx context.Context, d Digest) error {
 // copies it from the damaged local file or, failing that, fetches it. On return the file ends with the last block, and
 // its offset is at the end.
 func (a *Archive) fillBlocks(ctx context.Context, d Digest, footer *Footer, part *os.File) error {
+	// damagedFile is nil if there is no local file that can be opened.
 	damagedFile, err := os.Open(a.path(d))
 	if err == nil {
 		defer func() { _ = damagedFile.Close() }() // read-only file
@@ -100,18 +104,19 @@ func (a *Archive) fillBlocks(ctx context.Context, d Digest, footer *Footer, part
 	return err
 }
 
-// fetchBlocks gets n blocks from the Source, starting at block i, and writes them to part.
+// fetchBlocks gets count blocks from the Source, starting at block first, and writes them to part.
 func (a *Archive) fetchBlocks(ctx context.Context, d Digest, footer *Footer, first, count int, part *os.File) error {
 	if a.source == nil {
 		return fmt.Errorf("%w: no source to fetch block %d from", ErrMissing, first)
 	}
 	next := first
-	// Piece 0 is the footer, so block i is piece i+1.
+	// The Source delivers a segment in pieces. Piece 0 is the footer, so block i is piece i+1.
 	err := a.source.Pieces(ctx, d, first+1, count, func(block []byte) error {
 		if next == first+count || Digest(gmcrypto.SM3(block)) != footer.Blocks[next].Digest {
 			return fmt.Errorf("%w: received block %d differs from the one requested", ErrDamaged, next)
 		}
 		_, err := part.WriteAt(block, footer.Blocks[next].offset)
+		// Start writing the block to disk now, so that the final sync does not have to write the whole file at once.
 		durable.WriteBack(part, footer.Blocks[next].offset, int64(len(block)))
 		next++
 		a.counters.blocksFetched.Add(1)
@@ -182,9 +187,9 @@ func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, handle
 	return nil
 }
 
-// Check verifies the whole local file of a segment, and pauses after each block. If the file has changed, the segment
-// is marked so that Ensure repairs it. Data that matches its digest but cannot be decrypted or decoded is also an
-// error, but is not marked, because every copy has the same bytes.
+// Check verifies the whole local file of a segment, and pauses after each block. If the file is damaged, the segment is
+// marked so that Ensure repairs it. Data that matches its digest but cannot be decrypted or decoded is also an error.
+// The segment is not marked in that case, because every copy has the same bytes.
 func (a *Archive) Check(ctx context.Context, d Digest, pause time.Duration) error {
 	err := a.check(ctx, d, pause)
 	if errors.Is(err, errLocalDamage) {

@@ -12,8 +12,8 @@ const (
 	blocksMax       = 1 << 16
 	maxIDRanges     = 64  // per block; a block with more is read for every id lookup
 	tooManyIDRanges = 255 // stored instead of the count when it exceeds maxIDRanges
-	// These are the encoded sizes of the footer's entries, field by field (see appendEncoded). For a block and a
-	// stretch they are minimums.
+	// These are the encoded sizes of the footer's entries, field by field (see appendEncoded). The entries of a Block
+	// and of a Stretch vary in length, so their sizes are minimums.
 	blockEntryBytes  = 4 + 32 + 4 + 4*8 + 1 + 1
 	idRangeBytes     = idProcessBytes + 2*idCounterBytes
 	stretchPartBytes = 4 + 4 + 4 + 32
@@ -54,11 +54,12 @@ func (i IDs) contains(id ID) bool {
 	return string(i.First[idProcessBytes:]) <= counter && counter <= string(i.Last[idProcessBytes:])
 }
 
-// Head is the latest hash of a stream's hash chain.
+// Head is the state of a stream's hash chain at some point: the hash that covers all records up to that point.
 type Head [32]byte
 
-// Lane identifies a stream: the hash chain of the records that one site (the origin) wrote in one epoch, within the
-// segment's record class. An epoch is a generation of a site's streams, in which sequence numbers start again from 1.
+// Lane identifies a stream: the hash chain of the records of one class that one site (the origin) wrote in one epoch.
+// All records of a segment (one archive file) have the same class, so Lane omits the class. An epoch is a generation of
+// a site's streams, in which sequence numbers start again from 1.
 type Lane struct {
 	Origin string
 	Epoch  uint32
@@ -67,11 +68,11 @@ type Lane struct {
 // Stream is the usual name of Lane. The type keeps its older name, because exported structs embed it.
 type Stream = Lane
 
-// Block is the footer's index entry for one block. Ingest and Event are the ranges of its records' ingest times and
-// event times.
+// Block is the footer's index entry for one block, a group of records that is compressed as a whole. Ingest and Event
+// are the ranges of its records' ingest times and event times.
 type Block struct {
 	Digest  Digest
-	First   uint64 // journal position of the first record
+	First   uint64 // journal position of the first record (see Footer)
 	Records uint32
 	Ingest  Span
 	Event   Span
@@ -104,12 +105,14 @@ type Stretch struct {
 type stretchPart struct {
 	block   uint32
 	records uint32
-	bytes   uint32 // uncompressed size of the batches, excluding gaps
+	bytes   uint32 // uncompressed size of the records, excluding placeholders for dropped ones
 	before  Head
 }
 
-// Footer is the index of the contents of a segment, which is one archive file. Run identifies the range of the journal
-// that the segment holds. A record's journal position is its index among all records of its class.
+// Footer is the index of the contents of a segment, which is one archive file.
+//
+// A site keeps all records of one class, from all streams, in one log called a journal. A record's journal position is
+// its index in that log. Run identifies the range of the journal that the segment holds.
 type Footer struct {
 	Run       Run
 	Blocks    []Block
@@ -176,8 +179,8 @@ type Place struct {
 	Before   Head
 }
 
-// Find returns the places of a stream's record with the given sequence number. There is more than one if the stream has
-// branched and used that number twice.
+// Find returns the places of a stream's record with the given sequence number. There is more than one if the stream's
+// chain has forked, so that two records have that number.
 func (f *Footer) Find(stream Stream, sequence uint64) []Place {
 	var places []Place
 	for i := range f.Stretches {
@@ -197,8 +200,8 @@ func (f *Footer) Find(stream Stream, sequence uint64) []Place {
 	return places
 }
 
-// HeadIn returns the chain head before a stretch's first batch of records in the given block. Both arguments are
-// indexes into the footer's lists. The caller can compute the later heads from the batches.
+// HeadIn returns the chain head before a stretch's first record in the given block. stretch and block are indexes into
+// f.Stretches and f.Blocks. The caller can compute the later heads from the block's batches of records.
 func (f *Footer) HeadIn(stretch, block int) Head {
 	for _, part := range f.Stretches[stretch].parts {
 		if int(part.block) == block {

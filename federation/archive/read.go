@@ -24,6 +24,10 @@ type Source interface {
 }
 
 // Segment reads one segment, whether its blocks are stored locally or come from the Source.
+//
+// A segment is an archive file of journal records. It consists of encrypted (sealed) blocks, an encrypted footer that
+// indexes them, and a trailer with the footer's length and a magic number. The file is named by the digest of the
+// encrypted footer, and the footer holds the digest of each block.
 type Segment struct {
 	Digest Digest
 	*Footer
@@ -102,8 +106,8 @@ func (a *Archive) evictFooter(d Digest) {
 	}
 }
 
-// memorySize estimates the footer's memory use in bytes. The numbers are the approximate sizes of a Footer, of a Block
-// and each of its id ranges, and of a Stretch and each of its marks.
+// memorySize estimates the footer's memory use in bytes. A Stretch describes a contiguous range of one stream's
+// records, and has one part for each block that holds some of them.
 func (f *Footer) memorySize() int {
 	const (
 		footerSize      = 256
@@ -170,7 +174,8 @@ func (a *Archive) loadSealedBlock(ctx context.Context, d Digest, f *Footer, i in
 	return a.fetchPiece(ctx, d, i+1, f.Blocks[i].Digest, err)
 }
 
-// fetchPiece gets one piece from the Source and verifies it. localErr is the error from reading the local copy.
+// fetchPiece gets one piece of segment d from the Source, and verifies that its digest is want. localErr is the error
+// from reading the local copy. It is included in the error if the fetch fails too.
 func (a *Archive) fetchPiece(ctx context.Context, d Digest, piece int, want Digest, localErr error) ([]byte, error) {
 	if a.source == nil {
 		return nil, fmt.Errorf("%w: %w", ErrMissing, localErr)
