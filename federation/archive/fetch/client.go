@@ -14,8 +14,9 @@ import (
 )
 
 const (
-	// A request holds the segment's digest, the index of the first piece and the number of pieces. A piece is the
-	// segment's encrypted footer or one of its blocks.
+	// A request asks for pieces of a segment, which is an archive file of ledger records. A piece is the segment's
+	// encrypted footer or one of its blocks. The request holds the segment's digest, the index of the first piece and
+	// the number of pieces.
 	requestBytes  = 32 + 4 + 4
 	pieceBytesMax = 16 << 20 // the largest possible footer
 	// pieceTimeout limits the time to send or receive one piece.
@@ -28,7 +29,7 @@ type Config struct {
 	Nodes func() []string
 	// Open opens a stream to a node, which must pass it to [Server.Serve].
 	Open func(ctx context.Context, node string) (net.Conn, error)
-	// BytesPerSecond limits the rate of requests for several pieces. 0 means no limit.
+	// BytesPerSecond limits the download rate. It does not apply to a request for a single piece. 0 means no limit.
 	BytesPerSecond int
 }
 
@@ -114,7 +115,8 @@ func (c *Client) fetchFromNode(
 	return got, nil
 }
 
-// readPiece reads one piece into buf. It grows buf only as data arrives, and does not trust the declared length.
+// readPiece reads one piece into buf. A piece is sent as a 4-byte length and the data. A length of zero means that the
+// node does not have it. The declared length is not trusted, so buf grows by at most 1 MiB at a time, as data arrives.
 func readPiece(r io.Reader, buf []byte) ([]byte, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
