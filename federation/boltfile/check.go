@@ -67,7 +67,7 @@ const (
 
 // Options controls the extent of a check.
 type Options struct {
-	BytesMax int64 // limit on the page bytes read; 0 = no limit
+	BytesMax int64 // the check stops, without an error, after reading this many page bytes; 0 = no limit
 	Sealed   bool  // values are encrypted, so a run of zeros in a value is damage
 }
 
@@ -323,7 +323,7 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 			}
 		case len(value) < headerBytes:
 			err = damagedErrorf("bucket %d of page %d is cut", i, id)
-		case u64(value) == 0: // a small bucket is stored inline in its parent's page
+		case u64(value) == 0: // root page 0 means that the bucket is stored inline, after its header
 			err = w.checkNode(id, value[headerBytes:], depth+1)
 		default:
 			err = w.checkTree(u64(value), depth+1)
