@@ -17,16 +17,16 @@ type Cluster struct {
 	cfg     Config
 	log     *logAdapter
 	storage *storage
-	layer   *trackedLayer
-	// notices informs followers of a commit at once, so that they need not wait for the next log entry to learn of it.
-	notices commitNotifier
+	streams *trackedLayer
+	// commitNotices informs followers of a commit at once, so that they need not wait for the next log entry to learn of it.
+	commitNotices commitNotifier
 
-	calls    chan *proposal    // from Propose to proposeLoop; unbuffered, so a call that was not received had no effect
-	reads    chan *readRequest // from Read to readLoop; unbuffered
-	started  chan struct{}     // closed when raft is running
-	stopping chan struct{}     // closed when stopping begins; no new calls are accepted
-	stopped  chan struct{}     // closed when raft has stopped; no more futures are resolved
-	failed   chan struct{}     // closed when storage has failed
+	proposals chan *proposal    // from Propose to proposeLoop; unbuffered, so a call that was not received had no effect
+	reads     chan *readRequest // from Read to readLoop; unbuffered
+	started   chan struct{}     // closed when raft is running
+	stopping  chan struct{}     // closed when stopping begins; no new calls are accepted
+	stopped   chan struct{}     // closed when raft has stopped; no more futures are resolved
+	failed    chan struct{}     // closed when storage has failed
 
 	raft atomic.Pointer[raft.Raft]
 	// lastDigest is the digest of the state at the last mark entry, or nil before the first one. A mark is a log entry
@@ -69,8 +69,8 @@ func Open(cfg Config) (*Cluster, error) {
 	}
 	c := &Cluster{
 		cfg: cfg, log: log, storage: s,
-		layer:         newTrackedLayer(cfg.Layer, cfg.Node, cfg.Advertise),
-		calls:         make(chan *proposal),
+		streams:       newTrackedLayer(cfg.Layer, cfg.Node, cfg.Advertise),
+		proposals:     make(chan *proposal),
 		reads:         make(chan *readRequest),
 		started:       make(chan struct{}),
 		stopping:      make(chan struct{}),
@@ -81,7 +81,7 @@ func Open(cfg Config) (*Cluster, error) {
 		proposerDone:  make(chan struct{}),
 	}
 	s.logs.onFailure = c.fail
-	c.notices.stop = c.stopped
+	c.commitNotices.stop = c.stopped
 	c.closeOnce = sync.OnceValue(c.shutdown)
 	return c, nil
 }
@@ -154,7 +154,7 @@ func (c *Cluster) Run(ctx context.Context) error {
 	c.serving.Wait()
 	// Wait for the senders of commit notices only if raft has stopped. Otherwise it may still start new ones.
 	if stopErr == nil {
-		c.notices.sending.Wait()
+		c.commitNotices.sending.Wait()
 	}
 	return errors.Join(cause, stopErr)
 }
@@ -215,9 +215,9 @@ func (c *Cluster) waitForStop(ctx context.Context) error {
 // startRaft creates the raft instance. A disk failure during start-up either makes raft panic, or makes the log store
 // (guardedStore) exit the calling goroutine. startRaft therefore creates raft in a separate goroutine, and converts
 // both outcomes to errors.
-func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err error) {
-	trans = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream:  c.layer,
+func (c *Cluster) startRaft() (r *raft.Raft, netTransport *raft.NetworkTransport, err error) {
+	netTransport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+		Stream:  c.streams,
 		MaxPool: 2,
 		Timeout: transportTimeout,
 		Logger:  c.log.hclog(),
@@ -234,17 +234,17 @@ func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err e
 				err = fmt.Errorf("panic: %v", p)
 			}
 		}()
-		stateMachine := notifyingFSM{raftFSM: raftFSM{FSM: c.cfg.FSM, dir: c.cfg.Dir}, notices: &c.notices}
-		transport := failFastTransport{NetworkTransport: trans, notices: &c.notices}
+		stateMachine := notifyingFSM{raftFSM: raftFSM{FSM: c.cfg.FSM, dir: c.cfg.Dir}, notices: &c.commitNotices}
+		transport := failFastTransport{NetworkTransport: netTransport, notices: &c.commitNotices}
 		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), stateMachine, s.cache, s.logs, s.snaps, transport)
 	}()
 	<-done
 	if err != nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		return nil, nil, fmt.Errorf("starting raft: %w", errors.Join(err, c.failure, trans.Close()))
+		return nil, nil, fmt.Errorf("starting raft: %w", errors.Join(err, c.failure, netTransport.Close()))
 	}
-	return r, trans, nil
+	return r, netTransport, nil
 }
 
 // stopRaft shuts down in this order: refuse new calls; let in-flight entries commit; transfer leadership, so that the
@@ -255,7 +255,7 @@ func (c *Cluster) stopRaft(r *raft.Raft, trans *raft.NetworkTransport, cause err
 		c.drain()
 		c.transferLeadership(r)
 	}
-	c.layer.abortAll()
+	c.streams.abortAll()
 	done := make(chan struct{})
 	f := r.Shutdown()
 	go func() {
@@ -352,7 +352,7 @@ func (c *Cluster) shutdown() error {
 		c.serving.Wait()
 	}
 	c.notifyLeaderChange() // wake the watchers that registered after Run returned
-	return errors.Join(c.layer.Close(), c.storage.close())
+	return errors.Join(c.streams.Close(), c.storage.close())
 }
 
 // waitForRaft waits until raft has started or ctx ends, and returns raft.

@@ -79,7 +79,7 @@ func (c *Cluster) compareDigests(ctx context.Context) error {
 	differing := 0
 	for _, s := range voters {
 		alwaysWanted := func() bool { return true } // a change of leader does not cancel the request
-		reply, err := c.roundTrip(ctx, s.Node, opSum, nil, alwaysWanted)
+		reply, err := c.roundTrip(ctx, s.Node, opStateDigest, nil, alwaysWanted)
 		if err != nil {
 			continue // this voter is asked again after the next mark
 		}
@@ -107,7 +107,7 @@ func (c *Cluster) compareDigests(ctx context.Context) error {
 	return nil
 }
 
-// encodeLastDigest returns the reply to an opSum request.
+// encodeLastDigest returns the reply to an opStateDigest request.
 func (c *Cluster) encodeLastDigest() []byte {
 	own := c.lastDigest.Load()
 	if own == nil {

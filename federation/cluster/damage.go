@@ -40,10 +40,10 @@ func openLog(dir string, cfg *Config, log *logAdapter) (w *wal.WAL, err error) {
 		return w, nil
 	}
 	_ = meta.Close() // raft-wal leaves it open, and the next attempt would block on its lock forever
-	for _, damage := range []error{
+	for _, damageErr := range []error{
 		boltfile.ErrDamaged, boltfile.ErrPanic, wal.ErrCorrupt, fs.ErrNotExist, io.EOF, io.ErrUnexpectedEOF,
 	} {
-		if errors.Is(err, damage) {
+		if errors.Is(err, damageErr) {
 			return nil, fmt.Errorf("%w: %w", ErrLogDamaged, err)
 		}
 	}

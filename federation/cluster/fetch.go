@@ -26,10 +26,10 @@ const fetchChunkBytes = 1 << 20
 //
 // Use Fetch when this node's state is wrong, or so old that its log no longer holds the entries that follow it. Fetch
 // leaves the Raft votes and the log unchanged, so this node loses nothing that it has acknowledged.
-func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logger *slog.Logger) (err error) {
-	defer func() { _ = from.Close() }() // the transfer is over
+func Fetch(ctx context.Context, dir string, state *fsm.FSM, conn net.Conn, logger *slog.Logger) (err error) {
+	defer func() { _ = conn.Close() }() // the transfer is over
 	// Cancellation aborts pending I/O through a deadline in the past.
-	stopWatchingContext := context.AfterFunc(ctx, func() { _ = from.SetDeadline(time.Unix(1, 0)) })
+	stopWatchingContext := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
 	defer stopWatchingContext()
 	defer func() {
 		if err != nil {
@@ -45,7 +45,7 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 	if err != nil {
 		return fmt.Errorf("opening the snapshots in %s: %w", dir, err)
 	}
-	head, err := requestSnapshot(from)
+	header, err := requestSnapshot(conn)
 	if err != nil {
 		return err
 	}
@@ -53,17 +53,17 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 	if err != nil {
 		return fmt.Errorf("listing the snapshots in %s: %w", dir, err)
 	}
-	if len(localSnapshots) > 0 && localSnapshots[0].Index > head.Index {
-		return fmt.Errorf("its snapshot ends at entry %d, this node has one up to %d: the other is behind", head.Index,
+	if len(localSnapshots) > 0 && localSnapshots[0].Index > header.Index {
+		return fmt.Errorf("its snapshot ends at entry %d, this node has one up to %d: the other is behind", header.Index,
 			localSnapshots[0].Index)
 	}
 	_, trans := raft.NewInmemTransport("") // used only to encode addresses
-	sink, err := snaps.Create(raft.SnapshotVersionMax, head.Index, head.Term, head.Configuration,
-		head.ConfigurationIndex, trans)
+	sink, err := snaps.Create(raft.SnapshotVersionMax, header.Index, header.Term, header.Configuration,
+		header.ConfigurationIndex, trans)
 	if err != nil {
 		return fmt.Errorf("beginning a snapshot: %w", err)
 	}
-	if err := copyInChunks(ctx, sink, from, from, head.Size); err != nil {
+	if err := copyInChunks(ctx, sink, conn, conn, header.Size); err != nil {
 		return errors.Join(err, sink.Cancel())
 	}
 	if err := sink.Close(); err != nil {
@@ -125,7 +125,7 @@ func (c *Cluster) freshSnapshot() (*raft.SnapshotMeta, io.ReadCloser, error) {
 }
 
 // copyInChunks copies n bytes, and sets a new deadline on conn for each chunk.
-func copyInChunks(ctx context.Context, to io.Writer, from io.Reader, conn net.Conn, n int64) error {
+func copyInChunks(ctx context.Context, dst io.Writer, src io.Reader, conn net.Conn, n int64) error {
 	for n > 0 {
 		if err := conn.SetDeadline(time.Now().Add(transportTimeout)); err != nil {
 			return err
@@ -134,7 +134,7 @@ func copyInChunks(ctx context.Context, to io.Writer, from io.Reader, conn net.Co
 			return ctx.Err()
 		}
 		piece := min(n, fetchChunkBytes)
-		if _, err := io.CopyN(to, from, piece); err != nil {
+		if _, err := io.CopyN(dst, src, piece); err != nil {
 			return noEOF(err)
 		}
 		n -= piece
@@ -151,10 +151,10 @@ func encodeSnapshotHead(m *raft.SnapshotMeta) []byte {
 }
 
 func decodeSnapshotHead(b []byte) (*raft.SnapshotMeta, error) {
-	c := payloadReader{b: b}
-	m := &raft.SnapshotMeta{Index: c.u64(), Term: c.u64(), ConfigurationIndex: c.u64(), Size: int64(c.u64())}
-	list, err := decodeServers(c.take(len(b) - c.off))
-	if err := errors.Join(c.finish(), err); err != nil {
+	reader := payloadReader{b: b}
+	m := &raft.SnapshotMeta{Index: reader.u64(), Term: reader.u64(), ConfigurationIndex: reader.u64(), Size: int64(reader.u64())}
+	list, err := decodeServers(reader.take(len(b) - reader.off))
+	if err := errors.Join(reader.finish(), err); err != nil {
 		return nil, err
 	}
 	if m.Size < 0 {

@@ -26,33 +26,33 @@ import (
 var ErrLogLost = fmt.Errorf("this node lost its log and does not vote until it has the site's state again: %w",
 	ErrMissing)
 
-const lostFile = "lost"
+const lostLogMarkerFile = "lost"
 
 // LogLost reports whether the cluster in dir has lost its log and needs Rejoin or Reseed.
 func LogLost(dir string) bool {
-	_, err := os.Stat(filepath.Join(dir, lostFile))
+	_, err := os.Stat(filepath.Join(dir, lostLogMarkerFile))
 	return err == nil
 }
 
 // DropLog moves the log and the votes of a closed cluster to its quarantine directory, replacing any dropped before. It
 // returns their new path, or "" if there was no log.
 func DropLog(dir string) (quarantinePath string, err error) {
-	from := filepath.Join(dir, "log")
+	logPath := filepath.Join(dir, "log")
 	quarantinePath = filepath.Join(dir, "quarantine", "log")
 	if err := durable.EnsureDir(filepath.Dir(quarantinePath), 0o700); err != nil {
 		return "", err
 	}
-	if err := durable.WriteFile(filepath.Join(dir, lostFile),
+	if err := durable.WriteFile(filepath.Join(dir, lostLogMarkerFile),
 		[]byte("The log was lost. This node does not vote while this file is here.\n"), 0o600); err != nil {
 		return "", err
 	}
-	if _, err := os.Stat(from); errors.Is(err, os.ErrNotExist) {
+	if _, err := os.Stat(logPath); errors.Is(err, os.ErrNotExist) {
 		return "", nil
 	}
 	if err := os.RemoveAll(quarantinePath); err != nil {
 		return "", fmt.Errorf("setting the log aside: %w", err)
 	}
-	return quarantinePath, durable.Move(from, quarantinePath)
+	return quarantinePath, durable.Move(logPath, quarantinePath)
 }
 
 // DropSnapshot moves a snapshot of a closed cluster to its quarantine directory. It returns the new path, or "" if the
@@ -127,17 +127,17 @@ func repairStorage(cfg Config, change func(*storage, *Config) error) (err error)
 	}
 	if err = change(s, &cfg); err == nil {
 		_, term := cfg.FSM.Applied()
-		err = s.markVotedInTerm(term)
+		err = s.recordVoteInTerm(term)
 	}
 	if err := errors.Join(err, s.close()); err != nil {
 		return err
 	}
-	return errors.Join(durable.Remove(filepath.Join(cfg.Dir, lostFile)), durable.SyncDir(cfg.Dir))
+	return errors.Join(durable.Remove(filepath.Join(cfg.Dir, lostLogMarkerFile)), durable.SyncDir(cfg.Dir))
 }
 
-// markVotedInTerm raises the current term to term and records a vote in it, so that this node cannot vote in that term
+// recordVoteInTerm raises the current term to term and records a vote in it, so that this node cannot vote in that term
 // again.
-func (s *storage) markVotedInTerm(term uint64) error {
+func (s *storage) recordVoteInTerm(term uint64) error {
 	if currentTerm, err := s.logs.GetUint64([]byte(keyTerm)); err != nil || currentTerm >= term {
 		return err
 	}
@@ -165,12 +165,12 @@ func (s *storage) reseed(cfg *Config, other *Server) error {
 	if _, _, err := s.loadNewestSnapshot(cfg); err != nil {
 		return err
 	}
-	list, err := s.snaps.List()
+	snapshots, err := s.snaps.List()
 	if err != nil {
 		return fmt.Errorf("listing the snapshots: %w", err)
 	}
 	index, term := cfg.FSM.Applied()
-	needsSnapshot := len(list) == 0 || list[0].Index < index // list is ordered newest first
+	needsSnapshot := len(snapshots) == 0 || snapshots[0].Index < index // list is ordered newest first
 	if needsSnapshot {
 		// The FSM refuses to take a snapshot until it has applied an entry. Apply a no-op at the index that it has
 		// already reached, which changes nothing.
@@ -178,7 +178,7 @@ func (s *storage) reseed(cfg *Config, other *Server) error {
 		if err := s.writeSnapshot(cfg, conf, index, term); err != nil {
 			return err
 		}
-	} else if err := s.markVotedInTerm(list[0].Term); err != nil {
+	} else if err := s.recordVoteInTerm(snapshots[0].Term); err != nil {
 		return err
 	}
 	first, err := s.logs.FirstIndex()

@@ -152,8 +152,8 @@ func (c *Cluster) member(node string) (Server, bool) {
 }
 
 // changeConfiguration makes one change to the Raft configuration and waits for the result.
-func (c *Cluster) changeConfiguration(ctx context.Context, begin func() raft.IndexFuture) error {
-	err := c.await(ctx, begin())
+func (c *Cluster) changeConfiguration(ctx context.Context, startChange func() raft.IndexFuture) error {
+	err := c.await(ctx, startChange())
 	if err != nil && ctx.Err() != nil {
 		return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
 	}
@@ -198,9 +198,9 @@ func (c *Cluster) fetchAppliedIndex(ctx context.Context, node string) (uint64, e
 	if err != nil {
 		return 0, err
 	}
-	cur := payloadReader{b: reply}
-	index := cur.u64()
-	return index, cur.finish()
+	reader := payloadReader{b: reply}
+	index := reader.u64()
+	return index, reader.finish()
 }
 
 func (c *Cluster) removeAsLeader(ctx context.Context, node string) error {

@@ -55,10 +55,10 @@ const (
 	opRemove    operation = 4
 	opServers   operation = 5
 	opProgress  operation = 6
-	// opSum asks for the digest of the replicated state at the last mark. A mark is a log entry at which all replicas
+	// opStateDigest asks for the digest of the replicated state at the last mark. A mark is a log entry at which all replicas
 	// compute a digest, so that their states can be compared.
-	opSum      operation = 7
-	opSnapshot operation = 8
+	opStateDigest operation = 7
+	opSnapshot    operation = 8
 )
 
 type status byte
@@ -88,13 +88,13 @@ func writeFrame(w io.Writer, code byte, payload []byte) error {
 
 // readFrame reads one frame. It returns io.EOF if the stream ends before the frame's first byte.
 func readFrame(r io.Reader) (code byte, payload []byte, err error) {
-	var head [frameHeaderBytes]byte
-	if _, err := io.ReadFull(r, head[:]); err != nil {
+	var header [frameHeaderBytes]byte
+	if _, err := io.ReadFull(r, header[:]); err != nil {
 		return 0, nil, err
 	}
-	n := binary.BigEndian.Uint32(head[2:])
-	if head[0] != protocolVersion || n > frameBytesMax {
-		return 0, nil, fmt.Errorf("%w: version %d, payload of %d bytes", errProtocol, head[0], n)
+	n := binary.BigEndian.Uint32(header[2:])
+	if header[0] != protocolVersion || n > frameBytesMax {
+		return 0, nil, fmt.Errorf("%w: version %d, payload of %d bytes", errProtocol, header[0], n)
 	}
 	// A small payload is allocated at once. The announced length of a large one is not trusted.
 	if n <= frameEagerBytesMax {
@@ -102,13 +102,13 @@ func readFrame(r io.Reader) (code byte, payload []byte, err error) {
 		if _, err := io.ReadFull(r, payload); err != nil {
 			return 0, nil, noEOF(err)
 		}
-		return head[1], payload, nil
+		return header[1], payload, nil
 	}
 	var buf bytes.Buffer // memory grows only as bytes arrive
 	if _, err := io.CopyN(&buf, r, int64(n)); err != nil {
 		return 0, nil, noEOF(err)
 	}
-	return head[1], buf.Bytes(), nil
+	return header[1], buf.Bytes(), nil
 }
 
 // noEOF converts io.EOF to io.ErrUnexpectedEOF, for a stream that ends within a frame.
@@ -208,12 +208,12 @@ func encodeProposal(cmds []ledger.Command) ([]byte, error) {
 }
 
 func decodeProposal(b []byte) ([]ledger.Command, error) {
-	c := payloadReader{b: b}
+	reader := payloadReader{b: b}
 	var all []ledger.Command
-	for range c.u16() {
-		entry := c.take(c.u32())
-		if c.err != nil {
-			return nil, c.err
+	for range reader.u16() {
+		entry := reader.take(reader.u32())
+		if reader.err != nil {
+			return nil, reader.err
 		}
 		cmds, err := fsm.DecodeEntry(entry)
 		if err != nil {
@@ -224,7 +224,7 @@ func decodeProposal(b []byte) ([]ledger.Command, error) {
 			return nil, fmt.Errorf("%w: more than %d commands", errProtocol, callCommandsMax)
 		}
 	}
-	if err := c.finish(); err != nil {
+	if err := reader.finish(); err != nil {
 		return nil, err
 	}
 	if len(all) == 0 {
@@ -259,17 +259,17 @@ func encodeServers(list []Server) []byte {
 }
 
 func decodeServers(b []byte) ([]Server, error) {
-	c := payloadReader{b: b}
-	n := c.u16()
+	reader := payloadReader{b: b}
+	n := reader.u16()
 	if n > serversMax {
 		return nil, fmt.Errorf("%w: %d servers, at most %d", errProtocol, n, serversMax)
 	}
 	list := make([]Server, n)
 	for i := range list {
-		list[i] = Server{Node: c.text(), Address: c.text()}
-		flags := c.u8()
+		list[i] = Server{Node: reader.text(), Address: reader.text()}
+		flags := reader.u8()
 		list[i].Voter = flags&1 != 0
 		list[i].Leader = flags&2 != 0
 	}
-	return list, c.finish()
+	return list, reader.finish()
 }

@@ -62,22 +62,22 @@ func (m *monitor) checkSpace() {
 		return
 	}
 	c.counters.freeBytes.Store(free)
-	space := int32(spaceOK)
+	level := int32(spaceOK)
 	switch {
 	case free < c.cfg.FreeBytesMin/4:
-		space = spaceCritical
+		level = spaceCritical
 	case free < c.cfg.FreeBytesMin:
-		space = spaceLow
+		level = spaceLow
 	}
-	if space != m.spaceLevel {
-		c.cfg.Logger.Warn("disk space has changed", "free_bytes", free, "refusing_proposals", space != spaceOK,
+	if level != m.spaceLevel {
+		c.cfg.Logger.Warn("disk space has changed", "free_bytes", free, "refusing_proposals", level != spaceOK,
 			"below_bytes", c.cfg.FreeBytesMin)
 	}
-	if m.spaceLevel == spaceOK && space != spaceOK {
+	if m.spaceLevel == spaceOK && level != spaceOK {
 		c.lowSince.Store(time.Now().UnixNano())
 	}
-	m.spaceLevel = space
-	c.spaceLevel.Store(space)
+	m.spaceLevel = level
+	c.spaceLevel.Store(level)
 }
 
 // updateReserve allocates or releases a reserve file of half FreeBytesMin, and returns the free space. The reserve lets
@@ -89,13 +89,13 @@ func updateReserve(cfg *Config) (free uint64, err error) {
 		return 0, err
 	}
 	r := durable.Reserve{Path: filepath.Join(cfg.Dir, "reserve"), Bytes: int64(cfg.FreeBytesMin / 2)}
-	held := r.Held()
+	isAllocated := r.Held()
 	switch {
-	case held && free < cfg.FreeBytesMin/4:
+	case isAllocated && free < cfg.FreeBytesMin/4:
 		cfg.Logger.Error("the disk is full: releasing the space reserved for revocation, expiry and shedding",
 			"free_bytes", free, "kept_bytes", r.Bytes)
 		err = r.Release()
-	case !held && free/3 > cfg.FreeBytesMin: // ample space is more than three times the minimum
+	case !isAllocated && free/3 > cfg.FreeBytesMin: // ample space is more than three times the minimum
 		err = r.Hold()
 	default:
 		return free, nil
@@ -133,9 +133,9 @@ func (c *Cluster) hasSpaceFor(cmds []ledger.Command) bool {
 func (m *monitor) checkLog() {
 	c, logs := m.c, m.c.storage.logs
 	r := c.raft.Load()
-	entries := logs.entries.Load()
-	bytes := logs.bytes.Load()
-	if trailing := trailingEntries(c.cfg.TrailingBytes, entries, bytes); trailing != m.trailingEntries {
+	entriesWritten := logs.entries.Load()
+	bytesWritten := logs.bytes.Load()
+	if trailing := trailingEntries(c.cfg.TrailingBytes, entriesWritten, bytesWritten); trailing != m.trailingEntries {
 		rc := r.ReloadableConfig()
 		rc.TrailingLogs = trailing
 		if err := r.ReloadConfig(rc); err != nil {
@@ -143,13 +143,13 @@ func (m *monitor) checkLog() {
 		}
 		m.trailingEntries = trailing
 	}
-	if bytes-m.bytesAtSnapshot < c.cfg.SnapshotBytes {
+	if bytesWritten-m.bytesAtSnapshot < c.cfg.SnapshotBytes {
 		return
 	}
 	if m.isSnapshotRunning() {
 		return
 	}
-	m.bytesAtSnapshot = bytes
+	m.bytesAtSnapshot = bytesWritten
 	m.startSnapshot(r)
 }
 

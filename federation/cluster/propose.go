@@ -104,15 +104,15 @@ func (c *Cluster) validateCommands(cmds []ledger.Command) (bytes int, err error)
 // enqueue passes a proposal to proposeLoop and waits for its result.
 func (c *Cluster) enqueue(ctx context.Context, p *proposal) ([]ledger.Result, error) {
 	select {
-	case c.calls <- p:
+	case c.proposals <- p:
 	case <-c.stopping:
 		return nil, ErrClosed
 	case <-ctx.Done():
 		return nil, fmt.Errorf("proposing: %w", context.Cause(ctx)) // not submitted, so it had no effect
 	}
 	select {
-	case a := <-p.done:
-		return a.results, a.err
+	case result := <-p.done:
+		return result.results, result.err
 	case <-ctx.Done():
 		return nil, fmt.Errorf("%w: %w", ErrUnknownOutcome, context.Cause(ctx))
 	}
@@ -122,11 +122,11 @@ func (c *Cluster) enqueue(ctx context.Context, p *proposal) ([]ledger.Result, er
 // flight, callers wait and the next batch grows. Batch size thus follows the load, without a batching delay.
 func (c *Cluster) proposeLoop() {
 	defer close(c.proposerDone)
-	slots := make(chan struct{}, maxBatchesInFlight)
+	inFlightSlots := make(chan struct{}, maxBatchesInFlight)
 	var overflow *proposal // received, but did not fit into the last batch
 	for {
 		select {
-		case slots <- struct{}{}:
+		case inFlightSlots <- struct{}{}:
 		case <-c.stopping:
 			failClosed(overflow)
 			return
@@ -134,14 +134,14 @@ func (c *Cluster) proposeLoop() {
 		first := overflow
 		if first == nil {
 			select {
-			case first = <-c.calls:
+			case first = <-c.proposals:
 			case <-c.stopping:
 				return
 			}
 		}
 		var batch []*proposal
 		batch, overflow = c.gatherBatch(first)
-		c.dispatch(batch, func() { <-slots })
+		c.dispatch(batch, func() { <-inFlightSlots })
 	}
 }
 
@@ -158,7 +158,7 @@ func (c *Cluster) gatherBatch(first *proposal) (batch []*proposal, overflow *pro
 	count, size := len(first.cmds), first.bytes
 	for count < fsm.EntryCommandsMax && size < fsm.EntryBytesTarget {
 		select {
-		case p := <-c.calls:
+		case p := <-c.proposals:
 			if count+len(p.cmds) > fsm.EntryCommandsMax || size+p.bytes > fsm.EntryBytesTarget {
 				return batch, p
 			}
@@ -251,20 +251,20 @@ type entryFuture struct {
 
 // deliverResults waits for the entries of a batch and sends each proposal its result.
 func (c *Cluster) deliverResults(batch []*proposal, futures []entryFuture) {
-	var all []proposalResult // one per command
+	var perCommand []proposalResult // one per command
 	for _, e := range futures {
 		results, err := c.entryResults(e)
 		for i := range e.commands {
 			if err != nil {
-				all = append(all, proposalResult{err: err})
+				perCommand = append(perCommand, proposalResult{err: err})
 			} else {
-				all = append(all, proposalResult{results: results[i : i+1]})
+				perCommand = append(perCommand, proposalResult{results: results[i : i+1]})
 			}
 		}
 	}
 	for _, p := range batch {
-		p.done <- mergeResults(all[:len(p.cmds)])
-		all = all[len(p.cmds):]
+		p.done <- mergeResults(perCommand[:len(p.cmds)])
+		perCommand = perCommand[len(p.cmds):]
 	}
 }
 
@@ -290,29 +290,29 @@ func (c *Cluster) entryResults(e entryFuture) ([]ledger.Result, error) {
 
 // mergeResults combines the results of a proposal's commands, which may be spread over several entries. It returns an
 // error that means "no effect" only if none of the commands took effect.
-func mergeResults(parts []proposalResult) proposalResult {
+func mergeResults(perCommand []proposalResult) proposalResult {
 	var results []ledger.Result
-	var failed error
-	unknown := false
-	for _, p := range parts {
+	var firstErr error
+	anyUnknown := false
+	for _, p := range perCommand {
 		if p.err == nil {
 			results = append(results, p.results...)
 			continue
 		}
-		unknown = unknown || errors.Is(p.err, ErrUnknownOutcome)
-		if failed == nil {
-			failed = p.err
+		anyUnknown = anyUnknown || errors.Is(p.err, ErrUnknownOutcome)
+		if firstErr == nil {
+			firstErr = p.err
 		}
 	}
 	switch {
-	case failed == nil:
+	case firstErr == nil:
 		return proposalResult{results: results}
-	case !unknown && len(results) > 0:
-		return proposalResult{err: fmt.Errorf("%w: a part was applied: %w", ErrUnknownOutcome, withoutRetry(failed))}
-	case unknown && !errors.Is(failed, ErrUnknownOutcome):
-		return proposalResult{err: fmt.Errorf("%w: %w", ErrUnknownOutcome, withoutRetry(failed))}
+	case !anyUnknown && len(results) > 0:
+		return proposalResult{err: fmt.Errorf("%w: a part was applied: %w", ErrUnknownOutcome, withoutRetry(firstErr))}
+	case anyUnknown && !errors.Is(firstErr, ErrUnknownOutcome):
+		return proposalResult{err: fmt.Errorf("%w: %w", ErrUnknownOutcome, withoutRetry(firstErr))}
 	default:
-		return proposalResult{err: failed}
+		return proposalResult{err: firstErr}
 	}
 }
 

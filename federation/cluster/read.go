@@ -64,17 +64,17 @@ type readResult struct {
 // requestReadIndex asks readLoop for the index that a linearizable read must see, and waits for it. forwarded is true
 // for a request that came from another node.
 func (c *Cluster) requestReadIndex(ctx context.Context, forwarded bool) (uint64, error) {
-	p := &readRequest{forwarded: forwarded, done: make(chan readResult, 1)}
+	req := &readRequest{forwarded: forwarded, done: make(chan readResult, 1)}
 	select {
-	case c.reads <- p:
+	case c.reads <- req:
 	case <-c.stopping:
 		return 0, ErrClosed
 	case <-ctx.Done():
 		return 0, context.Cause(ctx)
 	}
 	select {
-	case a := <-p.done:
-		return a.index, a.err
+	case result := <-req.done:
+		return result.index, result.err
 	case <-ctx.Done():
 		return 0, context.Cause(ctx)
 	}
@@ -86,8 +86,8 @@ func (c *Cluster) readLoop() {
 	for {
 		var batch []*readRequest
 		select {
-		case p := <-c.reads:
-			batch = append(batch, p)
+		case req := <-c.reads:
+			batch = append(batch, req)
 		case <-c.stopping:
 			return
 		}
@@ -95,8 +95,8 @@ func (c *Cluster) readLoop() {
 	gather:
 		for len(batch) < callCommandsMax {
 			select {
-			case p := <-c.reads:
-				batch = append(batch, p)
+			case req := <-c.reads:
+				batch = append(batch, req)
 			default:
 				break gather
 			}
@@ -112,29 +112,29 @@ func (c *Cluster) readRound(batch []*readRequest, confirmedTerm *uint64) {
 	ctx, cancel := context.WithTimeout(context.Background(), readRoundTimeout)
 	defer cancel()
 	r := c.raft.Load()
-	var forForwarded, forLocal readResult // results for other nodes' reads and for this node's
+	var forwardedResult, localResult readResult // results for other nodes' reads and for this node's
 	if r.State() == raft.Leader {
-		forForwarded.index, forForwarded.err = c.readIndex(ctx, r, confirmedTerm)
-		forLocal = forForwarded
+		forwardedResult.index, forwardedResult.err = c.readIndex(ctx, r, confirmedTerm)
+		localResult = forwardedResult
 	} else {
-		forForwarded.err = fmt.Errorf("%w: this node is not the leader", ErrNoLeader)
-		forLocal = forForwarded
+		forwardedResult.err = fmt.Errorf("%w: this node is not the leader", ErrNoLeader)
+		localResult = forwardedResult
 		if leader, ok := c.Leader(); ok && hasLocalRead(batch) {
-			forLocal.index, forLocal.err = c.leaderReadIndex(ctx, leader)
+			localResult.index, localResult.err = c.leaderReadIndex(ctx, leader)
 		}
 	}
-	for _, p := range batch {
-		if p.forwarded {
-			p.done <- forForwarded
+	for _, req := range batch {
+		if req.forwarded {
+			req.done <- forwardedResult
 		} else {
-			p.done <- forLocal
+			req.done <- localResult
 		}
 	}
 }
 
 func hasLocalRead(batch []*readRequest) bool {
-	for _, p := range batch {
-		if !p.forwarded {
+	for _, req := range batch {
+		if !req.forwarded {
 			return true
 		}
 	}
@@ -145,9 +145,9 @@ func hasLocalRead(batch []*readRequest) bool {
 func (c *Cluster) leaderReadIndex(ctx context.Context, leader string) (uint64, error) {
 	reply, err := c.callLeader(ctx, leader, opReadIndex, nil)
 	if err == nil {
-		cur := payloadReader{b: reply}
-		index := cur.u64()
-		if err = cur.finish(); err == nil {
+		payload := payloadReader{b: reply}
+		index := payload.u64()
+		if err = payload.finish(); err == nil {
 			return index, nil
 		}
 	}

@@ -37,8 +37,8 @@ func Refound(cfg Config, commands ...ledger.Command) (err error) {
 	if err := errors.Join(s.refound(&cfg, commands), s.close()); err != nil {
 		return fmt.Errorf("re-creating the site: %w", err)
 	}
-	// lostFile marks a node that has lost its log and must not vote. That no longer applies to the new cluster.
-	return durable.Remove(filepath.Join(cfg.Dir, lostFile))
+	// lostLogMarkerFile marks a node that has lost its log and must not vote. That no longer applies to the new cluster.
+	return durable.Remove(filepath.Join(cfg.Dir, lostLogMarkerFile))
 }
 
 func (s *storage) refound(cfg *Config, commands []ledger.Command) error {

@@ -76,14 +76,14 @@ func (c *Cluster) serve(ctx context.Context, conn net.Conn) error {
 			return c.sendSnapshot(ctx, conn)
 		}
 		reply, err := c.handleRequest(ctx, operation(code), payload)
-		s := statusOK
+		replyStatus := statusOK
 		if err != nil {
-			s, reply = errorStatus(err)
+			replyStatus, reply = errorStatus(err)
 		}
 		if len(reply) > frameBytesMax {
-			s, reply = errorStatus(fmt.Errorf("%w: the results are too large to send", ErrUnknownOutcome))
+			replyStatus, reply = errorStatus(fmt.Errorf("%w: the results are too large to send", ErrUnknownOutcome))
 		}
-		if err := writeFrame(conn, byte(s), reply); err != nil {
+		if err := writeFrame(conn, byte(replyStatus), reply); err != nil {
 			return err
 		}
 	}
@@ -96,42 +96,42 @@ func (c *Cluster) handleRequest(ctx context.Context, op operation, payload []byt
 	if _, err := c.waitForRaft(ctx); err != nil {
 		return nil, err
 	}
-	cur := payloadReader{b: payload}
+	args := payloadReader{b: payload}
 	switch op {
 	case opPropose:
 		return c.handleProposal(ctx, payload)
 	case opReadIndex:
-		if err := cur.finish(); err != nil {
+		if err := args.finish(); err != nil {
 			return nil, err
 		}
 		index, err := c.requestReadIndex(ctx, true /* forwarded */)
 		return binary.BigEndian.AppendUint64(nil, index), err
 	case opAddVoter:
-		node, address := cur.text(), cur.text()
-		if err := cur.finish(); err != nil {
+		node, address := args.text(), args.text()
+		if err := args.finish(); err != nil {
 			return nil, err
 		}
 		return nil, c.addVoterAsLeader(ctx, node, address)
 	case opRemove:
-		node := cur.text()
-		if err := cur.finish(); err != nil {
+		node := args.text()
+		if err := args.finish(); err != nil {
 			return nil, err
 		}
 		return nil, c.removeAsLeader(ctx, node)
 	case opServers:
-		if err := cur.finish(); err != nil {
+		if err := args.finish(); err != nil {
 			return nil, err
 		}
 		if !c.IsLeader() {
 			return nil, ErrNoLeader
 		}
 		return encodeServers(c.Servers()), nil
-	// opProgress and opSum ask for this node's applied index and its latest state digest. Any node answers them.
+	// opProgress and opStateDigest ask for this node's applied index and its latest state digest. Any node answers them.
 	case opProgress:
 		index, _ := c.cfg.FSM.Applied()
-		return binary.BigEndian.AppendUint64(nil, index), cur.finish()
-	case opSum:
-		return c.encodeLastDigest(), cur.finish()
+		return binary.BigEndian.AppendUint64(nil, index), args.finish()
+	case opStateDigest:
+		return c.encodeLastDigest(), args.finish()
 	default:
 		return nil, fmt.Errorf("%w: unknown operation %d", errProtocol, op)
 	}

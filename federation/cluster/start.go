@@ -64,14 +64,14 @@ func openFiles(cfg *Config, log *logAdapter) (_ *storage, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the snapshots in %s: %w", cfg.Dir, err)
 	}
-	w, err := openLog(logDir, cfg, log)
+	wal, err := openLog(logDir, cfg, log)
 	if err != nil {
 		return nil, fmt.Errorf("opening the log in %s: %w", logDir, err)
 	}
-	s := &storage{release: release, logs: &guardedStore{walStore: w, dir: logDir}, snaps: snaps}
+	s := &storage{release: release, logs: &guardedStore{walStore: wal, dir: logDir}, snaps: snaps}
 	s.cache, err = raft.NewLogCache(logCacheEntries, s.logs)
 	if err != nil {
-		return nil, errors.Join(err, w.Close())
+		return nil, errors.Join(err, wal.Close())
 	}
 	return s, nil
 }
@@ -124,7 +124,7 @@ func (s *storage) reconcile(cfg *Config) error {
 		}
 		first, last = 0, 0
 	}
-	applied, term := cfg.FSM.Applied()
+	applied, appliedTerm := cfg.FSM.Applied()
 	switch {
 	case last > 0 && first > snapIndex+1:
 		return fmt.Errorf("the log in %s begins at entry %d, but the newest readable snapshot ends at %d: %w",
@@ -138,10 +138,10 @@ func (s *storage) reconcile(cfg *Config) error {
 		if err := s.logs.GetLog(applied, &l); err != nil {
 			return fmt.Errorf("reading log entry %d: %w", applied, err)
 		}
-		if l.Term != term {
+		if l.Term != appliedTerm {
 			return fmt.Errorf("the state has applied entry %d of term %d, the log has it in term %d: log and state do not belong "+
 				"together: empty this node's data and add it to the site again",
-				applied, term, l.Term)
+				applied, appliedTerm, l.Term)
 		}
 	}
 	return nil
@@ -152,14 +152,14 @@ func (s *storage) reconcile(cfg *Config) error {
 // content covers.
 func (s *storage) loadNewestSnapshot(cfg *Config) (index, contentIndex uint64, err error) {
 	for {
-		list, err := s.snaps.List()
+		snapshots, err := s.snaps.List()
 		if err != nil {
 			return 0, 0, fmt.Errorf("listing the snapshots in %s: %w", cfg.Dir, err)
 		}
-		if len(list) == 0 {
+		if len(snapshots) == 0 {
 			return 0, 0, nil
 		}
-		newest := list[0]
+		newest := snapshots[0]
 		contentIndex, err := s.restoreIfNeeded(cfg, newest.ID)
 		if err == nil {
 			return newest.Index, contentIndex, nil
@@ -228,7 +228,7 @@ func quarantine(dir, id string) error {
 // servers reads the newest configuration on disk, as raft will find it.
 func (s *storage) servers() ([]Server, error) {
 	var conf raft.Configuration
-	list, err := s.snaps.List()
+	snapshots, err := s.snaps.List()
 	if err != nil {
 		return nil, fmt.Errorf("listing the snapshots: %w", err)
 	}
@@ -236,9 +236,9 @@ func (s *storage) servers() ([]Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the log: %w", err)
 	}
-	if len(list) > 0 {
-		conf = list[0].Configuration
-		from = max(from, list[0].ConfigurationIndex+1)
+	if len(snapshots) > 0 {
+		conf = snapshots[0].Configuration
+		from = max(from, snapshots[0].ConfigurationIndex+1)
 	}
 	last, err := s.logs.LastIndex()
 	if err != nil {
@@ -264,7 +264,7 @@ func (s *storage) bootstrap(cfg *Config) error {
 	if err != nil {
 		return fmt.Errorf("reading the log: %w", err)
 	}
-	list, err := s.snaps.List()
+	snapshots, err := s.snaps.List()
 	if err != nil {
 		return fmt.Errorf("listing the snapshots: %w", err)
 	}
@@ -272,7 +272,7 @@ func (s *storage) bootstrap(cfg *Config) error {
 	if err != nil {
 		return fmt.Errorf("reading the term: %w", err)
 	}
-	if last > 0 || len(list) > 0 || term > 1 {
+	if last > 0 || len(snapshots) > 0 || term > 1 {
 		return nil
 	}
 	if err := s.logs.SetUint64([]byte(keyTerm), 1); err != nil {
