@@ -12,16 +12,18 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Cluster is this node's member of the site's Raft group.
+// Cluster is this node's member of the site's Raft group. In this file, "raft" is the local instance of the raft
+// library, and "the state" is the database (Config.FSM) to which it applies the log.
 type Cluster struct {
 	cfg     Config
 	log     *logAdapter
 	storage *storage
 	streams *trackedLayer
-	// commitNotices informs followers of a commit at once, so that they need not wait for the next log entry to learn of it.
+	// commitNotices informs followers of a commit at once, so that they need not wait for the next log entry to learn
+	// of it.
 	commitNotices commitNotifier
 
-	proposals chan *proposal    // from Propose to proposeLoop; unbuffered, so a call that was not received had no effect
+	proposals chan *proposal    // from Propose to proposeLoop; unbuffered, so an unreceived one had no effect
 	reads     chan *readRequest // from Read to readLoop; unbuffered
 	started   chan struct{}     // closed when raft is running
 	stopping  chan struct{}     // closed when stopping begins; no new calls are accepted
@@ -152,7 +154,8 @@ func (c *Cluster) Run(ctx context.Context) error {
 	loops.Wait()
 	c.inFlight.Wait()
 	c.serving.Wait()
-	// Wait for the senders of commit notices only if raft has stopped. Otherwise it may still start new ones.
+	// commitNotices sends from goroutines of its own. Wait for them only if raft has stopped, because a running raft
+	// may start new ones.
 	if stopErr == nil {
 		c.commitNotices.sending.Wait()
 	}
@@ -223,6 +226,7 @@ func (c *Cluster) startRaft() (r *raft.Raft, netTransport *raft.NetworkTransport
 		Logger:  c.log.hclog(),
 	})
 	s := c.storage
+	// From now on, the log store exits the calling goroutine on a failure at which raft would panic.
 	s.logs.running.Store(true)
 	done := make(chan struct{})
 	go func() {
@@ -236,6 +240,8 @@ func (c *Cluster) startRaft() (r *raft.Raft, netTransport *raft.NetworkTransport
 		}()
 		stateMachine := notifyingFSM{raftFSM: raftFSM{FSM: c.cfg.FSM, dir: c.cfg.Dir}, notices: &c.commitNotices}
 		transport := failFastTransport{NetworkTransport: netTransport, notices: &c.commitNotices}
+		// raft reads and writes its log through s.cache, which wraps s.logs. s.logs is also its store for the term and
+		// the vote.
 		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), stateMachine, s.cache, s.logs, s.snaps, transport)
 	}()
 	<-done
@@ -247,8 +253,9 @@ func (c *Cluster) startRaft() (r *raft.Raft, netTransport *raft.NetworkTransport
 	return r, netTransport, nil
 }
 
-// stopRaft shuts down in this order: refuse new calls; let in-flight entries commit; transfer leadership, so that the
-// site need not wait for a timeout; close the streams, which a frozen peer would keep open; stop raft.
+// stopRaft shuts down in these steps. It refuses new calls. If the stop was requested (cause is nil), it lets in-flight
+// entries commit and transfers leadership, so that the site need not wait for an election timeout. It then closes the
+// streams, which a frozen peer would keep open, and stops raft.
 func (c *Cluster) stopRaft(r *raft.Raft, trans *raft.NetworkTransport, cause error) error {
 	c.beginStop()
 	if cause == nil {
@@ -260,7 +267,7 @@ func (c *Cluster) stopRaft(r *raft.Raft, trans *raft.NetworkTransport, cause err
 	f := r.Shutdown()
 	go func() {
 		defer close(done)
-		_ = f.Error() // always nil; closes the transport
+		_ = f.Error() // waits for the shutdown and closes the transport; the error is always nil
 	}()
 	var err error
 	select {

@@ -20,8 +20,8 @@ import (
 // with an empty log (Resume).
 //
 // The snapshot has the term of the last entry. Its index is the last entry's index times indexMultiplier, plus a number
-// that is unique to the node. A longer log thus still gives a higher index, so an election prefers the same nodes as
-// before, and its winner has every committed entry.
+// that is unique to the node. A longer log thus still gives a higher index. An election therefore prefers the same
+// nodes as before, and its winner has every committed entry.
 //
 // No two nodes have the same index, so the winner's log matches no other node's, and Raft sends the winner's snapshot
 // to each of them. The replicas are therefore equal, even if their logs differed or the conversion uses random numbers.
@@ -29,7 +29,7 @@ import (
 // indexMultiplier scales old log indexes so that each node of a site gets a distinct new index for the same old one.
 const indexMultiplier = 64
 
-// convertedFile marks the snapshot that a node made of its own converted state.
+// convertedFile is the name of an empty file that marks the snapshot that a node made of its own converted state.
 const convertedFile = "converted"
 
 // History describes the end of a node's log.
@@ -124,7 +124,8 @@ func Resume(cfg Config, h History) error {
 		slices.Sort(names)
 		// The node's rank among the sorted names makes the index unique to this node.
 		index := h.Index*indexMultiplier + uint64(slices.Index(names, cfg.Node)+1)
-		// An empty entry moves the state's applied index to the new index.
+		// An empty entry moves the state's applied index to the new index. strict makes a refusal of that entry an
+		// error.
 		const strict = true
 		if err := applyEntry(cfg.FSM, &raft.Log{Index: index, Term: h.Term, Type: raft.LogNoop}, strict); err != nil {
 			return err
@@ -135,6 +136,7 @@ func Resume(cfg Config, h History) error {
 		}
 		defer snapshot.Release()
 		_, trans := raft.NewInmemTransport("") // used only to encode addresses
+		// The first index is that of the snapshot, and the second that of its configuration.
 		sink, err := s.snaps.Create(raft.SnapshotVersionMax, index, h.Term, conf, index, trans)
 		if err != nil {
 			return fmt.Errorf("beginning a snapshot: %w", err)
@@ -148,6 +150,7 @@ func Resume(cfg Config, h History) error {
 
 // withOfflineStorage calls f with the open storage of a node that is not running.
 func withOfflineStorage(cfg *Config, f func(*storage) error) (err error) {
+	// No network is needed, so use a layer that neither dials nor accepts connections.
 	cfg.Layer = nullLayer{}
 	*cfg, err = cfg.withDefaults()
 	if err != nil {
@@ -182,7 +185,7 @@ func (f raftFSM) Restore(source io.ReadCloser) error {
 		if _, err := os.Stat(filepath.Join(path, convertedFile)); err != nil {
 			continue
 		}
-		if err := durable.Move(path, path+".tmp"); err != nil { // the next start removes any leftovers
+		if err := durable.Move(path, path+".tmp"); err != nil { // rename first, because the next start removes any ".tmp" that a crash leaves
 			return err
 		}
 		if err := os.RemoveAll(path + ".tmp"); err != nil {

@@ -40,6 +40,7 @@ func openLog(dir string, cfg *Config, log *logAdapter) (w *wal.WAL, err error) {
 		return w, nil
 	}
 	_ = meta.Close() // raft-wal leaves it open, and the next attempt would block on its lock forever
+	// A missing or truncated file also counts as corruption.
 	for _, damageErr := range []error{
 		boltfile.ErrDamaged, boltfile.ErrPanic, wal.ErrCorrupt, fs.ErrNotExist, io.EOF, io.ErrUnexpectedEOF,
 	} {

@@ -20,7 +20,7 @@ import (
 // fetchChunkBytes is how much of a snapshot must be transferred within transportTimeout.
 const fetchChunkBytes = 1 << 20
 
-// Fetch replaces state with the state of another node, and stores the fetched state in dir as the newest snapshot. from
+// Fetch replaces state with the state of another node, and stores the fetched state in dir as the newest snapshot. conn
 // is a connection to the other node, of the kind that Config.Forward opens; Fetch closes it. The cluster in dir must be
 // closed.
 //
@@ -73,7 +73,7 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, conn net.Conn, logge
 	if err != nil {
 		return err
 	}
-	// The current state file is preserved for diagnosis before it is replaced.
+	// Keep preserves the current state file under another name, for diagnosis. Restore then replaces the state.
 	if err := state.Keep(); err != nil {
 		return errors.Join(err, content.Close())
 	}
@@ -124,7 +124,8 @@ func (c *Cluster) freshSnapshot() (*raft.SnapshotMeta, io.ReadCloser, error) {
 	return c.storage.snaps.Open(list[0].ID)
 }
 
-// copyInChunks copies n bytes, and sets a new deadline on conn for each chunk.
+// copyInChunks copies n bytes from src to dst, and sets a new deadline on conn for each chunk. conn is whichever of src
+// and dst is the network connection.
 func copyInChunks(ctx context.Context, dst io.Writer, src io.Reader, conn net.Conn, n int64) error {
 	for n > 0 {
 		if err := conn.SetDeadline(time.Now().Add(transportTimeout)); err != nil {
@@ -147,6 +148,7 @@ func encodeSnapshotHead(m *raft.SnapshotMeta) []byte {
 	for _, n := range []uint64{m.Index, m.Term, m.ConfigurationIndex, uint64(m.Size)} {
 		b = binary.BigEndian.AppendUint64(b, n)
 	}
+	// The empty argument of serversOf is the leader's ID. A snapshot's header marks no server as the leader.
 	return append(b, encodeServers(serversOf(m.Configuration, ""))...)
 }
 

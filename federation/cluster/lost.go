@@ -26,6 +26,7 @@ import (
 var ErrLogLost = fmt.Errorf("this node lost its log and does not vote until it has the site's state again: %w",
 	ErrMissing)
 
+// lostLogMarkerFile exists in the cluster's directory from DropLog until the log has been replaced.
 const lostLogMarkerFile = "lost"
 
 // LogLost reports whether the cluster in dir has lost its log and needs Rejoin or Reseed.
@@ -71,6 +72,7 @@ func Rejoin(ctx context.Context, cfg Config, leader net.Conn) error {
 	if err := commitMark(ctx, leader); err != nil {
 		return errors.Join(fmt.Errorf("asking the leader to commit without this node: %w", err), leader.Close())
 	}
+	// Fetch downloads the leader's state, and stores it as a snapshot.
 	if err := Fetch(ctx, cfg.Dir, cfg.FSM, leader, cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))); err != nil {
 		return err
 	}
@@ -78,7 +80,8 @@ func Rejoin(ctx context.Context, cfg Config, leader net.Conn) error {
 	return repairStorage(cfg, noChange)
 }
 
-// commitMark asks the leader on conn to commit a mark entry, which does not change the state, and waits for the result.
+// commitMark asks the leader on conn to commit a KindMark command, which does not change the state, and waits for the
+// result.
 func commitMark(ctx context.Context, conn net.Conn) error {
 	payload, err := encodeProposal([]ledger.Command{{Kind: fsm.KindMark}})
 	if err != nil {
@@ -135,8 +138,8 @@ func repairStorage(cfg Config, change func(*storage, *Config) error) (err error)
 	return errors.Join(durable.Remove(filepath.Join(cfg.Dir, lostLogMarkerFile)), durable.SyncDir(cfg.Dir))
 }
 
-// recordVoteInTerm raises the current term to term and records a vote in it, so that this node cannot vote in that term
-// again.
+// recordVoteInTerm raises the current term to term and records a vote for a placeholder candidate in it. This node may
+// have voted in that term before it lost its log, and must not vote in it again.
 func (s *storage) recordVoteInTerm(term uint64) error {
 	if currentTerm, err := s.logs.GetUint64([]byte(keyTerm)); err != nil || currentTerm >= term {
 		return err
@@ -183,6 +186,7 @@ func (s *storage) reseed(cfg *Config, other *Server) error {
 	}
 	first, err := s.logs.FirstIndex()
 	last, lastErr := s.logs.LastIndex()
+	// last is 0 if the log is already empty.
 	if err := errors.Join(err, lastErr); err != nil || last == 0 {
 		return err
 	}

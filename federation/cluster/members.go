@@ -12,16 +12,17 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// serverAddress returns a Raft server address, which includes the name of the node that must answer there. With a
-// network address alone, another node at a dead node's address could vote as the dead one.
+// serverAddress returns a Raft server address of the form node@address. It includes the name of the node that must
+// answer there. Otherwise, another node that took over a dead node's network address could vote in place of the dead
+// node.
 func serverAddress(node, address string) raft.ServerAddress {
 	return raft.ServerAddress(node + "@" + address)
 }
 
 // hostPort returns the network address within a Raft server address.
 func hostPort(a raft.ServerAddress) string {
-	// Addresses in a log that is being converted have no node name. IndexByte then returns -1, so the whole address is
-	// returned.
+	// A Raft log from the old data format, which is read during migration, has addresses without a node name. IndexByte
+	// then returns -1, so the whole address is returned.
 	return string(a[strings.IndexByte(string(a), '@')+1:])
 }
 
@@ -38,7 +39,8 @@ func serversOf(conf raft.Configuration, leader raft.ServerID) []Server {
 	return list
 }
 
-// Servers returns the site's nodes as this node knows them; see LeaderServers.
+// Servers returns the site's nodes according to this node's Raft configuration, which may be out of date. LeaderServers
+// asks the leader instead.
 func (c *Cluster) Servers() []Server {
 	r := c.raft.Load()
 	if r == nil {
@@ -60,7 +62,7 @@ func (c *Cluster) LeaderServers(ctx context.Context) (list []Server, err error) 
 		}
 		reply, err := c.callLeader(ctx, leader, opServers, nil)
 		if err != nil {
-			return fmt.Errorf("%w: %w", ErrNoLeader, err) // the request is safe to retry
+			return fmt.Errorf("%w: %w", ErrNoLeader, err) // ErrNoLeader makes retryWithLeader repeat this harmless request
 		}
 		list, err = decodeServers(reply)
 		return err
@@ -115,7 +117,7 @@ func (c *Cluster) addVoterAsLeader(ctx context.Context, node, address string) er
 	id := raft.ServerID(node)
 	addr := serverAddress(node, address)
 	current, known := c.member(node)
-	const anyPrevIndex = 0 // raft makes the change regardless of the index of the current configuration
+	const anyPrevIndex = 0 // makes the change unconditional; another value must match the current configuration
 	addAsVoter := func() raft.IndexFuture { return r.AddVoter(id, addr, anyPrevIndex, enqueueTimeout) }
 	addAsNonvoter := func() raft.IndexFuture { return r.AddNonvoter(id, addr, anyPrevIndex, enqueueTimeout) }
 	switch {
@@ -123,6 +125,8 @@ func (c *Cluster) addVoterAsLeader(ctx context.Context, node, address string) er
 		return nil
 	case known && current.Voter: // a new address; it keeps its vote
 		return c.changeConfiguration(ctx, addAsVoter)
+	// The node is new, or is a non-voter with a new address. A non-voter at its known address matches no case, and only
+	// needs the promotion below.
 	case !known || current.Address != address:
 		if len(c.Servers()) >= serversMax {
 			return fmt.Errorf("%w: the site has %d nodes already", ledger.ErrInvalid, serversMax)
@@ -183,6 +187,8 @@ func (c *Cluster) waitForCatchUp(ctx context.Context, r *raft.Raft, node string)
 		case <-c.stopping:
 			return ErrClosed
 		case <-ctx.Done():
+			// withoutRetry keeps only the text of lastErr, so that callers cannot mistake the result for an error that
+			// means "nothing was changed".
 			return fmt.Errorf("%w: it receives the log but has no vote yet, because it has not caught up (%w): check that it runs and is reachable, then add it again",
 				ErrUnknownOutcome, withoutRetry(lastErr))
 		}

@@ -54,7 +54,8 @@ const (
 	opAddVoter  operation = 3
 	opRemove    operation = 4
 	opServers   operation = 5
-	opProgress  operation = 6
+	// opProgress asks for the index of the last log entry that the node has applied.
+	opProgress operation = 6
 	// opStateDigest asks for the digest of the replicated state at the last mark. A mark is a log entry at which all replicas
 	// compute a digest, so that their states can be compared.
 	opStateDigest operation = 7
@@ -74,7 +75,7 @@ const (
 // errProtocol is wrapped by errors about malformed data from a peer.
 var errProtocol = errors.New("the peer does not speak the forward protocol")
 
-// writeFrame sends one frame in one Write.
+// writeFrame sends one frame in one Write. code is the operation of a request, or the status of an answer.
 func writeFrame(w io.Writer, code byte, payload []byte) error {
 	if len(payload) > frameBytesMax {
 		return fmt.Errorf("sending %d bytes, at most %d", len(payload), frameBytesMax)
@@ -86,7 +87,8 @@ func writeFrame(w io.Writer, code byte, payload []byte) error {
 	return err
 }
 
-// readFrame reads one frame. It returns io.EOF if the stream ends before the frame's first byte.
+// readFrame reads one frame. code is the operation of a request, or the status of an answer. It returns io.EOF if the
+// stream ends before the frame's first byte.
 func readFrame(r io.Reader) (code byte, payload []byte, err error) {
 	var header [frameHeaderBytes]byte
 	if _, err := io.ReadFull(r, header[:]); err != nil {
@@ -96,7 +98,8 @@ func readFrame(r io.Reader) (code byte, payload []byte, err error) {
 	if header[0] != protocolVersion || n > frameBytesMax {
 		return 0, nil, fmt.Errorf("%w: version %d, payload of %d bytes", errProtocol, header[0], n)
 	}
-	// A small payload is allocated at once. The announced length of a large one is not trusted.
+	// A small payload is allocated at once. A large one is not, because a peer could announce a length that it never
+	// sends.
 	if n <= frameEagerBytesMax {
 		payload = make([]byte, n)
 		if _, err := io.ReadFull(r, payload); err != nil {
@@ -188,6 +191,7 @@ func appendText(b []byte, s string) []byte {
 	return append(b, s...)
 }
 
+// encodeProposal encodes the payload of opPropose. It splits the commands into as many log entries as they need.
 func encodeProposal(cmds []ledger.Command) ([]byte, error) {
 	// The number of entries is filled in at the end.
 	b := binary.BigEndian.AppendUint16(nil, 0)

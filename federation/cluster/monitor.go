@@ -80,9 +80,12 @@ func (m *monitor) checkSpace() {
 	c.spaceLevel.Store(level)
 }
 
-// updateReserve allocates or releases a reserve file of half FreeBytesMin, and returns the free space. The reserve lets
-// commands that revoke, expire or shed data succeed on a full disk. Releasing it leaves less than FreeBytesMin free, so
-// that only those commands can use the space. It is allocated again when there is ample space.
+// updateReserve allocates or releases the reserve file, and returns the free space. The file takes up half of
+// FreeBytesMin.
+//
+// The file is released when the disk is nearly full. The space is meant for commands with ledger.FlagReserve, which
+// revoke, expire or discard data. Other commands cannot use it, because the free space is still below FreeBytesMin
+// after the release. The file is allocated again when there is ample space.
 func updateReserve(cfg *Config) (free uint64, err error) {
 	free, err = durable.FreeSpace(cfg.Dir)
 	if err != nil {

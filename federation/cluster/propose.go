@@ -21,6 +21,7 @@ type proposal struct {
 	done      chan proposalResult // buffered
 }
 
+// proposalResult is the outcome of a proposal. deliverResults also uses it for the outcome of a single command.
 type proposalResult struct {
 	results []ledger.Result
 	err     error
@@ -31,10 +32,12 @@ func isRetriable(err error) bool { return errors.Is(err, ErrNoLeader) }
 // Propose commits the commands in order, and returns one result for each once the site's leader has applied them. It
 // may be called on any node. It fills in a zero At or ID; a caller that intends to retry must set the ID itself.
 //
-// The commands of one call are not a transaction: they may be committed in several entries, with other commands between
-// them. ErrNoLeader, ErrLowSpace, ledger.ErrInvalid, ErrClosed, and the context's error before the proposal was
-// submitted, mean that the call had no effect. ErrUnknownOutcome means that some, all or none of the commands may take
-// effect.
+// The commands of one call are not a transaction. They may be committed in several entries of the Raft log, with other
+// commands between them.
+//
+// These errors mean that the call had no effect: ErrNoLeader, ErrLowSpace, ledger.ErrInvalid and ErrClosed. So does the
+// context's error, if the context ended before the proposal was submitted. ErrUnknownOutcome means that some, all or
+// none of the commands may take effect.
 func (c *Cluster) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.Result, error) {
 	if len(cmds) == 0 {
 		return nil, nil
@@ -94,7 +97,7 @@ func (c *Cluster) validateCommands(cmds []ledger.Command) (bytes int, err error)
 		}
 		bytes += fsm.EncodedLen(&cmds[i])
 	}
-	if bytes > callBytesMax-64 { // entry header and checksum
+	if bytes > callBytesMax-64 { // 64 bytes are reserved for an entry's header and checksum
 		return 0, fmt.Errorf("proposing %d bytes in one call, at most %d: %w", bytes, callBytesMax-64,
 			ledger.ErrInvalid)
 	}
@@ -122,6 +125,8 @@ func (c *Cluster) enqueue(ctx context.Context, p *proposal) ([]ledger.Result, er
 // flight, callers wait and the next batch grows. Batch size thus follows the load, without a batching delay.
 func (c *Cluster) proposeLoop() {
 	defer close(c.proposerDone)
+	// This channel is a semaphore. A slot is taken before a batch is gathered, and released when the batch has its
+	// results.
 	inFlightSlots := make(chan struct{}, maxBatchesInFlight)
 	var overflow *proposal // received, but did not fit into the last batch
 	for {
@@ -308,10 +313,13 @@ func mergeResults(perCommand []proposalResult) proposalResult {
 	case firstErr == nil:
 		return proposalResult{results: results}
 	case !anyUnknown && len(results) > 0:
+		// Some commands were applied and others failed, so the error must not claim that the call had no effect.
 		return proposalResult{err: fmt.Errorf("%w: a part was applied: %w", ErrUnknownOutcome, withoutRetry(firstErr))}
 	case anyUnknown && !errors.Is(firstErr, ErrUnknownOutcome):
+		// The first error means "no effect", but a later command has an unknown outcome.
 		return proposalResult{err: fmt.Errorf("%w: %w", ErrUnknownOutcome, withoutRetry(firstErr))}
 	default:
+		// The first error already describes the whole call: either no command took effect, or it is ErrUnknownOutcome.
 		return proposalResult{err: firstErr}
 	}
 }

@@ -50,7 +50,8 @@ func (c *Cluster) Catchup(ctx context.Context) error {
 	})
 }
 
-// readRequest is one pending request for a read index.
+// readRequest is one pending request for a read index. A read index is a position in the Raft log. A state that has
+// applied the log up to that position contains every command that was acknowledged before the request.
 type readRequest struct {
 	forwarded bool // came from another node, so it is never forwarded again
 	done      chan readResult
@@ -154,10 +155,9 @@ func (c *Cluster) leaderReadIndex(ctx context.Context, leader string) (uint64, e
 	return 0, fmt.Errorf("%w: %w", ErrNoLeader, err)
 }
 
-// readIndex finds an index such that a state which contains it contains everything
-// acknowledged before the call (Raft dissertation §6.4): the leader has committed an
-// entry of its own term, notes its commit index, and a quorum confirms that it still
-// leads in the same term.
+// readIndex computes a read index on the leader, in three steps (Raft dissertation §6.4). First, the leader must have
+// committed an entry in its own term; *confirmedTerm remembers the last term in which it has. Second, it notes its
+// commit index. Third, a quorum confirms that it still leads in the same term.
 func (c *Cluster) readIndex(ctx context.Context, r *raft.Raft, confirmedTerm *uint64) (uint64, error) {
 	term := r.CurrentTerm()
 	if *confirmedTerm != term {
@@ -181,8 +181,8 @@ func (c *Cluster) readIndex(ctx context.Context, r *raft.Raft, confirmedTerm *ui
 	return c.stateIndex(commit)
 }
 
-// stateIndex returns the applied index at which the state contains all entries up to commit. The two differ because
-// barriers and a new leader's initial no-op entry never reach the state machine.
+// stateIndex returns the index that the state machine must have applied to contain all entries up to commit. That index
+// may be lower than commit, because barriers and a new leader's initial no-op entry never reach the state machine.
 func (c *Cluster) stateIndex(commit uint64) (uint64, error) {
 	applied, _ := c.cfg.FSM.Applied()
 	for i := commit; i > applied; i-- {

@@ -15,8 +15,8 @@ import (
 )
 
 // Refound forces a new cluster with this node as its only member, from the node's state and every entry of its log. It
-// then applies the given commands, with which the caller records in the state that a new epoch of the site's history
-// begins.
+// then applies the given commands, with which the caller records in the state that the site's history continues from
+// this point as a new branch (an epoch).
 //
 // Use it for a site that has permanently lost its quorum, or for a state restored from a backup. Entries that only
 // other nodes had are lost, and those nodes must not be started again on their old disks.
@@ -69,6 +69,7 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 	if err := s.writeSingleNodeSnapshot(cfg, index, term); err != nil {
 		return err
 	}
+	// The log is empty, so there is nothing to clear.
 	if last == 0 {
 		return nil
 	}
@@ -80,7 +81,7 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 }
 
 // applyLog applies all of this node's log entries to the state, committed or not, because no other node is left to
-// determine which were committed.
+// determine which were committed. It returns the log's first and last index, which are 0 if it is empty.
 func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
 	if _, _, err := s.loadNewestSnapshot(cfg); err != nil {
 		return 0, 0, err
@@ -142,6 +143,7 @@ func (s *storage) writeSnapshot(cfg *Config, conf raft.Configuration, index, ter
 	}
 	defer snapshot.Release()
 	_, trans := raft.NewInmemTransport("") // used only to encode addresses
+	// The second index is the one at which the configuration counts as committed.
 	sink, err := s.snaps.Create(raft.SnapshotVersionMax, index, term, conf, index, trans)
 	if err != nil {
 		return fmt.Errorf("beginning a snapshot: %w", err)

@@ -68,6 +68,7 @@ func (c *Cluster) serve(ctx context.Context, conn net.Conn) error {
 		if err != nil {
 			return err
 		}
+		// Handling the request may take forwardTimeout. Allow as much again for writing the reply.
 		if err := conn.SetDeadline(time.Now().Add(2 * forwardTimeout)); err != nil {
 			return err
 		}
@@ -96,6 +97,8 @@ func (c *Cluster) handleRequest(ctx context.Context, op operation, payload []byt
 	if _, err := c.waitForRaft(ctx); err != nil {
 		return nil, err
 	}
+	// args decodes the operation's arguments. Its finish method fails if the payload was malformed or has bytes left
+	// over.
 	args := payloadReader{b: payload}
 	switch op {
 	case opPropose:
@@ -126,7 +129,8 @@ func (c *Cluster) handleRequest(ctx context.Context, op operation, payload []byt
 			return nil, ErrNoLeader
 		}
 		return encodeServers(c.Servers()), nil
-	// opProgress and opStateDigest ask for this node's applied index and its latest state digest. Any node answers them.
+	// opProgress and opStateDigest ask for this node's applied index and its latest state digest. Any node answers
+	// them.
 	case opProgress:
 		index, _ := c.cfg.FSM.Applied()
 		return binary.BigEndian.AppendUint64(nil, index), args.finish()

@@ -15,7 +15,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// storage is the open log and snapshot store in Config.Dir, consistent with the state.
+// storage is the open Raft log and snapshot store in Config.Dir. They are consistent with the state, the database
+// (Config.FSM) to which the log is applied.
 type storage struct {
 	release func() error // unlocks the directory
 	logs    *guardedStore
@@ -54,7 +55,7 @@ func openFiles(cfg *Config, log *logAdapter) (_ *storage, err error) {
 			err = errors.Join(err, release())
 		}
 	}()
-	if _, err := updateReserve(cfg); err != nil { // opening the log needs disk space too
+	if _, err := updateReserve(cfg); err != nil { // release the reserve file if the disk is nearly full, because opening the log needs space
 		cfg.Logger.Warn("the free disk space is unknown", "error", err)
 	}
 	if err := removeUnfinishedSnapshots(filepath.Join(cfg.Dir, "snapshots")); err != nil {
@@ -95,8 +96,8 @@ func removeUnfinishedSnapshots(dir string) error {
 	return nil
 }
 
-// reconcile uses the state's applied index, not file names, to decide whether the newest snapshot must be restored. It
-// fails if entries would be skipped or the log does not belong to the state. Raft itself would detect neither.
+// reconcile restores the newest snapshot if the state's applied index is behind it. It fails if entries would be
+// skipped or the log does not belong to the state. Raft itself would detect neither.
 func (s *storage) reconcile(cfg *Config) error {
 	if LogLost(cfg.Dir) {
 		return ErrLogLost
@@ -148,8 +149,8 @@ func (s *storage) reconcile(cfg *Config) error {
 }
 
 // loadNewestSnapshot ensures that the state contains the newest snapshot, restoring it if needed. A snapshot that
-// cannot be restored is moved to quarantine, and the next is tried. contentIndex is the last index that the snapshot's
-// content covers.
+// cannot be restored is moved to quarantine, and the next is tried. index is the snapshot's index in Raft's metadata.
+// contentIndex is the last applied index according to the header of the snapshot's content, which may differ.
 func (s *storage) loadNewestSnapshot(cfg *Config) (index, contentIndex uint64, err error) {
 	for {
 		snapshots, err := s.snaps.List()
@@ -200,6 +201,7 @@ func (s *storage) restoreIfNeeded(cfg *Config, id string) (contentIndex uint64, 
 	return contentIndex, nil
 }
 
+// snapshotPosition reads the index and term from the header of a snapshot's content.
 func snapshotPosition(path string) (index, term uint64, err error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -253,6 +255,7 @@ func (s *storage) servers() ([]Server, error) {
 			conf = raft.DecodeConfiguration(l.Data)
 		}
 	}
+	// The empty ID means that no server is marked as the leader.
 	return serversOf(conf, ""), nil
 }
 
@@ -272,6 +275,7 @@ func (s *storage) bootstrap(cfg *Config) error {
 	if err != nil {
 		return fmt.Errorf("reading the term: %w", err)
 	}
+	// Term 1 without any entry does not count as existing state, because an interrupted bootstrap leaves it behind.
 	if last > 0 || len(snapshots) > 0 || term > 1 {
 		return nil
 	}
