@@ -18,7 +18,7 @@ type position struct {
 
 var (
 	metaKey           = []byte("state")
-	metaName          = []byte(metaBucket)
+	metaBucketBytes   = []byte(metaBucket)
 	errAlreadyApplied = errors.New("already applied before a restart: the result is no longer known")
 	errLogMismatch    = errors.New(
 		"the log and the state do not belong together: this node must be emptied and added again")
@@ -35,12 +35,12 @@ func writeMeta(tx *bbolt.Tx, at position) error {
 	b = binary.BigEndian.AppendUint16(b, storeFormat)
 	b = binary.BigEndian.AppendUint64(b, at.index)
 	b = binary.BigEndian.AppendUint64(b, at.term)
-	return tx.Bucket(metaName).Put(metaKey, b)
+	return tx.Bucket(metaBucketBytes).Put(metaKey, b)
 }
 
 // readMeta returns the stored position, or the zero position if there is no meta record.
 func readMeta(tx *bbolt.Tx) (position, error) {
-	b := tx.Bucket(metaName)
+	b := tx.Bucket(metaBucketBytes)
 	if b == nil {
 		return position{}, nil
 	}
@@ -87,7 +87,7 @@ type commandPos struct {
 // attemptOutcome records how a command failed in an earlier attempt at the same transaction.
 type attemptOutcome struct {
 	refusal   *ledger.Refusal // final result, so the command is not run again; nil: retry it
-	panic     string          // text of the command's last panic
+	panicText string          // text of the command's last panic
 	skipAudit bool            // writing the audit record failed; apply the command without one
 }
 
@@ -106,9 +106,9 @@ func (u *undoError) Error() string {
 // and is used by Raft, by crash recovery and by tests. On an *undoError the caller must roll back, add the error's
 // outcome to outcomes, and retry. On any other error it must roll back and stop the replica.
 func applyLogs(
-	tx *bbolt.Tx, reg *registry, at position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
+	tx *bbolt.Tx, reg *registry, start position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
 ) (*batch, error) {
-	out := &batch{responses: make([]any, len(logs)), changed: map[change]bool{}, at: at}
+	out := &batch{responses: make([]any, len(logs)), changed: map[change]bool{}, at: start}
 	for i, l := range logs {
 		if l.Index <= out.at.index {
 			// The entry is being replayed. Committed entries never change, so a different term proves that the log and
@@ -135,7 +135,7 @@ func applyLogs(
 			break
 		}
 	}
-	if out.at == at {
+	if out.at == start {
 		return out, nil
 	}
 	if err := writeMeta(tx, out.at); err != nil {
@@ -172,8 +172,8 @@ func applyEntry(
 			results[i].Err = &ledger.Refusal{Code: ledger.CodeUnknownKind, Text: err.Error()}
 			continue
 		}
-		at := commandPos{index: l.Index, command: i}
-		outcome := outcomes[at]
+		pos := commandPos{index: l.Index, command: i}
+		outcome := outcomes[pos]
 		if outcome.refusal == nil {
 			e := execution{tx: tx, reg: reg, root: c, out: out}
 			// execute returns a new outcome, so skipAudit is carried over from the earlier attempt.
@@ -183,7 +183,7 @@ func applyEntry(
 			var undoErr *undoError
 			switch {
 			case errors.As(err, &undoErr):
-				undoErr.at = at
+				undoErr.at = pos
 				return nil, undoErr
 			case err != nil:
 				return nil, fatalError(l, "applying", err)
@@ -193,8 +193,8 @@ func applyEntry(
 			results[i].Err = outcome.refusal
 			out.refused++
 		}
-		if outcome.panic != "" {
-			out.panics = append(out.panics, outcome.panic)
+		if outcome.panicText != "" {
+			out.panics = append(out.panics, outcome.panicText)
 		}
 		if outcome.skipAudit {
 			out.unaudited++
@@ -205,7 +205,7 @@ func applyEntry(
 			}
 			// The audit record has failed. Have the transaction retried without it.
 			outcome.skipAudit = true
-			return nil, &undoError{at: at, attemptOutcome: outcome}
+			return nil, &undoError{at: pos, attemptOutcome: outcome}
 		}
 	}
 	return results, nil

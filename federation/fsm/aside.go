@@ -114,7 +114,7 @@ func (f *FSM) recordAside(reason error) {
 
 // countIgnoredCheckpoint counts a redo file that was not applied to the state just opened.
 func (f *FSM) countIgnoredCheckpoint(s *store) {
-	if s.ignoredCheckpoint {
+	if s.redoFileIgnored {
 		f.stats.IgnoredCheckpoints++
 	}
 }

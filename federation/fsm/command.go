@@ -19,16 +19,16 @@ import (
 //	   u32 actor number, u16 roles, u16 detail length, u32 body length, detail, body
 //	…  u32  CRC-32C of everything before it
 const (
-	entryFormat      = 2
-	entryHeaderBytes = 4
-	entryTailBytes   = 4
+	entryFormat        = 2
+	entryHeaderBytes   = 4
+	entryChecksumBytes = 4
 	// CommandOverheadBytes is the encoded size of a command, excluding its detail and body.
 	CommandOverheadBytes = 2 + 1 + 1 + 8 + 16 + 1 + 4 + 2 + 2 + 4
 	// noTime encodes the zero time.Time, which has no Unix nanoseconds.
 	noTime = math.MinInt64
 )
 
-func castagnoli(b []byte) uint32 { return crc32.Checksum(b, castagnoliTable) }
+func crc32c(b []byte) uint32 { return crc32.Checksum(b, castagnoliTable) }
 
 // EncodedLen is the number of bytes a command takes in an entry.
 func EncodedLen(c *ledger.Command) int {
@@ -40,7 +40,7 @@ func EncodeEntry(cmds []ledger.Command) ([]byte, error) {
 	if len(cmds) == 0 || len(cmds) > EntryCommandsMax {
 		return nil, fmt.Errorf("encoding a log entry: %d commands, want 1 to %d", len(cmds), EntryCommandsMax)
 	}
-	n := entryHeaderBytes + entryTailBytes
+	entryBytes := entryHeaderBytes + entryChecksumBytes
 	for i := range cmds {
 		if len(cmds[i].Body) > BodyBytesMax {
 			return nil, fmt.Errorf("encoding a log entry: body of %d bytes in command %d, at most %d",
@@ -50,12 +50,12 @@ func EncodeEntry(cmds []ledger.Command) ([]byte, error) {
 			return nil, fmt.Errorf("encoding a log entry: detail of %d bytes in command %d, at most %d",
 				len(cmds[i].Detail), i, ledger.DetailBytesMax)
 		}
-		n += EncodedLen(&cmds[i])
+		entryBytes += EncodedLen(&cmds[i])
 	}
-	if n > EntryBytesMax {
-		return nil, fmt.Errorf("encoding a log entry: %d bytes, at most %d", n, EntryBytesMax)
+	if entryBytes > EntryBytesMax {
+		return nil, fmt.Errorf("encoding a log entry: %d bytes, at most %d", entryBytes, EntryBytesMax)
 	}
-	b := make([]byte, 0, n)
+	b := make([]byte, 0, entryBytes)
 	b = append(b, entryFormat, 0)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(cmds)))
 	for i := range cmds {
@@ -65,7 +65,7 @@ func EncodeEntry(cmds []ledger.Command) ([]byte, error) {
 		}
 		b = appendCommand(b, &cmds[i], at)
 	}
-	return binary.BigEndian.AppendUint32(b, castagnoli(b)), nil
+	return binary.BigEndian.AppendUint32(b, crc32c(b)), nil
 }
 
 func appendCommand(b []byte, c *ledger.Command, at int64) []byte {
@@ -104,33 +104,33 @@ func decodeTime(ns int64) time.Time {
 // ErrTooNew and names the offset.
 func DecodeEntry(b []byte) ([]ledger.Command, error) {
 	switch {
-	case len(b) < entryHeaderBytes+entryTailBytes:
+	case len(b) < entryHeaderBytes+entryChecksumBytes:
 		return nil, fmt.Errorf("log entry of %d bytes: %w: too short", len(b), ErrCorrupt)
 	case len(b) > EntryBytesMax:
 		return nil, fmt.Errorf("log entry of %d bytes: %w: longer than %d", len(b), ErrCorrupt, EntryBytesMax)
-	case castagnoli(b[:len(b)-entryTailBytes]) != binary.BigEndian.Uint32(b[len(b)-entryTailBytes:]):
+	case crc32c(b[:len(b)-entryChecksumBytes]) != binary.BigEndian.Uint32(b[len(b)-entryChecksumBytes:]):
 		return nil, fmt.Errorf("log entry of %d bytes: %w: checksum differs", len(b), ErrCorrupt)
 	case b[0] != entryFormat || b[1] != 0:
 		return nil, fmt.Errorf("log entry format %d.%d, this version reads %d.0: %w", b[0], b[1], entryFormat,
 			ErrTooNew)
 	}
 	count := int(binary.BigEndian.Uint16(b[2:]))
-	body := b[:len(b)-entryTailBytes]
-	if count == 0 || count > EntryCommandsMax || count*CommandOverheadBytes > len(body)-entryHeaderBytes {
+	content := b[:len(b)-entryChecksumBytes]
+	if count == 0 || count > EntryCommandsMax || count*CommandOverheadBytes > len(content)-entryHeaderBytes {
 		return nil, fmt.Errorf("log entry: %w: %d commands in %d bytes at offset 2", ErrCorrupt, count, len(b))
 	}
 	cmds := make([]ledger.Command, count)
 	off := entryHeaderBytes
 	for i := range cmds {
-		n, err := decodeCommand(&cmds[i], body[off:])
+		n, err := decodeCommand(&cmds[i], content[off:])
 		if err != nil {
 			return nil, fmt.Errorf("log entry: command %d of %d at offset %d: %w", i, count, off, err)
 		}
 		off += n
 	}
-	if off != len(body) {
+	if off != len(content) {
 		return nil, fmt.Errorf("log entry: %w: %d bytes after the last command, at offset %d", ErrCorrupt,
-			len(body)-off, off)
+			len(content)-off, off)
 	}
 	return cmds, nil
 }

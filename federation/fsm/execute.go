@@ -29,8 +29,8 @@ type execution struct {
 func (e *execution) execute(previous attemptOutcome) ([]byte, attemptOutcome, error) {
 	value, refusal, err := e.run(e.root, 0)
 	if p, panicked := err.(*tablePanic); panicked { //nolint:errorlint // made in this file and never wrapped
-		outcome := attemptOutcome{panic: p.text}
-		if previous.panic != "" { // a second panic is caused by the command and is not transient
+		outcome := attemptOutcome{panicText: p.text}
+		if previous.panicText != "" { // a second panic is caused by the command and is not transient
 			outcome.refusal = &ledger.Refusal{
 				Code: ledger.CodePanic,
 				Text: fmt.Sprintf(
@@ -56,9 +56,9 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 	for _, topic := range tx.Topics() {
 		e.out.changed[change{table: string(info.name), topic: topic}] = true
 	}
-	for i, next := range tx.FollowUps() {
+	for i, followUp := range tx.FollowUps() {
 		e.followUps++
-		e.followUpBytes += len(next.Body)
+		e.followUpBytes += len(followUp.Body)
 		// Follow-ups are limited per command, in total number, in total size and in depth.
 		tooMany := i == followUpsPerCommandMax || e.followUps > followUpsMax
 		tooLarge := e.followUpBytes > followUpBytesMax
@@ -71,17 +71,17 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 			}
 		}
 		// A follow-up inherits the root command's time, actor and detail.
-		next.Version = max(next.Version, 1)
-		next.Flags = 0
-		next.At, next.Actor, next.Detail = e.root.At, e.root.Actor, e.root.Detail
-		next.ID = followUpID(e.root.ID, e.followUps)
+		followUp.Version = max(followUp.Version, 1)
+		followUp.Flags = 0
+		followUp.At, followUp.Actor, followUp.Detail = e.root.At, e.root.Actor, e.root.Detail
+		followUp.ID = followUpID(e.root.ID, e.followUps)
 		var refusal *ledger.Refusal
-		err := e.reg.check(&next)
+		err := e.reg.check(&followUp)
 		if err != nil { // a bug in the table, identical on all replicas, so no reason to stop the site
 			refusal = &ledger.Refusal{Code: ledger.CodeUnknownKind, Text: err.Error()}
 			err = nil
 		} else {
-			_, refusal, err = e.run(&next, depth+1)
+			_, refusal, err = e.run(&followUp, depth+1)
 		}
 		if refusal != nil {
 			err = &undoError{attemptOutcome: attemptOutcome{refusal: refusal}}

@@ -78,7 +78,7 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 	if err != nil {
 		return nil, err
 	}
-	at, err := s.position()
+	applied, err := s.position()
 	if err == nil {
 		// Only the holder of the file lock may remove the temporary file of an interrupted restore.
 		err = errors.Join(durable.Remove(path+restoreSuffix), durable.SyncDir(dir))
@@ -86,7 +86,7 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, errors.Join(err, s.close()))
 	}
-	f := &FSM{path: path, reg: reg, failed: make(chan struct{}), current: s, applied: at, marks: make(chan *Mark, 1)}
+	f := &FSM{path: path, reg: reg, failed: make(chan struct{}), current: s, applied: applied, marks: make(chan *Mark, 1)}
 	f.watch.init()
 	f.recordAside(asideReason)
 	f.countIgnoredCheckpoint(s)
@@ -151,7 +151,7 @@ func (f *FSM) Reopen() error {
 	if err != nil {
 		return err
 	}
-	at, err := s.position()
+	applied, err := s.position()
 	if err != nil {
 		return fmt.Errorf("opening the state %s: %w", f.path, errors.Join(err, s.close()))
 	}
@@ -161,7 +161,7 @@ func (f *FSM) Reopen() error {
 		return errors.Join(ErrClosed, s.close())
 	}
 	f.current = s
-	f.applied = at
+	f.applied = applied
 	f.receivedIndex = 0
 	f.recordAside(asideReason)
 	f.countIgnoredCheckpoint(s)
@@ -233,14 +233,14 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 	}
 	defer s.release()
 	f.mu.Lock()
-	at := f.applied
+	applied := f.applied
 	f.mu.Unlock()
-	if last := logs[len(logs)-1]; last.Index <= at.index {
+	if last := logs[len(logs)-1]; last.Index <= applied.index {
 		// All of these entries have been applied before, so no transaction is needed. applyLogs only compares their
 		// terms.
-		out, err = applyLogs(nil, f.reg, at, logs, nil)
+		out, err = applyLogs(nil, f.reg, applied, logs, nil)
 	} else {
-		out, err = f.commit(s, at, logs)
+		out, err = f.commit(s, applied, logs)
 	}
 	switch {
 	case errors.Is(err, errSplitBatch):
@@ -259,10 +259,10 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 // savepoints. commit therefore rolls the transaction back, records the command's outcome, and retries without that
 // command's writes. As a result, a command's result depends only on the commands before it, and never on how Raft
 // batched the entries.
-func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
+func (f *FSM) commit(s *store, applied position, logs []*raft.Log) (*batch, error) {
 	outcomes := map[commandPos]attemptOutcome{}
 	for {
-		out, err := f.transact(s, at, logs, outcomes)
+		out, err := f.transact(s, applied, logs, outcomes)
 		var undoErr *undoError
 		if !errors.As(err, &undoErr) {
 			return out, err
@@ -280,10 +280,10 @@ func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
 // transact runs applyLogs in one transaction. Memory faults in the mapped file and panics inside bbolt become errors
 // (see applyCommand).
 func (f *FSM) transact(
-	s *store, at position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
+	s *store, applied position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
 ) (out *batch, err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
-	committing := false
+	prepared := false
 	defer func() {
 		if p := recover(); p != nil {
 			err = &FatalError{
@@ -292,7 +292,7 @@ func (f *FSM) transact(
 				Err:   fmt.Errorf("panic: %v\n%s", p, debug.Stack()),
 			}
 		}
-		if committing && err != nil {
+		if prepared && err != nil {
 			s.redo.abandonCommit(err)
 		}
 	}()
@@ -302,13 +302,13 @@ func (f *FSM) transact(
 		if !s.db.NoSync {
 			s.prefill.Advance(s.file, tx.Size()) // no page beyond this size has ever been committed
 		}
-		out, err = applyLogs(tx, f.reg, at, logs, outcomes)
+		out, err = applyLogs(tx, f.reg, applied, logs, outcomes)
 		if err != nil {
 			return err
 		}
 		// Where possible, make the entries durable in the redo file, so that bbolt can skip its own flushes.
 		err = s.redo.prepare(f.path, tx, logs[:len(out.responses)], f.avoidRedo.Load())
-		committing = err == nil
+		prepared = err == nil
 		return err
 	})
 	var fatal *FatalError

@@ -30,8 +30,8 @@ func openRecovered(path string, reg *registry) (s *store, asideReason, err error
 	if err == nil {
 		logs, err = rollBack(path, redoData)
 	}
-	ignored := errors.Is(err, errForeignCheckpoint)
-	if err != nil && !ignored {
+	checkpointIsForeign := errors.Is(err, errForeignCheckpoint)
+	if err != nil && !checkpointIsForeign {
 		return nil, nil, fmt.Errorf("recovering the state %s: %w", path, err)
 	}
 	// No buckets are created yet: a second transaction could overwrite pages of the checkpoint.
@@ -39,7 +39,7 @@ func openRecovered(path string, reg *registry) (s *store, asideReason, err error
 	if err != nil {
 		return nil, nil, err
 	}
-	s.ignoredCheckpoint = ignored
+	s.redoFileIgnored = checkpointIsForeign
 	if asideReason == nil && len(logs) > 0 {
 		err = reapply(s, reg, logs)
 	}
@@ -65,8 +65,8 @@ var errForeignCheckpoint = errors.New("the checkpoint belongs to another state")
 // rollBack restores the checkpoint's meta pages and returns the entries applied after the checkpoint. It changes
 // nothing if the redo file has no checkpoint, or one of a different state file.
 func rollBack(path string, redoData []byte) (logs []*raft.Log, err error) {
-	c, err := decodeRedo(redoData)
-	if c == nil {
+	redo, err := decodeRedo(redoData)
+	if redo == nil {
 		return nil, err
 	}
 	file, err := os.OpenFile(path, os.O_RDWR, 0)
@@ -89,13 +89,13 @@ func rollBack(path string, redoData []byte) (logs []*raft.Log, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if !c.belongsTo(&metas) {
+	if !redo.belongsTo(&metas) {
 		return nil, errForeignCheckpoint
 	}
-	if _, err := file.WriteAt(c.metas[:], 0); err != nil {
+	if _, err := file.WriteAt(redo.metas[:], 0); err != nil {
 		return nil, err
 	}
-	return c.logs, durable.SyncData(file)
+	return redo.logs, durable.SyncData(file)
 }
 
 // lockState takes the same file lock as bbolt, with the same timeout.
@@ -115,7 +115,7 @@ func lockState(file *os.File) error {
 // pages, which commits write alternately). A damaged page could be one that we wrote, so only a page with a valid
 // checksum can prove that the file was replaced, or written by an earlier release.
 func (c *redoContent) belongsTo(metas *metaPages) bool {
-	var valid, recorded int
+	var intact, recorded int
 	var newestTxID uint64
 	for id := range 2 {
 		page := metas[id*storePageBytes : (id+1)*storePageBytes]
@@ -123,17 +123,17 @@ func (c *redoContent) belongsTo(metas *metaPages) bool {
 		if !ok {
 			continue
 		}
-		valid++
+		intact++
 		newestTxID = max(newestTxID, txID)
 		// bbolt's own checksum covers neither the page header nor the padding, so the page is also compared in the form
 		// in which bbolt wrote it.
-		if c.hasSum(id, castagnoli(page)) || c.hasSum(id, castagnoli(reconstructed)) {
+		if c.hasSum(id, crc32c(page)) || c.hasSum(id, crc32c(reconstructed)) {
 			recorded++
 		}
 	}
 	// valid counts the intact meta pages, and recorded counts those of them whose checksum is in the redo file. With no
 	// intact page, nothing proves that the file is a different one.
-	switch valid {
+	switch intact {
 	case 0:
 		return true
 	case 1:
@@ -164,12 +164,12 @@ func reapply(s *store, reg *registry, logs []*raft.Log) error {
 		}
 		rest := logs
 		for len(rest) > 0 && err == nil {
-			var out *batch
+			var result *batch
 			// applyLogs returns early after a KindMark command, which marks a point at which replicas compare their
 			// states. The loop then continues with the remaining entries.
-			out, err = applyLogs(tx, reg, applied, rest, outcomes)
-			applied = out.at
-			rest = rest[len(out.responses):]
+			result, err = applyLogs(tx, reg, applied, rest, outcomes)
+			applied = result.at
+			rest = rest[len(result.responses):]
 		}
 		return err
 	}

@@ -19,10 +19,10 @@ const redoSuffix = ".redo"
 // holds a checkpoint of the state and the entries applied since. DESIGN.md §8 explains why that is safe. Only the
 // applying goroutine uses it.
 type redoLog struct {
-	db    *bbolt.DB
-	state *os.File // the file that db has open
+	db        *bbolt.DB
+	stateFile *os.File // the file that db has open
 
-	file *os.File // nil until the first small transaction
+	redoFile *os.File // nil until the first small transaction
 	// checkpoint is an open read transaction, which keeps bbolt from reusing the pages of the state as it was then. It
 	// is nil while bbolt flushes every commit.
 	checkpoint       *bbolt.Tx
@@ -31,11 +31,11 @@ type redoLog struct {
 	seed             uint32 // the header's checksum, which seeds the records' checksums
 
 	// These are reused to avoid allocations.
-	metas  metaPages
-	buffer []byte
+	metaPages metaPages
+	buffer    []byte
 
 	createFailed bool  // the redo file could not be created
-	failed       error // a flush or a commit has failed, and another flush would falsely succeed
+	failure      error // a flush or a commit has failed, and another flush would falsely succeed
 }
 
 // AvoidRedo disables or re-enables the redo file, starting with the next transaction. While it is disabled, bbolt does
@@ -61,8 +61,8 @@ func (r *redoLog) prepare(path string, tx *bbolt.Tx, logs []*raft.Log, avoid boo
 	if !useRedo || !r.ensureFile(path+redoSuffix) {
 		return nil
 	}
-	r.failed = r.append(logs)
-	return r.failed
+	r.failure = r.append(logs)
+	return r.failure
 }
 
 // hasGrownTooMuch reports whether the state has grown by more than redoGrowthBytesMax since the checkpoint.
@@ -73,7 +73,7 @@ func (r *redoLog) hasGrownTooMuch(tx *bbolt.Tx) bool {
 // ensureFile creates the redo file if needed and reports whether it is available. The file is written at full size, so
 // that later flushes change no metadata and need no free space.
 func (r *redoLog) ensureFile(path string) bool {
-	if r.file != nil || r.createFailed {
+	if r.redoFile != nil || r.createFailed {
 		return !r.createFailed
 	}
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
@@ -98,14 +98,14 @@ func (r *redoLog) ensureFile(path string) bool {
 		r.createFailed = true
 		return false
 	}
-	r.file = f
+	r.redoFile = f
 	return true
 }
 
 // append writes one record with the entries and flushes it. If there is no checkpoint, it first takes one, writes the
 // header before the record, and turns off bbolt's own flushes.
 func (r *redoLog) append(logs []*raft.Log) (err error) {
-	if err := r.metas.read(r.state); err != nil {
+	if err := r.metaPages.read(r.stateFile); err != nil {
 		return err
 	}
 	b := r.buffer[:0]
@@ -114,16 +114,16 @@ func (r *redoLog) append(logs []*raft.Log) (err error) {
 		if err != nil {
 			return err
 		}
-		b, r.seed = appendRedoHeader(b, uint64(r.checkpoint.ID()), &r.metas)
+		b, r.seed = appendRedoHeader(b, uint64(r.checkpoint.ID()), &r.metaPages)
 		r.db.NoSync = true
 	}
 	r.lastRecordOffset = r.end + int64(len(b))
-	r.buffer = appendRedoRecord(b, r.seed, r.metas.sums(), logs)
-	if _, err := r.file.WriteAt(r.buffer, r.end); err != nil {
+	r.buffer = appendRedoRecord(b, r.seed, r.metaPages.checksums(), logs)
+	if _, err := r.redoFile.WriteAt(r.buffer, r.end); err != nil {
 		return err
 	}
 	r.end = roundUpToPage(r.end + int64(len(r.buffer)))
-	return durable.SyncData(r.file)
+	return durable.SyncData(r.redoFile)
 }
 
 // abandonCommit is called when bbolt could not commit the transaction that was prepared. bbolt flushes when it grows
@@ -133,37 +133,37 @@ func (r *redoLog) abandonCommit(cause error) {
 	if r.checkpoint == nil {
 		return
 	}
-	r.failed = cause
+	r.failure = cause
 	// Blank out the last record. No reader has seen its entries, and Raft applies them again. Without them, recovery
 	// needs no more space than the state already had, so it also works on a full disk. If this write fails, recovery
 	// applies them, which is also correct.
-	_, _ = r.file.WriteAt(appendRedoRecord(nil, r.seed, r.metas.sums(), nil), r.lastRecordOffset)
+	_, _ = r.redoFile.WriteAt(appendRedoRecord(nil, r.seed, r.metaPages.checksums(), nil), r.lastRecordOffset)
 }
 
 // flushState flushes the state file so that it is complete without the redo file, and invalidates the checkpoint.
 func (r *redoLog) flushState() error {
-	if r.checkpoint == nil || r.failed != nil {
-		return r.failed
+	if r.checkpoint == nil || r.failure != nil {
+		return r.failure
 	}
-	r.failed = durable.SyncData(r.state)
-	if r.failed != nil {
-		return r.failed
+	r.failure = durable.SyncData(r.stateFile)
+	if r.failure != nil {
+		return r.failure
 	}
 	// Erasing the magic string invalidates the checkpoint.
-	_, r.failed = r.file.WriteAt(make([]byte, len(redoMagic)), 0)
-	if r.failed != nil {
-		return r.failed
+	_, r.failure = r.redoFile.WriteAt(make([]byte, len(redoMagic)), 0)
+	if r.failure != nil {
+		return r.failure
 	}
-	r.failed = durable.SyncData(r.file)
-	if r.failed != nil {
-		return r.failed
+	r.failure = durable.SyncData(r.redoFile)
+	if r.failure != nil {
+		return r.failure
 	}
-	r.release()
+	r.endCheckpoint()
 	return nil
 }
 
-// release ends the checkpoint and makes bbolt flush every commit again.
-func (r *redoLog) release() {
+// endCheckpoint ends the checkpoint and makes bbolt flush every commit again.
+func (r *redoLog) endCheckpoint() {
 	if r.checkpoint != nil {
 		_ = r.checkpoint.Rollback() // fails only if the read transaction has already ended
 	}
@@ -174,14 +174,14 @@ func (r *redoLog) release() {
 
 // close flushes the state and removes the file. After a failure the file stays, and the next opening recovers from it.
 func (r *redoLog) close() error {
-	if r.file == nil {
+	if r.redoFile == nil {
 		return nil
 	}
-	alreadyFailed := r.failed != nil
+	alreadyFailed := r.failure != nil
 	err := r.flushState()
-	r.release()
-	file := r.file
-	r.file = nil
+	r.endCheckpoint()
+	file := r.redoFile
+	r.redoFile = nil
 	switch {
 	case alreadyFailed:
 		return file.Close()

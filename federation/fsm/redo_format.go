@@ -34,8 +34,8 @@ func (m *metaPages) read(state io.ReaderAt) error {
 	return err
 }
 
-func (m *metaPages) sums() [2]uint32 {
-	return [2]uint32{castagnoli(m[:storePageBytes]), castagnoli(m[storePageBytes:])}
+func (m *metaPages) checksums() [2]uint32 {
+	return [2]uint32{crc32c(m[:storePageBytes]), crc32c(m[storePageBytes:])}
 }
 
 func roundUpToPage(n int64) int64 { return (n + storePageBytes - 1) / storePageBytes * storePageBytes }
@@ -48,7 +48,7 @@ func appendRedoHeader(b []byte, tx uint64, metas *metaPages) (_ []byte, seed uin
 	b = binary.BigEndian.AppendUint16(b, redoFormat)
 	b = binary.BigEndian.AppendUint64(b, tx)
 	b = append(b, metas[:]...)
-	seed = castagnoli(b)
+	seed = crc32c(b)
 	b = binary.BigEndian.AppendUint32(b, seed)
 	paddingBytes := roundUpToPage(int64(len(b))) - int64(len(b))
 	return append(b, make([]byte, paddingBytes)...), seed
@@ -93,31 +93,31 @@ func decodeRedo(b []byte) (*redoContent, error) {
 	if len(b) < redoHeaderBytes+4 || string(b[:len(redoMagic)]) != redoMagic {
 		return nil, nil
 	}
-	seed := castagnoli(b[:redoHeaderBytes])
+	seed := crc32c(b[:redoHeaderBytes])
 	if seed != binary.BigEndian.Uint32(b[redoHeaderBytes:]) {
 		return nil, nil // torn header, so nothing was committed after it
 	}
-	head := b[len(redoMagic):]
-	if f := binary.BigEndian.Uint16(head); f != redoFormat {
+	fields := b[len(redoMagic):]
+	if f := binary.BigEndian.Uint16(fields); f != redoFormat {
 		return nil, fmt.Errorf("it has format %d, this version reads %d: %w", f, redoFormat, ErrTooNew)
 	}
 	const txOffset, metasOffset = 2, 2 + 8
-	c := &redoContent{tx: binary.BigEndian.Uint64(head[txOffset:])}
-	copy(c.metas[:], head[metasOffset:])
-	c.sums = append(c.sums, c.metas.sums())
-	for at := roundUpToPage(int64(redoHeaderBytes)); at+redoFrameBytes <= int64(len(b)); {
-		size := int64(binary.BigEndian.Uint32(b[at:]))
-		rest := b[at+redoFrameBytes:]
+	c := &redoContent{tx: binary.BigEndian.Uint64(fields[txOffset:])}
+	copy(c.metas[:], fields[metasOffset:])
+	c.sums = append(c.sums, c.metas.checksums())
+	for offset := roundUpToPage(int64(redoHeaderBytes)); offset+redoFrameBytes <= int64(len(b)); {
+		size := int64(binary.BigEndian.Uint32(b[offset:]))
+		rest := b[offset+redoFrameBytes:]
 		// An impossible length or a wrong checksum marks the end of this checkpoint's records.
 		validLength := size >= redoSumsBytes && size <= int64(len(rest))
-		storedSum := binary.BigEndian.Uint32(b[at+4:])
+		storedSum := binary.BigEndian.Uint32(b[offset+4:])
 		if !validLength || crc32.Update(seed, castagnoliTable, rest[:size]) != storedSum {
 			break
 		}
 		if !c.add(rest[:size]) {
-			return nil, fmt.Errorf("the record at byte %d: %w", at, ErrCorrupt)
+			return nil, fmt.Errorf("the record at byte %d: %w", offset, ErrCorrupt)
 		}
-		at = roundUpToPage(at + redoFrameBytes + size)
+		offset = roundUpToPage(offset + redoFrameBytes + size)
 	}
 	return c, nil
 }

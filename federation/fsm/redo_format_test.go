@@ -33,7 +33,7 @@ func TestRedoRecordsBelongToOneCheckpoint(t *testing.T) {
 	if c, err := decodeRedo(file); c != nil || err != nil {
 		t.Fatalf("a torn header is read: %v", err)
 	}
-	binary.BigEndian.PutUint32(file[redoHeaderBytes:], castagnoli(file[:redoHeaderBytes]))
+	binary.BigEndian.PutUint32(file[redoHeaderBytes:], crc32c(file[:redoHeaderBytes]))
 	if _, err := decodeRedo(file); !errors.Is(err, ErrTooNew) {
 		t.Fatalf("a later format: %v", err)
 	}
@@ -45,7 +45,7 @@ func FuzzRedoRecord(f *testing.F) {
 	f.Add(file[first+redoFrameBytes:])
 	f.Fuzz(func(t *testing.T, body []byte) {
 		b := binary.BigEndian.AppendUint32(file[:first:first], uint32(len(body)))
-		b = binary.BigEndian.AppendUint32(b, crc32.Update(castagnoli(file[:redoHeaderBytes]), castagnoliTable, body))
+		b = binary.BigEndian.AppendUint32(b, crc32.Update(crc32c(file[:redoHeaderBytes]), castagnoliTable, body))
 		c, err := decodeRedo(append(b, body...))
 		if err != nil || len(c.sums) == 1 {
 			return

@@ -31,7 +31,7 @@ func (f *FSM) Restore(source io.ReadCloser) (err error) {
 		index, _ := f.Applied()
 		return f.stop(&FatalError{Step: "flushing", Index: index, Err: err})
 	}
-	s, at, err := f.unpack(source)
+	restored, lastApplied, err := f.unpack(source)
 	if err != nil {
 		return fmt.Errorf("restoring a snapshot: %w", err)
 	}
@@ -39,21 +39,21 @@ func (f *FSM) Restore(source io.ReadCloser) (err error) {
 		// The rename may or may not be durable, so only a restart can determine which state is on disk.
 		return f.stop(&FatalError{
 			Step:  "restoring a snapshot up to",
-			Index: at.index,
-			Err:   errors.Join(err, s.close()),
+			Index: lastApplied.index,
+			Err:   errors.Join(err, restored.close()),
 		})
 	}
-	return f.swap(s, at)
+	return f.swap(restored, lastApplied)
 }
 
 // unpack writes the snapshot into a new file and verifies it. The returned store is open
 // under the temporary name and flushed.
-func (f *FSM) unpack(source io.Reader) (s *store, at position, err error) {
+func (f *FSM) unpack(source io.Reader) (s *store, lastApplied position, err error) {
 	var header [snapshotHeaderBytes]byte
 	if err := readFull(source, header[:]); err != nil {
 		return nil, position{}, err
 	}
-	at, err = parseSnapshotHeader(header[:])
+	lastApplied, err = parseSnapshotHeader(header[:])
 	if err != nil {
 		return nil, position{}, err
 	}
@@ -79,30 +79,30 @@ func (f *FSM) unpack(source io.Reader) (s *store, at position, err error) {
 	if err := u.run(newItemReader(frames)); err != nil {
 		return s, position{}, err
 	}
-	if err := s.db.Update(func(tx *bbolt.Tx) error { return writeMeta(tx, at) }); err != nil {
+	if err := s.db.Update(func(tx *bbolt.Tx) error { return writeMeta(tx, lastApplied) }); err != nil {
 		return s, position{}, err
 	}
 	if err := s.db.Sync(); err != nil {
 		return s, position{}, fmt.Errorf("flushing %s: %w", filepath.Base(tmp), err)
 	}
 	s.db.NoSync = false
-	return s, at, nil
+	return s, lastApplied, nil
 }
 
 // swap makes the restored store the current one.
-func (f *FSM) swap(s *store, at position) error {
+func (f *FSM) swap(restored *store, lastApplied position) error {
 	f.mu.Lock()
 	old := f.current
 	if old != nil {
-		f.current = s
-		f.applied = at
-		f.receivedIndex = at.index
+		f.current = restored
+		f.applied = lastApplied
+		f.receivedIndex = lastApplied.index
 		f.stats.Restores++
 		f.watch.notifyAll()
 	}
 	f.mu.Unlock()
 	if old == nil { // closed meanwhile: the file is in place for the next start
-		return errors.Join(ErrClosed, s.close())
+		return errors.Join(ErrClosed, restored.close())
 	}
 	// Drop the FSM's own reference. The old file is closed once Restore and all readers have released theirs.
 	old.release()
@@ -111,12 +111,12 @@ func (f *FSM) swap(s *store, at position) error {
 
 // unpacker writes items in transactions of bounded size.
 type unpacker struct {
-	db    *bbolt.DB
-	tx    *bbolt.Tx
-	path  [][]byte        // names of the open buckets
-	open  []*bbolt.Bucket // the same buckets in tx
-	items int
-	bytes int
+	db          *bbolt.DB
+	tx          *bbolt.Tx
+	bucketNames [][]byte        // names of the open buckets
+	buckets     []*bbolt.Bucket // the same buckets in tx
+	items       int
+	bytes       int
 }
 
 func (u *unpacker) run(r *itemReader) error {
@@ -131,7 +131,7 @@ func (u *unpacker) run(r *itemReader) error {
 		if err := u.begin(); err != nil {
 			return err
 		}
-		if err := u.put(it); err != nil {
+		if err := u.applyItem(it); err != nil {
 			return err
 		}
 		u.items++
@@ -153,15 +153,15 @@ func (u *unpacker) begin() (err error) {
 	if err != nil {
 		return err
 	}
-	u.open = u.open[:0]
-	for _, name := range u.path {
+	u.buckets = u.buckets[:0]
+	for _, name := range u.bucketNames {
 		var b *bbolt.Bucket
-		if len(u.open) == 0 {
+		if len(u.buckets) == 0 {
 			b = u.tx.Bucket(name)
 		} else {
-			b = u.open[len(u.open)-1].Bucket(name)
+			b = u.buckets[len(u.buckets)-1].Bucket(name)
 		}
-		u.open = append(u.open, withHighFill(b))
+		u.buckets = append(u.buckets, withHighFill(b))
 	}
 	return nil
 }
@@ -172,30 +172,30 @@ func withHighFill(b *bbolt.Bucket) *bbolt.Bucket {
 	return b
 }
 
-func (u *unpacker) put(it item) error {
+func (u *unpacker) applyItem(it item) error {
 	switch it.tag {
 	case itemEnter:
 		var b *bbolt.Bucket
 		var err error
-		if len(u.open) == 0 {
+		if len(u.buckets) == 0 {
 			b, err = u.tx.CreateBucketIfNotExists(it.key) // openStore has already created the specs' buckets
 		} else {
-			b, err = u.open[len(u.open)-1].CreateBucket(it.key)
+			b, err = u.buckets[len(u.buckets)-1].CreateBucket(it.key)
 		}
 		if err != nil {
 			return err
 		}
-		u.path = append(u.path, it.key)
-		u.open = append(u.open, withHighFill(b))
+		u.bucketNames = append(u.bucketNames, it.key)
+		u.buckets = append(u.buckets, withHighFill(b))
 		if it.sequence == 0 {
 			return nil
 		}
 		return b.SetSequence(it.sequence)
 	case itemPair:
-		return u.open[len(u.open)-1].Put(it.key, it.value)
+		return u.buckets[len(u.buckets)-1].Put(it.key, it.value)
 	default: // itemLeave; itemReader rejects other tags
-		u.path = u.path[:len(u.path)-1]
-		u.open = u.open[:len(u.open)-1]
+		u.bucketNames = u.bucketNames[:len(u.bucketNames)-1]
+		u.buckets = u.buckets[:len(u.buckets)-1]
 		return nil
 	}
 }

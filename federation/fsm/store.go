@@ -21,7 +21,7 @@ type store struct {
 	prefill durable.Prefill // zeroes the file's unused end to speed up flushes; used inside write transactions only
 	redo    redoLog
 
-	ignoredCheckpoint bool // at opening, the redo file belonged to another state and was not applied
+	redoFileIgnored bool // at opening, the redo file belonged to another state and was not applied
 
 	mu     sync.Mutex
 	refs   int // the FSM's own plus one per transaction
@@ -44,7 +44,7 @@ var errInUse = errors.New("in use by another process: stop it first")
 //
 // The address space is reserved at once (InitialMmapSize). Growing the memory map has to wait for every reader, so one
 // slow reader or snapshot would otherwise stall Apply.
-func openStore(path string, names []string) (*store, error) {
+func openStore(path string, bucketNames []string) (*store, error) {
 	var file *os.File
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{
 		OpenFile: func(name string, flag int, mode os.FileMode) (_ *os.File, err error) {
@@ -63,8 +63,8 @@ func openStore(path string, names []string) (*store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, err)
 	}
-	s := &store{db: db, file: file, redo: redoLog{db: db, state: file}, refs: 1, closed: make(chan struct{})}
-	if err := s.ensureBuckets(names); err != nil {
+	s := &store{db: db, file: file, redo: redoLog{db: db, stateFile: file}, refs: 1, closed: make(chan struct{})}
+	if err := s.ensureBuckets(bucketNames); err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, errors.Join(err, s.close()))
 	}
 	return s, nil
@@ -72,14 +72,14 @@ func openStore(path string, names []string) (*store, error) {
 
 // ensureBuckets creates the missing buckets. This is the only change not made by a command. It cannot make replicas
 // differ, because snapshots and Hash ignore empty buckets.
-func (s *store) ensureBuckets(names []string) error {
+func (s *store) ensureBuckets(bucketNames []string) error {
 	missing := false
 	err := s.db.View(func(tx *bbolt.Tx) error {
 		if _, err := readMeta(tx); err != nil {
 			return err
 		}
-		missing = tx.Bucket(metaName) == nil
-		for _, n := range names {
+		missing = tx.Bucket(metaBucketBytes) == nil
+		for _, n := range bucketNames {
 			missing = missing || tx.Bucket([]byte(n)) == nil
 		}
 		return nil
@@ -87,7 +87,7 @@ func (s *store) ensureBuckets(names []string) error {
 	if err != nil || !missing {
 		return err
 	}
-	return s.db.Update(func(tx *bbolt.Tx) error { return createBuckets(tx, names) })
+	return s.db.Update(func(tx *bbolt.Tx) error { return createBuckets(tx, bucketNames) })
 }
 
 func createBuckets(tx *bbolt.Tx, names []string) error {

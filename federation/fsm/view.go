@@ -49,13 +49,13 @@ func (f *FSM) Applied() (index, term uint64) {
 func (f *FSM) WaitApplied(ctx context.Context, index uint64) error {
 	for {
 		f.mu.Lock()
-		at := f.applied
+		applied := f.applied
 		fatal := f.fatal
 		failed := f.failed
 		advanced := f.watch.advanced
 		f.mu.Unlock()
 		switch {
-		case at.index >= index:
+		case applied.index >= index:
 			return nil
 		case fatal != nil:
 			return fatal

@@ -30,7 +30,7 @@ func writeState(w io.Writer, tx *bbolt.Tx) error {
 	out := bufio.NewWriterSize(w, 64<<10)
 	c := tx.Cursor()
 	for name, value := c.First(); name != nil; name, value = c.Next() {
-		if value != nil || bytes.Equal(name, metaName) {
+		if value != nil || bytes.Equal(name, metaBucketBytes) {
 			continue // skip the state machine's own bucket, and anything that is not a bucket
 		}
 		b := tx.Bucket(name)
@@ -148,7 +148,7 @@ func (r *itemReader) readKey() ([]byte, error) {
 	if len(k) == 0 || outOfOrder {
 		return nil, fmt.Errorf("%w: keys out of order", ErrCorrupt)
 	}
-	if top == 0 && bytes.Equal(k, metaName) {
+	if top == 0 && bytes.Equal(k, metaBucketBytes) {
 		return nil, fmt.Errorf("%w: holds the state machine's own bucket", ErrCorrupt)
 	}
 	r.lastKeys[top] = k
