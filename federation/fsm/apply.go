@@ -84,9 +84,10 @@ type commandPos struct {
 	command int
 }
 
-// attemptOutcome records how a command failed in an earlier attempt at the same transaction.
+// attemptOutcome records how a command failed in an earlier attempt at the same transaction. The zero value means that
+// the command has not failed.
 type attemptOutcome struct {
-	refusal   *ledger.Refusal // final result, so the command is not run again; nil: retry it
+	refusal   *ledger.Refusal // if set, this is the command's final result and it is not run again; if nil, the command is run again
 	panicText string          // text of the command's last panic
 	skipAudit bool            // writing the audit record failed; apply the command without one
 }
@@ -102,17 +103,21 @@ func (u *undoError) Error() string {
 	return fmt.Sprintf("command %d of entry %d must be undone", u.at.command, u.at.index)
 }
 
-// applyLogs applies log entries to the state in tx, which is at the given position. It depends only on its arguments,
-// and is used by Raft, by crash recovery and by tests. On an *undoError the caller must roll back, add the error's
-// outcome to outcomes, and retry. On any other error it must roll back and stop the replica.
+// applyLogs applies log entries to the state in tx, whose last applied entry is start. It depends only on its
+// arguments, and is used by Raft, by crash recovery and by tests. It stops early after an entry with a KindMark
+// command, and then returns fewer responses than there are logs.
+//
+// On an *undoError the caller must roll back, add the error's outcome to outcomes, and retry. On any other error it
+// must roll back and stop the replica.
 func applyLogs(
 	tx *bbolt.Tx, reg *registry, start position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
 ) (*batch, error) {
 	out := &batch{responses: make([]any, len(logs)), changed: map[change]bool{}, at: start}
 	for i, l := range logs {
 		if l.Index <= out.at.index {
-			// The entry is being replayed. Committed entries never change, so a different term proves that the log and
-			// the state come from different histories.
+			// The entry has already been applied, and is being replayed. Committed entries never change, and terms
+			// never decrease along the log. Another term at the same index, or a higher term at an earlier index,
+			// therefore proves that the log and the state come from different histories.
 			sameIndexOtherTerm := l.Index == out.at.index && l.Term != out.at.term
 			if sameIndexOtherTerm || l.Term > out.at.term {
 				return out, fatalError(l,
@@ -173,8 +178,11 @@ func applyEntry(
 			continue
 		}
 		pos := commandPos{index: l.Index, command: i}
+		// outcome starts as the result of earlier attempts at this transaction. If the command is run again, the result
+		// of this attempt replaces it.
 		outcome := outcomes[pos]
 		if outcome.refusal == nil {
+			// An execution runs c (its root) and the follow-up commands that c queues.
 			e := execution{tx: tx, reg: reg, root: c, out: out}
 			// execute returns a new outcome, so skipAudit is carried over from the earlier attempt.
 			skipAudit := outcome.skipAudit

@@ -88,6 +88,7 @@ func readAll(path string) (err error) {
 		if _, err := readMeta(tx); err != nil {
 			return err
 		}
+		// Serializing the state reads every table. The output is not needed.
 		return writeState(io.Discard, tx)
 	})
 }
@@ -112,7 +113,8 @@ func (f *FSM) recordAside(reason error) {
 	}
 }
 
-// countIgnoredCheckpoint counts a redo file that was not applied to the state just opened.
+// countIgnoredCheckpoint updates the statistics if a checkpoint was ignored when s was opened. The checkpoint is the
+// redo file, which serves crash recovery. It is ignored if it belongs to another state file.
 func (f *FSM) countIgnoredCheckpoint(s *store) {
 	if s.redoFileIgnored {
 		f.stats.IgnoredCheckpoints++
@@ -120,7 +122,7 @@ func (f *FSM) countIgnoredCheckpoint(s *store) {
 }
 
 // SetAsideReason returns the reason why the state file was set aside as unusable when it was last opened, or nil if it
-// was usable.
+// was usable. It is a getter: "set aside" means renamed with the suffix ".aside".
 func (f *FSM) SetAsideReason() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

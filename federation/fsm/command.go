@@ -36,6 +36,9 @@ func EncodedLen(c *ledger.Command) int {
 }
 
 // EncodeEntry encodes 1..EntryCommandsMax commands as one log entry. It enforces the same limits as DecodeEntry.
+//
+// A command's actor is the user or program that requested it, and its detail is further, encrypted information about
+// that actor. Its body holds its arguments.
 func EncodeEntry(cmds []ledger.Command) ([]byte, error) {
 	if len(cmds) == 0 || len(cmds) > EntryCommandsMax {
 		return nil, fmt.Errorf("encoding a log entry: %d commands, want 1 to %d", len(cmds), EntryCommandsMax)
@@ -135,8 +138,10 @@ func DecodeEntry(b []byte) ([]ledger.Command, error) {
 	return cmds, nil
 }
 
-// decodeCommand decodes the command at the start of b into c and returns its encoded length. The offsets follow the
-// entry layout above.
+// decodeCommand decodes the command at the start of b into c and returns its encoded length.
+//
+// The fields of a command begin at these offsets: kind 0, version 2, flags 3, time 4, ID 12, actor type 28, actor
+// number 29, roles 33, detail length 35, and body length 37.
 func decodeCommand(c *ledger.Command, b []byte) (int, error) {
 	if len(b) < CommandOverheadBytes {
 		return 0, fmt.Errorf("%w: %d bytes left, a command has at least %d", ErrCorrupt, len(b), CommandOverheadBytes)

@@ -12,8 +12,9 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// execution tracks one command from the log and all its follow-ups, which are the commands that tables queue to run
-// atomically with it.
+// execution tracks one command from the Raft log (the root) and all its follow-ups. A table is a part of the replicated
+// state that applies certain kinds of command. A follow-up is a further command that a table queues to run atomically
+// with the root.
 type execution struct {
 	tx            *bbolt.Tx
 	reg           *registry
@@ -23,9 +24,13 @@ type execution struct {
 	followUpBytes int // total size of the follow-ups' bodies
 }
 
-// execute runs the command and its follow-ups, depth first. If the command itself is refused, it has written nothing,
-// and the refusal is its result. A refused follow-up or any panic yields an *undoError, which makes the caller roll
-// back the transaction and retry it. The previous argument records a panic in an earlier attempt.
+// execute runs the command and its follow-ups, depth first.
+//
+// If the table refuses the root command, nothing has been written, and the refusal is the command's result. A refused
+// follow-up or a panic may leave partial writes. execute then returns an *undoError, which makes the caller roll back
+// the transaction and retry it.
+//
+// previous is the outcome of the earlier attempt, if any. It shows whether the command has panicked before.
 func (e *execution) execute(previous attemptOutcome) ([]byte, attemptOutcome, error) {
 	value, refusal, err := e.run(e.root, 0)
 	if p, panicked := err.(*tablePanic); panicked { //nolint:errorlint // made in this file and never wrapped
@@ -70,14 +75,14 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 					e.root.Kind, followUpsPerCommandMax, followUpsMax, followUpDepthMax, followUpBytesMax)}},
 			}
 		}
-		// A follow-up inherits the root command's time, actor and detail.
+		// A version of 0 means 1. A follow-up has no flags, and inherits the root command's time, actor and detail.
 		followUp.Version = max(followUp.Version, 1)
 		followUp.Flags = 0
 		followUp.At, followUp.Actor, followUp.Detail = e.root.At, e.root.Actor, e.root.Detail
 		followUp.ID = followUpID(e.root.ID, e.followUps)
 		var refusal *ledger.Refusal
 		err := e.reg.check(&followUp)
-		if err != nil { // a bug in the table, identical on all replicas, so no reason to stop the site
+		if err != nil { // The follow-up is invalid. That is a bug in the table, but it is the same on all replicas, so it is treated as a refusal and does not stop the site.
 			refusal = &ledger.Refusal{Code: ledger.CodeUnknownKind, Text: err.Error()}
 			err = nil
 		} else {
@@ -93,8 +98,11 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 	return value, nil, nil
 }
 
-// writeAuditRecord applies the audit command that Spec.Trail returns for a finished command. A failure must not fail
-// that command, so it returns an *undoError and the transaction is retried without the audit record.
+// writeAuditRecord applies the command that adds the finished command c to the audit trail. reg.auditCommand builds
+// that command, and is nil if no table keeps an audit trail.
+//
+// A failure to write the record must not fail c. writeAuditRecord therefore returns an *undoError without an outcome,
+// and the caller retries the transaction without the audit record.
 func writeAuditRecord(tx *bbolt.Tx, reg *registry, c *ledger.Command, result ledger.Result, out *batch) error {
 	if reg.auditCommand == nil {
 		return nil

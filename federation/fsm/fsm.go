@@ -21,6 +21,10 @@ const stateFile = "state.db"
 // FSM is the replicated state of one site on one node. It satisfies raft.FSM and raft.BatchingFSM. The state is a bbolt
 // database that is divided into tables. Each table owns a bucket and applies its own kinds of command. A Raft log entry
 // holds one or more commands.
+//
+// Commits are normally made durable in a redo file, from which the state is recovered after a crash, so that bbolt need
+// not flush each one. avoidRedo turns that file off. applied is the position (index and term) of the last entry
+// applied.
 type FSM struct {
 	path string
 	reg  *registry
@@ -53,7 +57,7 @@ type Stats struct {
 	Refused   uint64 // commands a table refused
 	Skipped   uint64 // unknown commands that were allowed to be skipped
 	Panics    uint64 // commands refused because a table panicked
-	Untold    uint64 // unaudited commands, which were applied without their audit record
+	Untold    uint64 // commands that were applied without their audit record
 	Undone    uint64 // transactions retried because a command had to be undone
 	Replayed  uint64 // entries that had been applied before
 	Snapshots uint64 // snapshots begun
@@ -194,9 +198,11 @@ func (f *FSM) stop(err error) error {
 // Apply applies one entry; raft calls ApplyBatch instead.
 func (f *FSM) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch applies consecutive committed entries and stores the position of the last one in the same transaction. An
-// entry with a KindMark command ends the transaction early. Each response is a []ledger.Result, or an error if this
-// call did not apply the entry. After a fatal error, every response is that error.
+// ApplyBatch applies consecutive committed entries, and stores the position of the last one in the same transaction. An
+// entry with a KindMark command ends a transaction, so the entries after it go into another.
+//
+// Each response is a []ledger.Result, or an error if this call did not apply the entry. After a fatal error, every
+// response is that error.
 func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	responses := make([]any, 0, len(logs))
 	for len(responses) < len(logs) {
@@ -236,8 +242,8 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 	applied := f.applied
 	f.mu.Unlock()
 	if last := logs[len(logs)-1]; last.Index <= applied.index {
-		// All of these entries have been applied before, so no transaction is needed. applyLogs only compares their
-		// terms.
+		// All of these entries have been applied before, so applyLogs needs neither a transaction nor the outcomes of
+		// earlier attempts (the two nil arguments). It only compares the entries' terms.
 		out, err = applyLogs(nil, f.reg, applied, logs, nil)
 	} else {
 		out, err = f.commit(s, applied, logs)
@@ -282,6 +288,7 @@ func (f *FSM) commit(s *store, applied position, logs []*raft.Log) (*batch, erro
 func (f *FSM) transact(
 	s *store, applied position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
 ) (out *batch, err error) {
+	// Turn memory faults into panics now, and restore the previous setting on return.
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	prepared := false
 	defer func() {
@@ -292,6 +299,7 @@ func (f *FSM) transact(
 				Err:   fmt.Errorf("panic: %v\n%s", p, debug.Stack()),
 			}
 		}
+		// The redo file was prepared, but bbolt then failed to commit. Keep that file for recovery.
 		if prepared && err != nil {
 			s.redo.abandonCommit(err)
 		}

@@ -30,11 +30,13 @@ func openRecovered(path string, reg *registry) (s *store, asideReason, err error
 	if err == nil {
 		logs, err = rollBack(path, redoData)
 	}
+	// A checkpoint of a different state file is not an error. The state is then opened as it is.
 	checkpointIsForeign := errors.Is(err, errForeignCheckpoint)
 	if err != nil && !checkpointIsForeign {
 		return nil, nil, fmt.Errorf("recovering the state %s: %w", path, err)
 	}
-	// No buckets are created yet: a second transaction could overwrite pages of the checkpoint.
+	// Pass no bucket names, so that no buckets are created yet. That would take a second transaction, which could
+	// overwrite pages of the checkpoint.
 	s, asideReason, err = openReadable(path, nil)
 	if err != nil {
 		return nil, nil, err
@@ -66,6 +68,7 @@ var errForeignCheckpoint = errors.New("the checkpoint belongs to another state")
 // nothing if the redo file has no checkpoint, or one of a different state file.
 func rollBack(path string, redoData []byte) (logs []*raft.Log, err error) {
 	redo, err := decodeRedo(redoData)
+	// The redo file has no checkpoint, or cannot be decoded.
 	if redo == nil {
 		return nil, err
 	}
@@ -131,8 +134,8 @@ func (c *redoContent) belongsTo(metas *metaPages) bool {
 			recorded++
 		}
 	}
-	// valid counts the intact meta pages, and recorded counts those of them whose checksum is in the redo file. With no
-	// intact page, nothing proves that the file is a different one.
+	// intact counts the meta pages that are undamaged, and recorded counts those of them whose checksum is in the redo
+	// file. With no intact page, nothing proves that the file is a different one.
 	switch intact {
 	case 0:
 		return true
@@ -153,8 +156,9 @@ func (c *redoContent) hasSum(id int, sum uint32) bool {
 	return slices.ContainsFunc(c.sums, func(known [2]uint32) bool { return known[id] == sum })
 }
 
-// reapply applies all entries in one flushed transaction. If a command has to be undone, it repeats the transaction
-// without that command's writes.
+// reapply applies all entries in one flushed transaction. A command that fails after it has written aborts the
+// transaction with an undoError. Its outcome is then recorded in outcomes, by the command's position in the log, and
+// the transaction is repeated without that command's writes.
 func reapply(s *store, reg *registry, logs []*raft.Log) error {
 	outcomes := map[commandPos]attemptOutcome{}
 	reapplyAll := func(tx *bbolt.Tx) error {
@@ -168,6 +172,7 @@ func reapply(s *store, reg *registry, logs []*raft.Log) error {
 			// applyLogs returns early after a KindMark command, which marks a point at which replicas compare their
 			// states. The loop then continues with the remaining entries.
 			result, err = applyLogs(tx, reg, applied, rest, outcomes)
+			// Continue from the position that was reached. There is one response for each entry that was applied.
 			applied = result.at
 			rest = rest[len(result.responses):]
 		}

@@ -12,12 +12,17 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// redoSuffix names the redo file, which is next to the state file while that is open.
+// redoSuffix is appended to the path of the state file, the FSM's bbolt database, to name the redo file. The redo file
+// normally exists only while the state file is open.
 const redoSuffix = ".redo"
 
-// redoLog makes a small transaction durable with one sequential flush instead of bbolt's two scattered ones. Its file
-// holds a checkpoint of the state and the entries applied since. DESIGN.md §8 explains why that is safe. Only the
-// applying goroutine uses it.
+// redoLog makes a small transaction durable with one sequential flush instead of bbolt's two scattered ones.
+//
+// The redo file begins with a header that describes a checkpoint, which is a version of the state that is known to be
+// on disk. One record follows for each later transaction, with the Raft entries that the transaction applied. After a
+// crash, recovery returns to the checkpoint and applies those entries again. DESIGN.md §8 explains why that is safe.
+//
+// Only the goroutine that applies entries uses a redoLog.
 type redoLog struct {
 	db        *bbolt.DB
 	stateFile *os.File // the file that db has open
@@ -30,12 +35,13 @@ type redoLog struct {
 	end              int64  // offset for the next record
 	seed             uint32 // the header's checksum, which seeds the records' checksums
 
-	// These are reused to avoid allocations.
+	// metaPages and buffer are reused to avoid allocations. metaPages is a copy of bbolt's first two pages, which point
+	// to the root of the state. The header stores these pages, and each record stores their checksums.
 	metaPages metaPages
 	buffer    []byte
 
 	createFailed bool  // the redo file could not be created
-	failure      error // a flush or a commit has failed, and another flush would falsely succeed
+	failure      error // the first failed flush or commit; never retried, as a retry could succeed with the data lost
 }
 
 // AvoidRedo disables or re-enables the redo file, starting with the next transaction. While it is disabled, bbolt does
@@ -43,12 +49,13 @@ type redoLog struct {
 // not support redo files.
 func (f *FSM) AvoidRedo(avoid bool) { f.avoidRedo.Store(avoid) }
 
-// prepare is called just before tx, which has applied logs to the state at path, commits. It either makes the entries
-// durable so that bbolt can skip its flushes, or leaves flushing to bbolt.
+// prepare is called just before tx commits. tx has applied the Raft entries in logs to the state file at path. prepare
+// either writes the entries to the redo file, so that bbolt can skip its flushes, or leaves flushing to bbolt. If avoid
+// is set, it always leaves flushing to bbolt.
 func (r *redoLog) prepare(path string, tx *bbolt.Tx, logs []*raft.Log, avoid bool) error {
 	size := redoRecordLen(logs)
-	// The limit on the state's size keeps bbolt from growing its memory map. Growing waits for all read transactions,
-	// so it would wait forever for the checkpoint.
+	// Use the redo file only while the state is well below the size of bbolt's memory map. To grow the map, bbolt waits
+	// for all read transactions to end, so it would wait forever for the checkpoint's transaction.
 	useRedo := !avoid && size <= redoRecordBytesMax && tx.Size() < storeMapBytesMin/2
 	// The current checkpoint ends if this transaction bypasses the redo file, if the redo file is full, or if the state
 	// has grown too much since the checkpoint.
@@ -126,17 +133,18 @@ func (r *redoLog) append(logs []*raft.Log) (err error) {
 	return durable.SyncData(r.redoFile)
 }
 
-// abandonCommit is called when bbolt could not commit the transaction that was prepared. bbolt flushes when it grows
-// the file, so the error may be that of an earlier write-back, which no later flush reports again. The redo file is
-// therefore kept, and the next opening recovers from it.
+// abandonCommit is called when bbolt could not commit the transaction that was prepared. The cause may be that an
+// earlier, unflushed write never reached the disk: bbolt flushes when it grows the file, and the kernel reports such an
+// error only once. The state file can then no longer be trusted. The redo file is therefore kept, and the FSM recovers
+// from it when it is next opened.
 func (r *redoLog) abandonCommit(cause error) {
 	if r.checkpoint == nil {
 		return
 	}
 	r.failure = cause
-	// Blank out the last record. No reader has seen its entries, and Raft applies them again. Without them, recovery
-	// needs no more space than the state already had, so it also works on a full disk. If this write fails, recovery
-	// applies them, which is also correct.
+	// Overwrite the last record with one that has no entries. This is safe, because no reader has seen those entries
+	// and Raft will apply them again. Recovery then needs no more space than the state already had, so it also works on
+	// a full disk. If this write fails, recovery applies the entries, which is also correct.
 	_, _ = r.redoFile.WriteAt(appendRedoRecord(nil, r.seed, r.metaPages.checksums(), nil), r.lastRecordOffset)
 }
 
@@ -162,7 +170,7 @@ func (r *redoLog) flushState() error {
 	return nil
 }
 
-// endCheckpoint ends the checkpoint and makes bbolt flush every commit again.
+// endCheckpoint ends the checkpoint's read transaction and makes bbolt flush every commit again.
 func (r *redoLog) endCheckpoint() {
 	if r.checkpoint != nil {
 		_ = r.checkpoint.Rollback() // fails only if the read transaction has already ended

@@ -25,8 +25,8 @@ const (
 
 var castagnoliTable = crc32.MakeTable(crc32.Castagnoli)
 
-// metaPages are the first two pages of a bbolt file. Commits write them alternately, and the newer one points to the
-// root of the state.
+// metaPages are the first two pages of the bbolt file that holds the state. Commits write them alternately, and the
+// newer one points to the root of the state.
 type metaPages [2 * storePageBytes]byte
 
 func (m *metaPages) read(state io.ReaderAt) error {
@@ -40,9 +40,9 @@ func (m *metaPages) checksums() [2]uint32 {
 
 func roundUpToPage(n int64) int64 { return (n + storePageBytes - 1) / storePageBytes * storePageBytes }
 
-// appendRedoHeader appends the header to an empty b, and returns its checksum as the seed for the checksums of the
-// records. Each checkpoint has a different tx and thus a different seed, so records left from earlier checkpoints fail
-// their checksum.
+// appendRedoHeader appends the header, which describes a checkpoint (see redoContent), to an empty b. It also returns
+// the header's checksum, which is the seed for the checksums of the records. Each checkpoint has a different
+// transaction ID tx and thus a different seed, so records left from earlier checkpoints fail their checksum.
 func appendRedoHeader(b []byte, tx uint64, metas *metaPages) (_ []byte, seed uint32) {
 	b = append(b, redoMagic...)
 	b = binary.BigEndian.AppendUint16(b, redoFormat)
@@ -62,8 +62,11 @@ func redoRecordLen(logs []*raft.Log) int64 {
 	return n
 }
 
+// appendRedoRecord appends the record of one transaction, which applies logs. sums holds the checksums of the meta
+// pages before that transaction.
 func appendRedoRecord(b []byte, seed uint32, sums [2]uint32, logs []*raft.Log) []byte {
 	start := len(b)
+	// Reserve space for the length and the checksum, which are filled in at the end.
 	b = append(b, make([]byte, redoFrameBytes)...)
 	b = binary.BigEndian.AppendUint32(b, sums[0])
 	b = binary.BigEndian.AppendUint32(b, sums[1])
@@ -80,7 +83,9 @@ func appendRedoRecord(b []byte, seed uint32, sums [2]uint32, logs []*raft.Log) [
 	return b
 }
 
-// redoContent is a decoded redo file.
+// redoContent is a decoded redo file. The redo file makes small transactions durable without flushing the bbolt file.
+// Its header holds a checkpoint, which is the state as of the last flush. Each record holds the Raft log entries of one
+// later transaction.
 type redoContent struct {
 	tx    uint64      // bbolt's transaction ID at the checkpoint
 	metas metaPages   // as they were at the checkpoint
@@ -90,6 +95,7 @@ type redoContent struct {
 
 // decodeRedo decodes the redo file up to the first incomplete record. It returns nil if there is no checkpoint.
 func decodeRedo(b []byte) (*redoContent, error) {
+	// redoHeaderBytes does not include the header's own four-byte checksum.
 	if len(b) < redoHeaderBytes+4 || string(b[:len(redoMagic)]) != redoMagic {
 		return nil, nil
 	}

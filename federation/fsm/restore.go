@@ -27,6 +27,8 @@ func (f *FSM) Restore(source io.ReadCloser) (err error) {
 		return err
 	}
 	defer old.release()
+	// The redo log holds recent entries that the old state file may not have on disk yet. Closing it flushes the old
+	// state and removes the log's file.
 	if err := old.redo.close(); err != nil {
 		index, _ := f.Applied()
 		return f.stop(&FatalError{Step: "flushing", Index: index, Err: err})
@@ -46,8 +48,8 @@ func (f *FSM) Restore(source io.ReadCloser) (err error) {
 	return f.swap(restored, lastApplied)
 }
 
-// unpack writes the snapshot into a new file and verifies it. The returned store is open
-// under the temporary name and flushed.
+// unpack writes the snapshot into a new file and verifies it. The returned store is open under the temporary name and
+// flushed. lastApplied identifies the last Raft entry that the snapshot includes.
 func (f *FSM) unpack(source io.Reader) (s *store, lastApplied position, err error) {
 	var header [snapshotHeaderBytes]byte
 	if err := readFull(source, header[:]); err != nil {
@@ -109,11 +111,13 @@ func (f *FSM) swap(restored *store, lastApplied position) error {
 	return nil
 }
 
-// unpacker writes items in transactions of bounded size.
+// unpacker writes the items of a snapshot to a database, in transactions of bounded size. The items describe a walk
+// through nested buckets: an item enters a bucket, adds a key-value pair to the current bucket, or leaves that bucket.
+// The fields items and bytes measure the current transaction.
 type unpacker struct {
 	db          *bbolt.DB
 	tx          *bbolt.Tx
-	bucketNames [][]byte        // names of the open buckets
+	bucketNames [][]byte        // names of the buckets entered and not yet left, outermost first
 	buckets     []*bbolt.Bucket // the same buckets in tx
 	items       int
 	bytes       int
@@ -144,7 +148,8 @@ func (u *unpacker) run(r *itemReader) error {
 	}
 }
 
-// begin opens a transaction and finds the open buckets in it.
+// begin opens a transaction if none is open. Bucket handles are valid only within one transaction, so it looks up the
+// entered buckets again by name.
 func (u *unpacker) begin() (err error) {
 	if u.tx != nil {
 		return nil
@@ -178,7 +183,7 @@ func (u *unpacker) applyItem(it item) error {
 		var b *bbolt.Bucket
 		var err error
 		if len(u.buckets) == 0 {
-			b, err = u.tx.CreateBucketIfNotExists(it.key) // openStore has already created the specs' buckets
+			b, err = u.tx.CreateBucketIfNotExists(it.key) // openStore has already created the bucket of each registered table
 		} else {
 			b, err = u.buckets[len(u.buckets)-1].CreateBucket(it.key)
 		}

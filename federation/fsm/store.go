@@ -21,7 +21,7 @@ type store struct {
 	prefill durable.Prefill // zeroes the file's unused end to speed up flushes; used inside write transactions only
 	redo    redoLog
 
-	redoFileIgnored bool // at opening, the redo file belonged to another state and was not applied
+	redoFileIgnored bool // the redo file (see openStore) belonged to another state, so it was not applied
 
 	mu     sync.Mutex
 	refs   int // the FSM's own plus one per transaction
@@ -99,6 +99,7 @@ func createBuckets(tx *bbolt.Tx, names []string) error {
 	return nil
 }
 
+// position returns the index and term of the last log entry that was applied to the state.
 func (s *store) position() (at position, err error) {
 	err = s.db.View(func(tx *bbolt.Tx) error {
 		at, err = readMeta(tx)

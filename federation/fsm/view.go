@@ -23,6 +23,7 @@ func (f *FSM) View(fn func(tx *bbolt.Tx) error) error {
 // catchReadFault runs read and converts a read fault in the mapped file into an error, so that a bad sector does not
 // crash the program. Other panics propagate.
 func catchReadFault(step string, read func() error) (err error) {
+	// Make a memory fault a recoverable panic, and restore the previous setting on return.
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		p := recover()
@@ -37,15 +38,15 @@ func catchReadFault(step string, read func() error) (err error) {
 	return read()
 }
 
-// Applied returns index and term of the last log entry in the state.
+// Applied returns the index and term of the last log entry that has been applied to the state.
 func (f *FSM) Applied() (index, term uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.applied.index, f.applied.term
 }
 
-// WaitApplied returns when the state holds the entry with the given index, or when ctx
-// ends or the state machine has stopped.
+// WaitApplied blocks until the log entry with the given index has been applied. It returns an error if ctx ends or the
+// state machine stops first.
 func (f *FSM) WaitApplied(ctx context.Context, index uint64) error {
 	for {
 		f.mu.Lock()
@@ -92,7 +93,7 @@ func (f *FSM) Watch(table, topic string) <-chan struct{} {
 // channel.
 type watchers struct {
 	advanced chan struct{}            // closed and replaced whenever the applied index advances
-	changes  map[change]chan struct{} // tables, and up to topicsMax topics
+	changes  map[change]chan struct{} // one channel for each watched table or topic; see channelFor for the limit on topics
 }
 
 func (w *watchers) init() {

@@ -34,6 +34,7 @@ func writeState(w io.Writer, tx *bbolt.Tx) error {
 			continue // skip the state machine's own bucket, and anything that is not a bucket
 		}
 		b := tx.Bucket(name)
+		// Skip an empty bucket, which has no keys and has never advanced its sequence counter.
 		if k, _ := b.Cursor().First(); k == nil && b.Sequence() == 0 {
 			continue
 		}
@@ -176,7 +177,8 @@ func (r *itemReader) readLength() (uint64, error) {
 	return length, nil
 }
 
-// readBytes reads a length and that many bytes. For large values, memory grows only as data arrives.
+// readBytes reads a length and that many bytes. Beyond frameBytesMax, memory grows only as data arrives, so that a
+// corrupt length cannot cause a large allocation.
 func (r *itemReader) readBytes(limit uint64) ([]byte, error) {
 	n, err := r.readLength()
 	if err != nil {
@@ -219,6 +221,7 @@ func (f *FSM) Hash() (sum [32]byte, err error) {
 }
 
 func hash(tx *bbolt.Tx) ([32]byte, error) {
+	// Without a destination, the frame writer only computes the digest.
 	w := newFrameWriter(nil, newDigestChain(hashLabel, nil))
 	if err := writeState(w, tx); err != nil {
 		return [32]byte{}, err
