@@ -13,8 +13,9 @@ const FlagIgnoreUnknown uint8 = 1 << 0
 // or cannot wait, and does not affect how they are applied.
 const FlagReserve uint8 = 1 << 1
 
-// FlagKeepExpired marks a command whose proposer does not trust its own clock. The table that applies the command (the
-// part of the state machine that owns its kind) then does not use the command's time to delete expired entries.
+// FlagKeepExpired marks a command whose proposer does not trust its own clock. The table that applies the command then
+// does not use the command's time to delete expired entries. A table is a part of the replicated state machine, and
+// each kind of command belongs to one table.
 const FlagKeepExpired uint8 = 1 << 2
 
 // Command is one self-contained change to the replicated state. Applying it needs no clock, randomness or
@@ -54,7 +55,7 @@ type ActorType uint8
 
 // The types of actors.
 const (
-	ActorPart     ActorType = 0 // a service of the node, acting on its own
+	ActorPart     ActorType = 0 // a part of the node (one of its services), acting on its own
 	ActorUser     ActorType = 1 // a person who has logged in
 	ActorSite     ActorType = 2 // another site, through its node
 	ActorNode     ActorType = 3 // another node of this site

@@ -83,11 +83,11 @@ func (h *Handle) Watch() <-chan struct{} { return h.ledger.state.Watch(h.name, "
 // WatchTopic is like Watch, for one topic of the table. The table's package defines its topics.
 func (h *Handle) WatchTopic(topic string) <-chan struct{} { return h.ledger.state.Watch(h.name, topic) }
 
-// Propose commits one command and returns the table's value. If the command has no actor, it gets the actor of ctx (see
-// WithActor).
+// Propose commits one command, and returns the value with which the table answered it. If the command has no actor, it
+// gets the actor of ctx (see WithActor).
 //
 // A *Refusal or an error that wraps ErrInvalid is permanent, and a *ReadOnly is temporary. In these cases the command
-// had no effect. After any other error the outcome is unknown, so retry with the same ID, or make the command
+// had no effect. After any other error the outcome is unknown, so retry with the same command ID, or make the command
 // idempotent in its table.
 func (h *Handle) Propose(ctx context.Context, c Command) ([]byte, error) {
 	if c.Actor == (Actor{}) && c.Detail == nil {
