@@ -48,13 +48,13 @@ func (t *Transport) Readmit() {
 
 func (t *Transport) readmit(conns []*conn) {
 	for _, c := range conns {
-		p, err := t.cfg.Verify(c.peer.Chain)
-		if err == nil && (p.Site != c.peer.Site || p.Node != c.peer.Node || p.Role != c.peer.Role) {
+		peer, err := t.cfg.Verify(c.peer.Chain)
+		if err == nil && (peer.Site != c.peer.Site || peer.Node != c.peer.Node || peer.Role != c.peer.Role) {
 			err = ErrUntrusted
 		}
 		if err == nil {
 			// Admitting KindLink means that the peer may be connected at all.
-			err = t.admit(p, KindLink)
+			err = t.admit(peer, KindLink)
 		}
 		if errors.Is(err, ErrNotReady) {
 			t.log.Info("link closed: this node must catch up first", "peer", c.name())
@@ -68,7 +68,7 @@ func (t *Transport) readmit(conns []*conn) {
 			continue
 		}
 		for _, s := range c.servedStreams() {
-			if err := t.admit(p, s.kind); err != nil {
+			if err := t.admit(peer, s.kind); err != nil {
 				t.stats.revoked.Add(1)
 				t.log.Warn("stream closed: the peer is no longer authorized to use it", "peer", c.name(),
 					"kind", s.kind, "err", err)
@@ -90,8 +90,8 @@ func admissionError(err error) *handshakeError {
 func (c *conn) servedStreams() []*Stream {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	list := make([]*Stream, 0, len(c.served))
-	for s := range c.served {
+	list := make([]*Stream, 0, len(c.servedStreamSet))
+	for s := range c.servedStreamSet {
 		list = append(list, s)
 	}
 	return list
@@ -101,15 +101,15 @@ func (c *conn) servedStreams() []*Stream {
 // change of permissions is seen by at least one of the two checks.
 func (c *conn) admitStream(s *Stream) error {
 	c.mu.Lock()
-	c.served[s] = struct{}{}
+	c.servedStreamSet[s] = struct{}{}
 	c.mu.Unlock()
-	return c.t.admit(c.peer, s.kind)
+	return c.transport.admit(c.peer, s.kind)
 }
 
 func (c *conn) untrackStream(s *Stream) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	delete(c.served, s)
+	delete(c.servedStreamSet, s)
 }
 
 // MarkInvitationVerified records that a peer with a self-signed certificate has proved that it holds an invitation.
@@ -117,7 +117,7 @@ func (c *conn) untrackStream(s *Stream) {
 // other peers it does nothing.
 func (s *Stream) MarkInvitationVerified() {
 	if s.conn.isSelfSigned() {
-		s.conn.t.registry.markInvitationVerified(s.conn).run()
+		s.conn.transport.registry.markInvitationVerified(s.conn).run()
 	}
 }
 
@@ -141,20 +141,20 @@ func (c *conn) closeIfExpired(now time.Time) {
 func (r *registry) evictSelfSignedLocked(c *conn) deferredActions {
 	var oldest, oldestSameIP *conn
 	total, sameIP := 0, 0
-	for o := range r.selfSigned {
-		if o == c || o.invitationVerified.Load() != c.invitationVerified.Load() {
+	for other := range r.selfSigned {
+		if other == c || other.invitationVerified.Load() != c.invitationVerified.Load() {
 			continue
 		}
 		total++
-		if oldest == nil || o.createdAt.Before(oldest.createdAt) {
-			oldest = o
+		if oldest == nil || other.createdAt.Before(oldest.createdAt) {
+			oldest = other
 		}
-		if o.ip != c.ip {
+		if other.ip != c.ip {
 			continue
 		}
 		sameIP++
-		if oldestSameIP == nil || o.createdAt.Before(oldestSameIP.createdAt) {
-			oldestSameIP = o
+		if oldestSameIP == nil || other.createdAt.Before(oldestSameIP.createdAt) {
+			oldestSameIP = other
 		}
 	}
 	switch {

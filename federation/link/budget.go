@@ -53,7 +53,7 @@ func (c *conn) acquireStreamSlot() bool {
 	if c.isSelfSigned() {
 		limit = selfSignedStreamsMax
 	}
-	if c.serving >= limit {
+	if c.peerStreamsOpen >= limit {
 		return false
 	}
 	if c.usage != nil && c.usage.streams.Add(1) > siteStreamsMax {
@@ -61,15 +61,15 @@ func (c *conn) acquireStreamSlot() bool {
 		return false
 	}
 	// serving counts the open streams that the peer opened, and active counts the open streams of both sides.
-	c.serving++
-	c.active++
+	c.peerStreamsOpen++
+	c.activeStreams++
 	return true
 }
 
 func (c *conn) releaseStreamSlot() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.serving--
+	c.peerStreamsOpen--
 	if c.usage != nil {
 		c.usage.streams.Add(-1)
 	}

@@ -23,33 +23,33 @@ import (
 // conn is one authenticated connection. A connection that is no longer wanted is retired: neither side opens more
 // streams on it. Once its open streams have ended it is drained, and closes.
 type conn struct {
-	t              *Transport
+	transport      *Transport
 	quicConn       *quic.Conn
 	sess           *channel.Session
 	datagramCipher *channel.Datagrams
 
-	peer        identity.Peer
-	isOtherSite bool       // the peer is a node of another site
-	usage       *siteUsage // resource usage of the peer's site
-	key         peerKey
-	fingerprint gmcrypto.Fingerprint // of the peer's public key
-	dialed      bool                 // this node dialled, and is the channel's client
-	dialAddr    string
-	remote      string // source address of the peer's packets
-	ip          netip.Addr
-	createdAt   time.Time
-	renewals    uint64 // Transport.renewals when the handshake began
+	peer                identity.Peer
+	isOtherSite         bool       // the peer is a node of another site
+	usage               *siteUsage // resource usage of the peer's site
+	key                 peerKey
+	fingerprint         gmcrypto.Fingerprint // of the peer's public key
+	dialed              bool                 // this node dialled, and is the channel's client
+	dialAddr            string
+	remote              string // source address of the peer's packets
+	ip                  netip.Addr
+	createdAt           time.Time
+	renewalsAtHandshake uint64 // Transport.renewals when the handshake began
 
-	control   *channel.Conn
-	instance  [instanceBytes]byte // random id of the peer's process
-	serial    uint64              // the dialler's sequence number for this dial
-	advertise string              // listen address claimed by the peer
+	control        *channel.Conn
+	instance       [instanceBytes]byte // random id of the peer's process
+	serial         uint64              // the dialler's sequence number for this dial
+	advertisedAddr string              // listen address claimed by the peer
 
 	sendq chan []byte // encrypted datagrams waiting to be sent
 
-	lastHeard atomic.Int64 // Unix nanoseconds when the received-packet count last changed
-	packets   uint64       // received-packet count; used only by checkLiveness
-	lastPing  time.Time    // when padding was last sent; used only by checkLiveness
+	lastHeard       atomic.Int64 // Unix nanoseconds when the received-packet count last changed
+	packetsReceived uint64       // received-packet count; used only by checkLiveness
+	lastPing        time.Time    // when padding was last sent; used only by checkLiveness
 
 	invitationVerified atomic.Bool // a self-signed peer has proved that it holds an invitation
 	failed             atomic.Bool // QUIC reported the connection closed, possibly before its context ended
@@ -60,13 +60,13 @@ type conn struct {
 	controlMu       sync.Mutex // serialises control writes; taken without holding mu
 	helloSent       bool       // guarded by controlMu
 	pendingControl  []byte     // control messages queued until the hello is sent; guarded by controlMu
-	opened          uint64     // streams we opened
-	opening         int        // opens in progress; opened is not final until they finish
+	streamsOpened   uint64     // streams we opened
+	opensInProgress int        // opens in progress; opened is not final until they finish
 	retireSent      bool
 	peerStreamsSeen uint64 // streams received from the peer
-	served          map[*Stream]struct{}
-	active          int  // open streams of both sides
-	serving         int  // open streams that the peer opened
+	servedStreamSet map[*Stream]struct{}
+	activeStreams   int  // open streams of both sides
+	peerStreamsOpen int  // open streams that the peer opened
 	retired         bool // we open no more streams
 	peerRetired     bool
 	peerOpened      uint64 // total streams the peer opened; valid when peerRetired
@@ -97,8 +97,8 @@ func (c *conn) name() string {
 
 // sourceAddr returns the peer address that is passed to datagram handlers.
 func (c *conn) sourceAddr() string {
-	if c.advertise != "" && !c.isSelfSigned() && c.t.sameSite(c.peer) {
-		return c.advertise
+	if c.advertisedAddr != "" && !c.isSelfSigned() && c.transport.sameSite(c.peer) {
+		return c.advertisedAddr
 	}
 	return c.remote
 }
@@ -107,10 +107,10 @@ func (c *conn) sourceAddr() string {
 // stream's handler.
 func (c *conn) run() {
 	// Transport.Close misses a connection that was established during shutdown, so close it here.
-	defer context.AfterFunc(c.t.ctx, func() { c.close(codeShutdown) })()
+	defer context.AfterFunc(c.transport.ctx, func() { c.close(codeShutdown) })()
 	// The identity was renewed during the handshake, which may have used the old certificate. Renewed did not see this
 	// connection, so retire it here.
-	if c.isOtherSite && c.renewals != c.t.renewals.Load() {
+	if c.isOtherSite && c.renewalsAtHandshake != c.transport.renewals.Load() {
 		c.retire()
 	}
 	var loops sync.WaitGroup
@@ -128,30 +128,30 @@ func (c *conn) run() {
 		c.acceptStream(&loops, s)
 	}
 	<-c.quicConn.Context().Done()
-	c.t.registry.remove(c)
-	c.t.stats.closed.Add(1)
+	c.transport.registry.remove(c)
+	c.transport.stats.closed.Add(1)
 	appErr, ok := errors.AsType[*quic.ApplicationError](context.Cause(c.quicConn.Context()))
 	if ok && appErr.Remote && appErr.ErrorCode == codeRevoked {
-		c.t.noteRevoked(c.peer.Site)
+		c.transport.noteRevoked(c.peer.Site)
 	}
 	loops.Wait()
-	c.t.log.Log(c.t.ctx, c.logLevel(), "link down", "peer", c.name(), "dialed", c.dialed,
-		"reason", carrierError(context.Cause(c.quicConn.Context())))
+	c.transport.log.Log(c.transport.ctx, c.logLevel(), "link down", "peer", c.name(), "dialed", c.dialed,
+		"reason", translateQUICError(context.Cause(c.quicConn.Context())))
 }
 
 // acceptStream serves a stream that the peer opened, or refuses it if the peer has too many. The stream's QUIC credit
 // is released only after it has been handled.
 func (c *conn) acceptStream(wg *sync.WaitGroup, s *quic.Stream) {
-	ok := c.acquireStreamSlot()
-	if !ok {
-		c.t.stats.streamsRefused.Add(1)
+	hasSlot := c.acquireStreamSlot()
+	if !hasSlot {
+		c.transport.stats.streamsRefused.Add(1)
 		s.CancelRead(streamBusy)
 		s.CancelWrite(streamBusy)
 		s.ReleaseStreamCredit()
 		c.advanceRetirement()
 		return
 	}
-	c.t.stats.streamsActive.Add(1)
+	c.transport.stats.streamsActive.Add(1)
 	wg.Go(func() {
 		defer s.ReleaseStreamCredit()
 		c.serve(s)
@@ -164,7 +164,7 @@ func (c *conn) serve(qs *quic.Stream) {
 	s := c.newStream(qs)
 	defer func() { _ = s.Close() }()
 	refuse := func(code quic.StreamErrorCode) {
-		c.t.stats.streamsRefused.Add(1)
+		c.transport.stats.streamsRefused.Add(1)
 		s.reset(code)
 	}
 	var first [1]byte
@@ -175,19 +175,19 @@ func (c *conn) serve(qs *quic.Stream) {
 	}
 	_ = qs.SetReadDeadline(time.Time{})
 	s.kind = Kind(first[0])
-	h, ok := c.t.handlerOf(s.kind)
+	h, ok := c.transport.handlerOf(s.kind)
 	if !ok {
-		c.t.log.Debug("stream refused: unknown kind", "peer", c.name(), "kind", s.kind)
+		c.transport.log.Debug("stream refused: unknown kind", "peer", c.name(), "kind", s.kind)
 		refuse(streamKindUnknown)
 		return
 	}
 	defer c.untrackStream(s)
 	if err := c.admitStream(s); err != nil {
-		c.t.log.Debug("stream refused", "peer", c.name(), "kind", s.kind, "err", err)
+		c.transport.log.Debug("stream refused", "peer", c.name(), "kind", s.kind, "err", err)
 		refuse(streamKindRefused)
 		return
 	}
-	c.t.stats.streamsAccepted.Add(1)
+	c.transport.stats.streamsAccepted.Add(1)
 	defer c.recoverPanic("stream", s.kind, func() { s.reset(streamInternal) })
 	h(c.quicConn.Context(), s)
 }
@@ -199,8 +199,8 @@ func (c *conn) recoverPanic(where string, k Kind, cleanup func()) {
 	if v == nil {
 		return
 	}
-	c.t.stats.panics.Add(1)
-	c.t.log.Error("handler panicked", "what", where, "kind", k, "peer", c.name(), "panic", panicText(v),
+	c.transport.stats.panics.Add(1)
+	c.transport.log.Error("handler panicked", "what", where, "kind", k, "peer", c.name(), "panic", panicText(v),
 		"stack", stack())
 	cleanup()
 }
@@ -212,21 +212,21 @@ func (c *conn) open(ctx context.Context, k Kind) (*Stream, error) {
 		c.mu.Unlock()
 		return nil, errRetired
 	}
-	c.opening++
+	c.opensInProgress++
 	c.mu.Unlock()
 	qs, err := c.quicConn.OpenStreamSync(ctx)
 	c.mu.Lock()
-	c.opening--
+	c.opensInProgress--
 	if err == nil {
-		c.opened++
-		c.active++
+		c.streamsOpened++
+		c.activeStreams++
 	}
 	c.mu.Unlock()
 	c.advanceRetirement()
 	if err != nil {
 		return nil, c.noteFailure(err)
 	}
-	c.t.stats.streamsActive.Add(1)
+	c.transport.stats.streamsActive.Add(1)
 	s := c.newStream(qs)
 	s.kind = k
 	if d, ok := ctx.Deadline(); ok {
@@ -238,16 +238,16 @@ func (c *conn) open(ctx context.Context, k Kind) (*Stream, error) {
 		return nil, c.noteFailure(err)
 	}
 	_ = qs.SetWriteDeadline(time.Time{})
-	c.t.stats.streamsOpened.Add(1)
+	c.transport.stats.streamsOpened.Add(1)
 	return s, nil
 }
 
 // streamEnded decrements the count of active streams.
 func (c *conn) streamEnded() {
 	c.mu.Lock()
-	c.active--
+	c.activeStreams--
 	c.mu.Unlock()
-	c.t.stats.streamsActive.Add(-1)
+	c.transport.stats.streamsActive.Add(-1)
 	c.advanceRetirement()
 }
 
@@ -256,7 +256,7 @@ func (c *conn) close(code quic.ApplicationErrorCode) { _ = c.quicConn.CloseWithE
 
 // supersede closes a connection whose peer has lost it or restarted.
 func (c *conn) supersede() {
-	c.t.stats.superseded.Add(1)
+	c.transport.stats.superseded.Add(1)
 	c.close(codeSuperseded)
 }
 
@@ -279,7 +279,7 @@ func (c *conn) noteFailure(err error) error {
 	if _, ok := errors.AsType[*quic.StreamError](err); ok {
 		isStreamErr = true
 	}
-	err = carrierError(err)
+	err = translateQUICError(err)
 	// The error of a single closed stream also wraps net.ErrClosed, but leaves the connection open.
 	if !isStreamErr && errors.Is(err, net.ErrClosed) {
 		c.failed.Store(true)
@@ -297,7 +297,7 @@ func (c *conn) retire() {
 	}
 	c.retired = true
 	c.mu.Unlock()
-	c.t.stats.retired.Add(1)
+	c.transport.stats.retired.Add(1)
 	c.advanceRetirement()
 }
 
@@ -305,19 +305,19 @@ func (c *conn) retire() {
 // streams, then reports that all streams have ended, and closes the connection once both sides have reported that.
 func (c *conn) advanceRetirement() {
 	c.mu.Lock()
-	sendRetire := c.retired && !c.retireSent && c.opening == 0
+	sendRetire := c.retired && !c.retireSent && c.opensInProgress == 0
 	if sendRetire {
 		c.retireSent = true
 	}
 	// The connection is drained when both sides have retired it, every stream that the peer announced has arrived, and
 	// no stream is open.
 	bothRetired := c.retireSent && c.peerRetired
-	drained := bothRetired && c.peerStreamsSeen >= c.peerOpened && c.active == 0
+	drained := bothRetired && c.peerStreamsSeen >= c.peerOpened && c.activeStreams == 0
 	sendDrained := drained && !c.drainedSent
 	if sendDrained {
 		c.drainedSent = true
 	}
-	opened := c.opened
+	opened := c.streamsOpened
 	done := c.drainedSent && c.peerDrained
 	c.mu.Unlock()
 	if sendRetire {
@@ -356,7 +356,7 @@ func (c *conn) controlLoop() {
 		}
 		if err != nil {
 			if !c.ended() && !errors.Is(err, net.ErrClosed) {
-				c.t.log.Warn("link closed: control stream", "peer", c.name(), "err", err)
+				c.transport.log.Warn("link closed: control stream", "peer", c.name(), "err", err)
 				c.close(codeProtocol)
 			}
 			return
@@ -393,7 +393,7 @@ func (c *conn) handleControlMessage(kind byte, body []byte) error {
 		case c.promote <- struct{}{}:
 		default:
 		}
-		c.t.registry.promoteSpare(c)
+		c.transport.registry.promoteSpare(c)
 	}
 	return nil
 }
@@ -401,8 +401,8 @@ func (c *conn) handleControlMessage(kind byte, body []byte) error {
 // checkLiveness is called periodically by the monitor loop. It records whether packets have arrived, and sends a padded
 // ping if the connection is silent. paused means that this process was stalled, so the silence is ignored.
 func (c *conn) checkLiveness(now time.Time, paused bool) {
-	if n := c.quicConn.ConnectionStats().PacketsReceived; n != c.packets || paused {
-		c.packets = n
+	if n := c.quicConn.ConnectionStats().PacketsReceived; n != c.packetsReceived || paused {
+		c.packetsReceived = n
 		c.lastHeard.Store(now.UnixNano())
 		return
 	}
@@ -417,10 +417,10 @@ func (c *conn) silentFor(now time.Time) time.Duration {
 	return now.Sub(time.Unix(0, c.lastHeard.Load()))
 }
 
-// isSuspect reports whether the connection has been silent for so long that new streams should not rely on it. It is
+// isSilent reports whether the connection has been silent for so long that new streams should not rely on it. It is
 // always false while the monitor loop is not running.
-func (c *conn) isSuspect() bool {
-	return c.t.isMonitoring() && c.silentFor(time.Now()) >= suspectAfter
+func (c *conn) isSilent() bool {
+	return c.transport.isMonitoring() && c.silentFor(time.Now()) >= suspectAfter
 }
 
 func (c *conn) peerStats() PeerStats {
@@ -429,7 +429,7 @@ func (c *conn) peerStats() PeerStats {
 	defer c.mu.Unlock()
 	return PeerStats{
 		Site: c.peer.Site, Node: c.peer.Node, Role: c.peer.Role, Dialed: c.dialed, Retiring: c.retired,
-		Silent: c.silentFor(time.Now()), RTT: quicStats.SmoothedRTT, Streams: c.active,
+		Silent: c.silentFor(time.Now()), RTT: quicStats.SmoothedRTT, Streams: c.activeStreams,
 		BytesSent: quicStats.BytesSent, BytesRecv: quicStats.BytesReceived, Lost: quicStats.PacketsLost,
 	}
 }

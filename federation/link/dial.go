@@ -75,7 +75,7 @@ func (d *dialCall) disableCancel() bool {
 // connect returns a connection to the target. It dials if there is none, or if the existing one has gone silent.
 func (t *Transport) connect(ctx context.Context, target Target) (*conn, error) {
 	c := t.registry.find(target)
-	if c != nil && (!c.isSuspect() || target.Addr == "") {
+	if c != nil && (!c.isSilent() || target.Addr == "") {
 		return c, nil
 	}
 	if target.Addr == "" {
@@ -146,9 +146,9 @@ func (t *Transport) runDial(call *dialCall) {
 	defer cancel()
 	call.mu.Lock()
 	call.cancel = cancel
-	needed := !call.ended
+	stillPending := !call.ended
 	call.mu.Unlock()
-	if !needed {
+	if !stillPending {
 		t.registry.endDial(call, false /* failed */)
 		return
 	}
@@ -172,9 +172,9 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	target := call.target
 	fail := func(reason failReason, sentinel, err error) error {
 		call.mu.Lock()
-		needed := !call.ended
+		stillPending := !call.ended
 		call.mu.Unlock()
-		if needed { // a dial cancelled because the peer connected first is not a failure
+		if stillPending { // a dial cancelled because the peer connected first is not a failure
 			t.stats.countFailure(reason)
 		}
 		return &DialError{Target: target, Reason: sentinel, Err: err}
@@ -190,7 +190,7 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	q, err := t.dialCarrier(context.WithValue(ctx, slotKey{}, handshakeSlot), addr)
 	if err != nil {
 		reason, sentinel := classifyCarrierError(err)
-		return fail(reason, sentinel, carrierError(err))
+		return fail(reason, sentinel, translateQUICError(err))
 	}
 	stopClosing := closeOnContextDone(ctx, q)
 	c, peerHello, err := t.authenticateOutgoing(ctx, q, call)
@@ -346,12 +346,12 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 		return nil, hello{}, fmt.Errorf("open control stream: %w", err)
 	}
 	c := t.newConn(q, sess, controlStream, true /* dialed */)
-	c.renewals = renewals
+	c.renewalsAtHandshake = renewals
 	if !call.target.isSingleNode() {
 		t.registry.setDialPeer(call, c.key)
 	}
 	// Dials are numbered, so that both sides prefer the later of two connections.
-	c.serial = t.dials.Add(1)
+	c.serial = t.dialSerial.Add(1)
 	mine := hello{instance: t.instance, advertise: t.advertise, serial: c.serial}
 	if call.replaces != nil {
 		mine.flags |= helloReplaces
@@ -367,7 +367,7 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 		return nil, hello{}, err
 	}
 	c.instance = theirs.instance
-	c.advertise = theirs.advertise
+	c.advertisedAddr = theirs.advertise
 	return c, theirs, nil
 }
 

@@ -154,9 +154,9 @@ func closeReason(code quic.ApplicationErrorCode) string {
 	return fmt.Sprintf("code %#x", uint64(code))
 }
 
-// carrierError converts a stream or connection error of quic-go to this package's errors. io.EOF, deadline errors and
+// translateQUICError converts a stream or connection error of quic-go to this package's errors. io.EOF, deadline errors and
 // context errors are returned unchanged.
-func carrierError(err error) error {
+func translateQUICError(err error) error {
 	if err == nil {
 		return nil
 	}

@@ -39,7 +39,7 @@ func (t *Transport) channelConfig(q *quic.Conn, want Target, verifyErr *error) (
 		p, err := t.cfg.Verify(chain)
 		switch {
 		case err != nil: // keep the verification error
-		case p.Key.Fingerprint() == t.self:
+		case p.Key.Fingerprint() == t.selfFingerprint:
 			err = ErrSelf
 		case !want.accepts(p):
 			err = fmt.Errorf("%w: asked for %s, found %s/%s", ErrUntrusted, want, p.Site, p.Node)
@@ -200,28 +200,28 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 		return nil, false, err
 	}
 	c = t.newConn(q, sess, controlStream, false /* dialed */)
-	c.renewals = renewals
-	theirs, err := c.readHello(ctx)
+	c.renewalsAtHandshake = renewals
+	peerHello, err := c.readHello(ctx)
 	if err != nil {
 		return nil, false, protocolError(err)
 	}
-	c.instance = theirs.instance
-	c.advertise = theirs.advertise
-	c.serial = theirs.serial
+	c.instance = peerHello.instance
+	c.advertisedAddr = peerHello.advertise
+	c.serial = peerHello.serial
 	if tooManyStreams := early.stop(); tooManyStreams {
 		return nil, false, protocolError(errors.New("stream opened before authentication"))
 	}
-	isSpare, ok := t.registry.registerAccepted(c, theirs.flags)
+	isSpare, ok := t.registry.registerAccepted(c, peerHello.flags)
 	if !ok {
 		return nil, false, &handshakeError{reason: reasonBusy, code: codeBusy, err: ErrBusy}
 	}
 	slotOf(q).authenticated.Store(true)
-	mine := hello{instance: t.instance, advertise: t.advertise}
+	ownHello := hello{instance: t.instance, advertise: t.advertise}
 	if isSpare {
 		// Tell the peer to wait for the connection that this node is dialling.
-		mine.flags |= helloWait
+		ownHello.flags |= helloWait
 	}
-	if err := c.sendHello(ctx, mine); err != nil {
+	if err := c.sendHello(ctx, ownHello); err != nil {
 		t.registry.remove(c)
 		return nil, false, err
 	}
@@ -286,9 +286,9 @@ func (t *Transport) newConn(q *quic.Conn, sess *channel.Session, control *quic.S
 	now := time.Now()
 	from := addrPortOf(q.RemoteAddr())
 	c := &conn{
-		t: t, quicConn: q, sess: sess, datagramCipher: sess.Datagrams(),
+		transport: t, quicConn: q, sess: sess, datagramCipher: sess.Datagrams(),
 		peer: peer, key: keyOf(peer), fingerprint: peer.Key.Fingerprint(),
-		isOtherSite: peer.Role == identity.RoleNode && !t.sameSite(peer), served: make(map[*Stream]struct{}),
+		isOtherSite: peer.Role == identity.RoleNode && !t.sameSite(peer), servedStreamSet: make(map[*Stream]struct{}),
 		dialed: dialed, remote: from.String(), ip: from.Addr(), createdAt: now,
 		sendq:   make(chan []byte, datagramQueueMax),
 		promote: make(chan struct{}, 1),

@@ -15,7 +15,7 @@ import (
 // dialling and opening, not to the stream. A failure to connect is a *DialError. If the peer refuses the kind, the
 // stream's first Read or Write returns ErrKindRefused or ErrKindUnknown.
 func (t *Transport) OpenStream(ctx context.Context, target Target, k Kind) (*Stream, error) {
-	var last error
+	var lastErr error
 	for range openAttemptsMax {
 		c, err := t.connect(ctx, target)
 		if err != nil {
@@ -28,16 +28,16 @@ func (t *Transport) OpenStream(ctx context.Context, target Target, k Kind) (*Str
 		if ctx.Err() != nil {
 			return nil, ctxDialError(target, ctx)
 		}
-		last = err
+		lastErr = err
 		// Retry only if the connection was retired or has ended, because the next attempt then uses another one.
 		if c.usable() {
 			break
 		}
 	}
-	if errors.Is(last, errRetired) {
-		last = &ClosedError{Reason: last.Error(), Err: errSuperseded}
+	if errors.Is(lastErr, errRetired) {
+		lastErr = &ClosedError{Reason: lastErr.Error(), Err: errSuperseded}
 	}
-	return nil, fmt.Errorf("open %v stream to %s: %w", k, target, last)
+	return nil, fmt.Errorf("open %v stream to %s: %w", k, target, lastErr)
 }
 
 // Connection is a handle for monitoring one established connection.
@@ -64,7 +64,7 @@ func (c *Connection) Err() error {
 	if c.c.quicConn.Context().Err() == nil {
 		return nil
 	}
-	return carrierError(context.Cause(c.c.quicConn.Context()))
+	return translateQUICError(context.Cause(c.c.quicConn.Context()))
 }
 
 // Silent returns the time since the last packet from the peer, with a resolution of 250 ms. Because of keep-alives, a
@@ -73,7 +73,7 @@ func (c *Connection) Silent() time.Duration { return c.c.silentFor(time.Now()) }
 
 // Usable reports whether new streams go over this connection: it has not ended, is not being replaced, and has not
 // been silent for 2 s.
-func (c *Connection) Usable() bool { return c.c.usable() && !c.c.isSuspect() }
+func (c *Connection) Usable() bool { return c.c.usable() && !c.c.isSilent() }
 
 // Release stops opening streams on this connection, and closes it when the last stream has ended. A later stream to the
 // peer dials a new connection.
@@ -95,18 +95,18 @@ func (t *Transport) SendDatagram(target Target, k Kind, p []byte) error {
 		t.stats.datagramsDropped.Add(1)
 		return &DialError{Target: target, Reason: ErrNotConnected}
 	}
-	call, err := t.joinOrStartDial(target, nil /* replaces */)
+	dial, err := t.joinOrStartDial(target, nil /* replaces */)
 	if err != nil {
 		return err
 	}
-	call.mu.Lock()
-	if !call.ended && len(call.queue) < datagramsPerDialMax {
-		call.queue = append(call.queue, queuedDatagram{k, append([]byte(nil), p...)})
-		call.mu.Unlock()
+	dial.mu.Lock()
+	if !dial.ended && len(dial.queue) < datagramsPerDialMax {
+		dial.queue = append(dial.queue, queuedDatagram{k, append([]byte(nil), p...)})
+		dial.mu.Unlock()
 		return nil
 	}
-	c := call.conn
-	call.mu.Unlock()
+	c := dial.conn
+	dial.mu.Unlock()
 	if c != nil {
 		return c.enqueue(k, p)
 	}
@@ -122,7 +122,7 @@ func (c *conn) enqueue(k Kind, p []byte) error {
 	case c.sendq <- c.datagramCipher.Seal(nil, plain):
 		return nil
 	default:
-		c.t.stats.datagramsDropped.Add(1)
+		c.transport.stats.datagramsDropped.Add(1)
 		return fmt.Errorf("%w: congestion", ErrDatagramDropped)
 	}
 }
@@ -136,11 +136,11 @@ func (c *conn) sendLoop() {
 				if c.ended() {
 					return
 				}
-				c.t.stats.datagramsDropped.Add(1)
+				c.transport.stats.datagramsDropped.Add(1)
 				continue
 			}
-			c.t.stats.datagramsSent.Add(1)
-			c.t.stats.bytesSent.Add(uint64(len(b)))
+			c.transport.stats.datagramsSent.Add(1)
+			c.transport.stats.bytesSent.Add(uint64(len(b)))
 		case <-c.quicConn.Context().Done():
 			return
 		}
@@ -157,7 +157,7 @@ func (c *conn) datagramLoop() {
 		}
 		plain, err = c.datagramCipher.Open(plain[:0], b)
 		if err != nil || len(plain) == 0 {
-			c.t.stats.datagramsUndecodable.Add(1)
+			c.transport.stats.datagramsUndecodable.Add(1)
 			continue
 		}
 		// Datagrams of KindLink are only padding for liveness checks.
@@ -169,13 +169,13 @@ func (c *conn) datagramLoop() {
 
 // dispatchDatagram passes one datagram to its handler.
 func (c *conn) dispatchDatagram(k Kind, p []byte) {
-	h, ok := c.t.datagramHandlerOf(k)
-	if !ok || c.t.admit(c.peer, k) != nil {
-		c.t.stats.datagramsDropped.Add(1)
+	h, ok := c.transport.datagramHandlerOf(k)
+	if !ok || c.transport.admit(c.peer, k) != nil {
+		c.transport.stats.datagramsDropped.Add(1)
 		return
 	}
-	c.t.stats.datagramsReceived.Add(1)
-	c.t.stats.bytesReceived.Add(uint64(len(p)))
+	c.transport.stats.datagramsReceived.Add(1)
+	c.transport.stats.bytesReceived.Add(uint64(len(p)))
 	defer c.recoverPanic("datagram", k, func() {})
 	h(c.peer, c.sourceAddr(), p)
 }

@@ -78,7 +78,7 @@ type registry struct {
 // isRecentAndHealthy reports whether c is not suspect, and is so new that the peer may have dialled without knowing
 // of it.
 func isRecentAndHealthy(c *conn) bool {
-	return time.Since(c.createdAt) < simultaneousDialWindow && !c.isSuspect()
+	return time.Since(c.createdAt) < simultaneousDialWindow && !c.isSilent()
 }
 
 func (r *registry) init(self gmcrypto.Fingerprint) {
@@ -275,7 +275,7 @@ func (r *registry) promoteSpare(c *conn) {
 		return
 	}
 	p.spare = nil
-	if p.primary == nil || !p.primary.usable() || p.primary.isSuspect() {
+	if p.primary == nil || !p.primary.usable() || p.primary.isSilent() {
 		p.setPrimary(c)
 	}
 }
@@ -323,7 +323,7 @@ func (r *registry) find(t Target) *conn {
 			continue
 		}
 		isAtAddr := c.dialAddr == t.Addr || c.remote == t.Addr
-		advertisesAddr := t.Site != "" && c.advertise == t.Addr
+		advertisesAddr := t.Site != "" && c.advertisedAddr == t.Addr
 		if t.Addr == "" || isAtAddr || advertisesAddr {
 			return c
 		}
@@ -384,7 +384,7 @@ func (r *registry) endDial(call *dialCall, failed bool) *conn {
 			return s
 		}
 	}
-	if p.primary != nil && p.primary.usable() && !p.primary.isSuspect() {
+	if p.primary != nil && p.primary.usable() && !p.primary.isSilent() {
 		return p.primary
 	}
 	return nil

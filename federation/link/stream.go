@@ -25,14 +25,14 @@ type carrierStream struct {
 func (s *carrierStream) Read(p []byte) (int, error) {
 	n, err := s.Stream.Read(p)
 	if err != nil && !errors.Is(err, io.EOF) {
-		err = carrierError(err)
+		err = translateQUICError(err)
 	}
 	return n, err
 }
 
 func (s *carrierStream) Write(p []byte) (int, error) {
 	n, err := s.Stream.Write(p)
-	return n, carrierError(err)
+	return n, translateQUICError(err)
 }
 
 // Close closes both directions. A QUIC stream whose read side is left open would count against the peer's limit
@@ -102,7 +102,7 @@ func (s *Stream) Done() <-chan struct{} { return s.done }
 // lost connection, gives a different error.
 func (s *Stream) Read(p []byte) (int, error) {
 	n, err := s.encrypted.Read(p)
-	s.conn.t.stats.bytesReceived.Add(uint64(n))
+	s.conn.transport.stats.bytesReceived.Add(uint64(n))
 	return n, err
 }
 
@@ -119,7 +119,7 @@ func (s *Stream) Write(p []byte) (int, error) {
 	s.writing.Add(1)
 	defer s.writing.Add(-1)
 	n, err := s.encrypted.Write(p)
-	s.conn.t.stats.bytesSent.Add(uint64(n))
+	s.conn.transport.stats.bytesSent.Add(uint64(n))
 	return n, err
 }
 

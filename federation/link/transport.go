@@ -20,23 +20,23 @@ import (
 
 // Transport is a node's endpoint for all its links.
 type Transport struct {
-	cfg       Config
-	log       *slog.Logger
-	advertise string
-	self      gmcrypto.Fingerprint
-	instance  [instanceBytes]byte // random ID, by which peers recognize that this node has restarted
+	cfg             Config
+	log             *slog.Logger
+	advertise       string
+	selfFingerprint gmcrypto.Fingerprint
+	instance        [instanceBytes]byte // random ID, by which peers recognize that this node has restarted
 
-	socket    net.PacketConn // closed by Close, unless it is cfg.PacketConn
-	quic      *quic.Transport
-	quicConf  *quic.Config
-	serverTLS *tls.Config
-	clientTLS *tls.Config
-	limiter   *handshakeLimiter
-	registry  registry
-	stats     stats
-	dials     atomic.Uint64              // serial numbers of connections we dialled
-	revokedBy atomic.Pointer[Revocation] // set while a peer refuses to admit this node
-	renewals  atomic.Uint64              // counts changes of this node's identity; see Renewed
+	socket     net.PacketConn // closed by Close, unless it is cfg.PacketConn
+	quic       *quic.Transport
+	quicConf   *quic.Config
+	serverTLS  *tls.Config
+	clientTLS  *tls.Config
+	limiter    *handshakeLimiter
+	registry   registry
+	stats      stats
+	dialSerial atomic.Uint64              // serial numbers of connections we dialled
+	revokedBy  atomic.Pointer[Revocation] // set while a peer refuses to admit this node
+	renewals   atomic.Uint64              // counts changes of this node's identity; see Renewed
 
 	// ctx is cancelled by Close. All goroutines of the transport derive their context from it.
 	ctx    context.Context
@@ -65,10 +65,10 @@ func Open(cfg Config) (*Transport, error) {
 		return nil, fmt.Errorf("link config: %w", err)
 	}
 	t := &Transport{
-		cfg:    cfg,
-		log:    cfg.Logger,
-		self:   cfg.Key.Public().Fingerprint(),
-		socket: cfg.PacketConn,
+		cfg:             cfg,
+		log:             cfg.Logger,
+		selfFingerprint: cfg.Key.Public().Fingerprint(),
+		socket:          cfg.PacketConn,
 		// The carrier is the QUIC connection underneath a link. Peers are authenticated by a handshake inside it.
 		quicConf:  carrierConfig(),
 		limiter:   newHandshakeLimiter(),
@@ -88,11 +88,11 @@ func Open(cfg Config) (*Transport, error) {
 	if err != nil {
 		return nil, fmt.Errorf("link: %w", err)
 	}
-	reset, err := deriveKey(cfg.Key, resetKeyLabel)
+	resetSecret, err := deriveKey(cfg.Key, resetKeyLabel)
 	if err != nil {
 		return nil, fmt.Errorf("link: %w", err)
 	}
-	token, err := deriveKey(cfg.Key, tokenKeyLabel)
+	tokenSecret, err := deriveKey(cfg.Key, tokenKeyLabel)
 	if err != nil {
 		return nil, fmt.Errorf("link: %w", err)
 	}
@@ -110,8 +110,8 @@ func Open(cfg Config) (*Transport, error) {
 	if t.advertise == "" {
 		t.advertise = t.socket.LocalAddr().String()
 	}
-	resetKey := quic.StatelessResetKey(reset)
-	tokenKey := quic.TokenGeneratorKey(token)
+	resetKey := quic.StatelessResetKey(resetSecret)
+	tokenKey := quic.TokenGeneratorKey(tokenSecret)
 	t.quic = &quic.Transport{
 		Conn:                t.socket,
 		StatelessResetKey:   &resetKey,
@@ -120,7 +120,7 @@ func Open(cfg Config) (*Transport, error) {
 		VerifySourceAddress: t.verifySourceAddress,
 		ConnContext:         t.connContext,
 	}
-	t.registry.init(t.self)
+	t.registry.init(t.selfFingerprint)
 	t.ctx, t.cancel = context.WithCancelCause(context.Background())
 	return t, nil
 }
@@ -254,7 +254,7 @@ func (t *Transport) start(f func()) bool {
 func (t *Transport) monitor(ctx context.Context) {
 	tick := time.NewTicker(monitorInterval)
 	defer tick.Stop()
-	last, verified := time.Now(), time.Now()
+	lastTick, lastVerified := time.Now(), time.Now()
 	for {
 		select {
 		case <-ctx.Done():
@@ -263,15 +263,15 @@ func (t *Transport) monitor(ctx context.Context) {
 		}
 		now := time.Now()
 		// If this process was paused or starved of CPU, silence says nothing about the peers.
-		paused := now.Sub(last) > 4*monitorInterval
-		last = now
+		paused := now.Sub(lastTick) > 4*monitorInterval
+		lastTick = now
 		conns, _ := t.registry.snapshot()
 		for _, c := range conns {
 			c.checkLiveness(now, paused)
 			c.closeIfExpired(now)
 		}
-		if now.Sub(verified) >= reverifyPeriod {
-			verified = now
+		if now.Sub(lastVerified) >= reverifyPeriod {
+			lastVerified = now
 			t.readmit(conns)
 			if err := t.limiter.known.save(); err != nil {
 				t.log.Warn(
