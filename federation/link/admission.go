@@ -13,7 +13,8 @@ type Revocation struct {
 	At time.Time
 }
 
-// Revoked returns the most recent revocation, or nil if a connection to that site has been established since.
+// Revoked returns the most recent revocation. It returns nil if there was none, or if the revoking site has since
+// accepted a connection.
 func (t *Transport) Revoked() *Revocation { return t.revokedBy.Load() }
 
 // noteRevoked records that a site rejected this node. clearRevoked removes the record when that site admits it again.
@@ -112,9 +113,9 @@ func (c *conn) untrackStream(s *Stream) {
 	delete(c.servedStreamSet, s)
 }
 
-// MarkInvitationVerified records that a peer with a self-signed certificate has proved that it holds an invitation.
-// This extends its connection's time limit from three seconds to ten minutes, so that it can wait for a decision. For
-// other peers it does nothing.
+// MarkInvitationVerified records that a peer with a self-signed certificate, one that is not a node of any site, has
+// proved that it holds an invitation. This extends its connection's time limit from three seconds to ten minutes, so
+// that it can wait for a decision on its enrolment. For other peers it does nothing.
 func (s *Stream) MarkInvitationVerified() {
 	if s.conn.isSelfSigned() {
 		s.conn.transport.registry.markInvitationVerified(s.conn).run()
@@ -135,9 +136,11 @@ func (c *conn) closeIfExpired(now time.Time) {
 	}
 }
 
-// evictSelfSignedLocked returns the action that makes space for c when a limit on self-signed peers is reached. It
-// closes the oldest such connection from c's address, or the oldest overall, so that idle connections cannot lock out
-// new peers. Peers with and without a verified invitation are counted separately.
+// evictSelfSignedLocked returns the action that makes space for c when a limit on self-signed peers is reached. The
+// caller runs the action after it has released r.mu.
+//
+// The action closes the oldest such connection from c's address, or the oldest overall, so that idle connections cannot
+// lock out new peers. Peers with and without a verified invitation are counted separately.
 func (r *registry) evictSelfSignedLocked(c *conn) deferredActions {
 	var oldest, oldestSameIP *conn
 	total, sameIP := 0, 0
@@ -166,7 +169,8 @@ func (r *registry) evictSelfSignedLocked(c *conn) deferredActions {
 	return nil
 }
 
-// markInvitationVerified moves a self-signed peer to the group of those with a verified invitation.
+// markInvitationVerified moves a self-signed peer to the group of those with a verified invitation. If that group is
+// full, it returns an action that closes another connection, for the caller to run.
 func (r *registry) markInvitationVerified(c *conn) deferredActions {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -28,19 +28,22 @@ type Config struct {
 	// Verify decides whether a peer's certificate chain is trusted, and returns the peer's identity. It is called
 	// concurrently, for each handshake and once a minute for each established connection.
 	Verify func([]*identity.Certificate) (identity.Peer, error)
-	// Admit is the only authorization check. It decides whether a peer may open streams and send datagrams of a kind
-	// and, for KindLink, whether it may connect at all. It is called concurrently, for each connection, stream and
-	// datagram, and again by Readmit. Nil rejects all incoming streams and datagrams, which suits a transport that only
+	// Admit is the only authorization check. It decides whether a peer may open streams and send datagrams of a kind. A
+	// Kind identifies the purpose of a stream or datagram. With KindLink, Admit decides whether the peer may connect at
+	// all.
+	//
+	// Admit is called concurrently, for each connection, stream and datagram. Transport.Readmit calls it again for
+	// those that are established. Nil rejects all incoming streams and datagrams, which suits a transport that only
 	// dials.
 	Admit func(p identity.Peer, k Kind) error
 	// Logger receives messages for operators. Addresses of unauthenticated peers are never logged.
 	Logger *slog.Logger
-	// PacketConn, when set, is used in place of a UDP socket (simulated networks); Listen is then ignored and the
-	// caller closes it after the transport.
+	// PacketConn, if set, is used instead of a UDP socket, for example in a simulated network. Listen is then ignored.
+	// The caller closes PacketConn after closing the transport.
 	PacketConn net.PacketConn
-	// KnownFile is the file that stores the addresses from which nodes connected recently. These addresses have their
-	// own handshake slots, so that a flood of unauthenticated clients cannot lock them out. If it is empty, the
-	// addresses are kept in memory only.
+	// KnownFile is the file that stores the addresses from which nodes connected recently. The number of concurrent
+	// handshakes is limited, and these addresses have their own allowance, so that a flood of unauthenticated clients
+	// cannot lock them out. If KnownFile is empty, the addresses are kept in memory only.
 	KnownFile string
 	// Resolve turns a host name into addresses; nil means the system's resolver. Literal addresses never reach it.
 	Resolve func(ctx context.Context, host string) ([]netip.Addr, error)

@@ -38,7 +38,7 @@ type conn struct {
 	remote              string // source address of the peer's packets
 	ip                  netip.Addr
 	createdAt           time.Time
-	renewalsAtHandshake uint64 // Transport.renewals when the handshake began
+	renewalsAtHandshake uint64 // how often this node's identity had been renewed when the handshake began
 
 	control        *channel.Conn
 	instance       [instanceBytes]byte // random id of the peer's process
@@ -49,19 +49,19 @@ type conn struct {
 
 	lastHeard       atomic.Int64 // Unix nanoseconds when the received-packet count last changed
 	packetsReceived uint64       // received-packet count; used only by checkLiveness
-	lastPing        time.Time    // when padding was last sent; used only by checkLiveness
+	lastPing        time.Time    // when a padded ping was last sent; used only by checkLiveness
 
 	invitationVerified atomic.Bool // a self-signed peer has proved that it holds an invitation
 	failed             atomic.Bool // QUIC reported the connection closed, possibly before its context ended
 
-	promote chan struct{} // signalled when the peer asks to use this spare connection (see peerConns.spare)
+	promote chan struct{} // signalled when the peer asks to use this connection, which was kept as a spare (see peerConns.spare)
 
 	mu              sync.Mutex
 	controlMu       sync.Mutex // serialises control writes; taken without holding mu
 	helloSent       bool       // guarded by controlMu
 	pendingControl  []byte     // control messages queued until the hello is sent; guarded by controlMu
 	streamsOpened   uint64     // streams we opened
-	opensInProgress int        // opens in progress; opened is not final until they finish
+	opensInProgress int        // streamsOpened is not final until this is 0
 	retireSent      bool
 	peerStreamsSeen uint64 // streams received from the peer
 	servedStreamSet map[*Stream]struct{}
@@ -108,8 +108,8 @@ func (c *conn) sourceAddr() string {
 func (c *conn) run() {
 	// Transport.Close misses a connection that was established during shutdown, so close it here.
 	defer context.AfterFunc(c.transport.ctx, func() { c.close(codeShutdown) })()
-	// The identity was renewed during the handshake, which may have used the old certificate. Renewed did not see this
-	// connection, so retire it here.
+	// If this node's identity was renewed during the handshake, the handshake may have used the old certificate.
+	// Transport.Renewed retires the connections to other sites, but it did not see this one yet, so retire it here.
 	if c.isOtherSite && c.renewalsAtHandshake != c.transport.renewals.Load() {
 		c.retire()
 	}
@@ -139,8 +139,8 @@ func (c *conn) run() {
 		"reason", translateQUICError(context.Cause(c.quicConn.Context())))
 }
 
-// acceptStream serves a stream that the peer opened, or refuses it if the peer has too many. The stream's QUIC credit
-// is released only after it has been handled.
+// acceptStream serves a stream that the peer opened, or refuses it if the peer has too many. QUIC limits how many
+// streams the peer may open. The stream's credit against that limit is returned only after the stream has been handled.
 func (c *conn) acceptStream(wg *sync.WaitGroup, s *quic.Stream) {
 	hasSlot := c.acquireStreamSlot()
 	if !hasSlot {
@@ -331,9 +331,9 @@ func (c *conn) advanceRetirement() {
 	}
 }
 
-// sendControl writes one control message, or queues it until our hello has been sent. Other goroutines may send on an
-// accepted connection as soon as it is registered. A connection sends at most four control messages, so the write does
-// not block.
+// sendControl writes one control message. An accepted connection is visible to other goroutines as soon as it is
+// registered, which may be before our hello has been sent. Until then, the message is queued. A connection sends at
+// most four control messages, so the write does not block.
 func (c *conn) sendControl(m []byte) {
 	c.controlMu.Lock()
 	defer c.controlMu.Unlock()
@@ -399,7 +399,8 @@ func (c *conn) handleControlMessage(kind byte, body []byte) error {
 }
 
 // checkLiveness is called periodically by the monitor loop. It records whether packets have arrived, and sends a padded
-// ping if the connection is silent. paused means that this process was stalled, so the silence is ignored.
+// ping if the connection is silent. The padding makes the packet long enough for a peer that has lost the connection to
+// answer with a QUIC stateless reset. paused means that this process was stalled, so the silence is ignored.
 func (c *conn) checkLiveness(now time.Time, paused bool) {
 	if n := c.quicConn.ConnectionStats().PacketsReceived; n != c.packetsReceived || paused {
 		c.packetsReceived = n

@@ -72,7 +72,8 @@ func (d *dialCall) disableCancel() bool {
 	return !d.cancelled
 }
 
-// connect returns a connection to the target. It dials if there is none, or if the existing one has gone silent.
+// connect returns a connection to the target. It dials if there is none, or if the existing one has gone silent. A
+// target without an address cannot be dialled, so even a silent connection is returned for it.
 func (t *Transport) connect(ctx context.Context, target Target) (*conn, error) {
 	c := t.registry.find(target)
 	if c != nil && (!c.isSilent() || target.Addr == "") {
@@ -155,7 +156,8 @@ func (t *Transport) runDial(call *dialCall) {
 	if err := t.dial(ctx, call); err != nil {
 		// The dial failed. If the peer has connected in the meantime, use that connection instead.
 		if other := t.registry.endDial(call, true /* failed */); other != nil {
-			// The peer may be holding that connection back as a spare. A promote message asks the peer to use it.
+			// When both sides dial at once, only one connection is used and the other may be kept as an idle spare. The
+			// peer may be treating this connection as its spare. A promote message asks the peer to start using it.
 			other.sendControl(appendEmpty(nil, messagePromote))
 			call.finish(other, nil)
 			return
@@ -165,9 +167,12 @@ func (t *Transport) runDial(call *dialCall) {
 	}
 }
 
-// dial establishes one connection. It runs the QUIC handshake and then the channel handshake, which authenticates the
-// peer. It then exchanges hello messages and registers the connection. The connection is served in its own goroutine,
-// which Close waits for. On success, dial finishes the call, possibly with another connection.
+// dial establishes one connection. It runs the QUIC handshake first. It then runs the handshake of the channel, which
+// is the encrypted layer on top of QUIC that authenticates the peer. Finally it exchanges hello messages and registers
+// the connection.
+//
+// The connection is served in its own goroutine, which Close waits for. On success, dial finishes the call, possibly
+// with another connection.
 func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	target := call.target
 	fail := func(reason failReason, sentinel, err error) error {
@@ -183,9 +188,9 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	if err != nil {
 		return fail(reasonUnreachable, ErrUnreachable, err)
 	}
-	// Every connection needs a slot, which is its entry in the handshake limiter. The slot's authenticated flag lets
-	// the receive windows grow. An outgoing connection does not count toward the handshake limits, so there is nothing
-	// to release.
+	// Every connection needs a slot, which is its entry in the limiter of concurrent handshakes. QUIC's receive windows
+	// may grow only after the slot is marked as authenticated. An outgoing connection does not count toward the
+	// handshake limits, so there is nothing to release.
 	handshakeSlot := &slot{start: time.Now(), release: func() {}}
 	q, err := t.dialCarrier(context.WithValue(ctx, slotKey{}, handshakeSlot), addr)
 	if err != nil {
@@ -347,6 +352,7 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 	}
 	c := t.newConn(q, sess, controlStream, true /* dialed */)
 	c.renewalsAtHandshake = renewals
+	// The target does not name one particular node, so only now is it known which peer the dial has reached.
 	if !call.target.isSingleNode() {
 		t.registry.setDialPeer(call, c.key)
 	}
@@ -372,8 +378,9 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 }
 
 // awaitPeerConn waits up to yieldTimeout for the connection dialled by the peer, which the peer said takes priority
-// over c.
+// over c. It stops waiting early if c is closed, or if the peer sends a promote message to ask for c after all.
 func (t *Transport) awaitPeerConn(c *conn) {
+	// watchPrimary creates a registry entry for the peer, which must not stay behind without connections.
 	defer t.registry.removeIfEmpty(c.key)
 	timer := time.NewTimer(yieldTimeout)
 	defer timer.Stop()

@@ -10,8 +10,8 @@ import (
 	"github.com/quic-go/quic-go"
 )
 
-// These errors are the reasons of a DialError, and the errors of single streams and datagrams. Test for them with
-// errors.Is.
+// These errors appear as the Reason of a DialError, or are returned by operations on a stream or datagram. Test for
+// them with errors.Is.
 var (
 	// ErrUnreachable means that the address does not resolve or does not answer.
 	ErrUnreachable = errors.New("peer unreachable")
@@ -36,7 +36,8 @@ var (
 	ErrSelf = errors.New("address is this node's own")
 	// ErrNotConnected means that the target has no address and is not connected to this node.
 	ErrNotConnected = errors.New("not connected")
-	// ErrKindRefused means that the peer does not allow us to open streams of this kind.
+	// ErrKindRefused means that the peer does not allow us to open streams of this kind. A stream's kind is sent at its
+	// start, and selects the peer's handler.
 	ErrKindRefused = errors.New("stream kind refused by peer")
 	// ErrKindUnknown means that the peer has no handler for this kind.
 	ErrKindUnknown = errors.New("stream kind unknown to peer")
@@ -48,7 +49,10 @@ var (
 	ErrDatagramSize = errors.New("datagram payload too long")
 )
 
-// These errors are for internal control flow.
+// Two nodes (a pair) may have several connections to each other. A connection that they stop using is retired: it takes
+// no new streams, and closes once its streams have drained. errRetired is the internal result of opening a stream on
+// such a connection. If opening finally fails for that reason, the caller gets a ClosedError whose cause is
+// errSuperseded.
 var (
 	errRetired    = errors.New("connection retired")
 	errSuperseded = errors.New("superseded by another connection of the pair")
@@ -104,8 +108,8 @@ const (
 	codeTimeout    quic.ApplicationErrorCode = 0x13 // not authenticated in time
 	codeProtocol   quic.ApplicationErrorCode = 0x14 // malformed or out of turn
 	codeBusy       quic.ApplicationErrorCode = 0x15 // too many connections
-	codeRetired    quic.ApplicationErrorCode = 0x16 // drained; the pair uses another connection
-	codeSuperseded quic.ApplicationErrorCode = 0x17 // a newer instance or a replacement took over
+	codeRetired    quic.ApplicationErrorCode = 0x16 // retired and drained; the pair uses another connection
+	codeSuperseded quic.ApplicationErrorCode = 0x17 // a restarted peer or a newer connection replaced this one
 	codeRevoked    quic.ApplicationErrorCode = 0x18 // your identity is no longer accepted
 	codeSelf       quic.ApplicationErrorCode = 0x19 // the node dialled itself
 	codeAbandoned  quic.ApplicationErrorCode = 0x1a // the dialler does not need the connection any more
@@ -120,7 +124,7 @@ const (
 	streamKindRefused quic.StreamErrorCode = 0x22
 	streamBusy        quic.StreamErrorCode = 0x23
 	streamInternal    quic.StreamErrorCode = 0x24 // handler failed
-	streamBadRecord   quic.StreamErrorCode = 0x25 // the kind could not be read in time
+	streamBadRecord   quic.StreamErrorCode = 0x25 // the stream's kind could not be read, or not in time
 )
 
 // closeReason returns a human-readable description of a close code.
@@ -154,8 +158,8 @@ func closeReason(code quic.ApplicationErrorCode) string {
 	return fmt.Sprintf("code %#x", uint64(code))
 }
 
-// translateQUICError converts a stream or connection error of quic-go to this package's errors. io.EOF, deadline errors and
-// context errors are returned unchanged.
+// translateQUICError converts a stream or connection error of quic-go to this package's errors. io.EOF, deadline errors
+// and context errors are returned unchanged.
 func translateQUICError(err error) error {
 	if err == nil {
 		return nil

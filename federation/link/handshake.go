@@ -28,8 +28,9 @@ func protocolError(err error) *handshakeError {
 	return &handshakeError{reason: reasonMalformed, code: codeProtocol, err: err}
 }
 
-// channelConfig returns the configuration for one channel handshake. A verification error is stored in verifyErr,
-// because it determines how the failure is reported.
+// channelConfig returns the configuration for one channel handshake, which authenticates the peer over a stream of the
+// QUIC connection. want is the peer that is expected. A verification error is stored in verifyErr, because it
+// determines how the failure is reported.
 func (t *Transport) channelConfig(q *quic.Conn, want Target, verifyErr *error) (channel.Config, error) {
 	binding, err := channelBinding(q)
 	if err != nil {
@@ -53,7 +54,8 @@ func (t *Transport) channelConfig(q *quic.Conn, want Target, verifyErr *error) (
 	return channel.Config{Key: t.cfg.Key, Chain: t.cfg.Chain(), Verify: verify, Binding: binding}, nil
 }
 
-// classifyHandshakeError maps a failed channel handshake to a failure reason and a close code.
+// classifyHandshakeError maps a failed channel handshake to a failure reason and a close code. If the peer refused the
+// handshake, the hint is the reason that it gave.
 func classifyHandshakeError(err, verifyErr error) *handshakeError {
 	hint := channel.Hint(0)
 	if re, ok := errors.AsType[*channel.RefusedError](err); ok {
@@ -90,7 +92,7 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 		err = &handshakeError{reason: reasonTimeout, code: codeTimeout, err: context.Cause(ctx)}
 		t.registry.remove(c)
 	}
-	if errors.Is(context.Cause(ctx), errTooManyHandshakes) && err != nil { // already counted at eviction
+	if errors.Is(context.Cause(ctx), errTooManyHandshakes) && err != nil { // the limiter counted this failure when it evicted the handshake
 		t.log.Debug("incoming link evicted: too many pending handshakes", "err", err)
 		return
 	}
@@ -119,7 +121,7 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 		return
 	}
 	handshakeSlot.release()
-	// Only a peer that is not a node of any site has a self-signed certificate.
+	// A peer with a self-signed certificate is not a node of any site, so its address does not become known.
 	if !c.isSelfSigned() {
 		// Later handshakes from this node's address use the limiter's pool for known addresses.
 		t.limiter.known.add(addrPortOf(q.RemoteAddr()).Addr())
@@ -189,6 +191,7 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	if err != nil {
 		return nil, false, classifyHandshakeError(err, verifyErr)
 	}
+	// Ask Config.Admit whether this peer may connect.
 	if err := t.admit(sess.Peer(), KindLink); err != nil {
 		return nil, false, admissionError(err)
 	}
@@ -205,6 +208,8 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	if err != nil {
 		return nil, false, protocolError(err)
 	}
+	// instance is random for each run of the peer, and so reveals a restart. advertise is the address at which the peer
+	// says that it listens. serial numbers the peer's dials, so that the later of two connections can be chosen.
 	c.instance = peerHello.instance
 	c.advertisedAddr = peerHello.advertise
 	c.serial = peerHello.serial

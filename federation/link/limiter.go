@@ -44,7 +44,7 @@ func newHandshakeLimiter() *handshakeLimiter {
 type slot struct {
 	start         time.Time
 	ip            netip.Addr
-	authenticated atomic.Bool // allows the receive windows to grow
+	authenticated atomic.Bool // once set, QUIC may enlarge the connection's flow-control window
 	release       func()      // frees the slot; idempotent
 
 	// abort aborts the handshake. It is nil until setAbort. abort and evicted are guarded by handshakeLimiter.mu.
@@ -55,7 +55,8 @@ type slot struct {
 // slotKey is the context key of a connection's slot.
 type slotKey struct{}
 
-// slotOf returns the slot of a connection. Every connection of a Transport has one.
+// slotOf returns the slot of a connection. Every connection of a Transport has one. For any other connection, slotOf
+// returns a placeholder that is not counted.
 func slotOf(q *quic.Conn) *slot {
 	if s, ok := q.Context().Value(slotKey{}).(*slot); ok {
 		return s
@@ -79,8 +80,10 @@ func (l *handshakeLimiter) acquire(ip netip.Addr) (s *slot, evicted bool, err er
 		return nil, false, errTooManyHandshakes
 	}
 	var victim *slot
-	// Refuse the connection at the overall limit, or if its network holds a quarter of that limit. If only the
-	// address's share or the pool is full, try to evict another connection, and refuse if none can be evicted.
+	// Three limits apply. unauthenticatedMax limits all slots that are not yet released, including evicted ones, and
+	// one network may hold a quarter of them. At that limit the connection is refused. handshakesPerIPMax limits one
+	// address, and handshakesMax one pool. At these two limits, try to evict another connection, and refuse only if
+	// none can be evicted.
 	sameIP := slotsFromIP(pool, ip)
 	addressFull := len(sameIP) >= handshakesPerIPMax
 	poolFull := len(pool) >= handshakesMax
@@ -149,9 +152,9 @@ func prefixLengths(ip netip.Addr) [4]int {
 	return [4]int{32, 48, 56, 64}
 }
 
-// pickVictim selects the connection to evict for a new one, or returns nil. It finds the network with the most
-// connections. While that is the new connection's own network, it goes on to the busiest subnet within it. It then
-// picks the oldest connection of the network that it has reached.
+// pickVictim selects the connection to evict for a new one, or returns nil. It first finds the network with the most
+// connections. If that is the new connection's own network, it repeats the search among that network's subnets. The
+// victim is the oldest connection of the network at which the search stops.
 //
 // Unless that network is busier than the new connection's own, the victim must be older than handshakeGrace. Otherwise
 // many legitimate nodes could evict each other forever.
@@ -212,7 +215,8 @@ func oldestPastGrace(list []*slot) *slot {
 	return nil
 }
 
-// needsAddressValidation reports whether a new connection from ip must first validate its address (QUIC Retry).
+// needsAddressValidation reports whether a new connection from ip must first validate its address (QUIC Retry). This is
+// required once there are many unauthenticated connections, either in total or from that address.
 func (l *handshakeLimiter) needsAddressValidation(ip netip.Addr) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

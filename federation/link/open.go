@@ -29,7 +29,8 @@ func (t *Transport) OpenStream(ctx context.Context, target Target, k Kind) (*Str
 			return nil, ctxDialError(target, ctx)
 		}
 		lastErr = err
-		// Retry only if the connection was retired or has ended, because the next attempt then uses another one.
+		// Retry only if the connection has ended or was retired (closed to new streams), because the next attempt then
+		// uses another connection.
 		if c.usable() {
 			break
 		}
@@ -105,6 +106,7 @@ func (t *Transport) SendDatagram(target Target, k Kind, p []byte) error {
 		dial.mu.Unlock()
 		return nil
 	}
+	// The dial has ended, or its queue is full. If the dial has succeeded meanwhile, use its connection.
 	c := dial.conn
 	dial.mu.Unlock()
 	if c != nil {
@@ -176,6 +178,7 @@ func (c *conn) dispatchDatagram(k Kind, p []byte) {
 	}
 	c.transport.stats.datagramsReceived.Add(1)
 	c.transport.stats.bytesReceived.Add(uint64(len(p)))
+	// A panic in the handler is logged. A datagram has no stream to close, so the cleanup function is empty.
 	defer c.recoverPanic("datagram", k, func() {})
 	h(c.peer, c.sourceAddr(), p)
 }

@@ -57,22 +57,29 @@ func (p *peerConns) setPrimary(c *conn) {
 // registry tracks all authenticated connections and dials in progress, and decides which connection a pair of nodes
 // uses.
 //
+// A connection that loses is either retired or superseded. A retired connection takes no new streams, and closes when
+// its last stream has ended. A superseded connection is known to be dead, and is closed at once. A connection is
+// suspect if it has been silent for so long that new streams should not rely on it.
+//
 // If both sides have dialled, the connection dialled by the side with the lower key fingerprint wins, so both reach the
-// same decision without negotiating. Ideally the other connection is never used, because its dialler receives
-// helloWait. Otherwise it is retired: it takes no new streams, and closes when the last one has ended.
+// same decision without negotiating. The winning side sets the flag helloWait in its handshake on the other connection.
+// The flag asks the peer not to use that connection. If the peer has used it already, it is retired.
 //
 // If one side has dialled twice, the newer connection wins, because a node dials only when it has no usable connection.
-// A connection to an earlier instance of the peer's process is dead, and is closed at once.
+// The newer connection has the higher conn.serial, which is the dialler's count of its dials.
+//
+// conn.instance is a random ID of the peer's process. After the peer restarts, connections to its earlier instance are
+// superseded.
 type registry struct {
 	mu    sync.Mutex
 	self  gmcrypto.Fingerprint
 	peers map[peerKey]*peerConns
 	dials map[dialKey]*dialCall
 	total int
-	// selfSigned holds the connections dialled by peers with a self-signed certificate. sites holds the resource usage
-	// of each other site.
+	// selfSigned holds the connections dialled by peers with a self-signed certificate.
 	selfSigned map[*conn]struct{}
-	sites      map[identity.Site]*siteUsage
+	// sites holds the resource usage of each remote site.
+	sites map[identity.Site]*siteUsage
 }
 
 // isRecentAndHealthy reports whether c is not suspect, and is so new that the peer may have dialled without knowing
@@ -183,8 +190,9 @@ func (r *registry) remove(c *conn) {
 	}
 }
 
-// registerAccepted registers a connection that the peer dialled. ok reports whether it is within the limits, and wait
-// whether the dialler should wait for our own connection.
+// registerAccepted registers a connection that the peer dialled. helloFlags are the flags of the peer's handshake
+// message. wait reports whether the peer should wait for the connection that we dial, and ok reports whether c is
+// within the connection limits.
 func (r *registry) registerAccepted(c *conn, helloFlags byte) (wait, ok bool) {
 	r.mu.Lock()
 	p, actions, ok := r.addLocked(c)
@@ -210,7 +218,7 @@ func (r *registry) registerAccepted(c *conn, helloFlags byte) (wait, ok bool) {
 	case helloFlags&helloReplaces != 0:
 		p.setPrimary(c)
 		actions = append(actions, old.supersede)
-	// Both sides dialled at about the same time, and our connection wins.
+	// Both sides dialled at about the same time, and our connection wins. Keep c as the spare.
 	case old.dialed && r.ourDialWins(c) && isRecentAndHealthy(old):
 		p.spare = c
 		wait = true
@@ -239,7 +247,7 @@ func (r *registry) registerDialed(c *conn, replaces, yield bool) *conn {
 	old := p.primary
 	chosen := c
 	switch {
-	// There is no usable connection to displace.
+	// There is no usable connection to displace, so c becomes the primary below.
 	case old == nil || !old.usable():
 	case replaces:
 		actions = append(actions, old.supersede)
@@ -305,9 +313,11 @@ func (r *registry) removeIfEmpty(k peerKey) {
 	}
 }
 
-// find returns the connection for a target's streams, or nil if there is none. A target without a node name matches a
-// connection that we dialled at that address, or whose packets come from it. If the target names a site, the address
-// that a node advertises also matches.
+// find returns the connection for a target's streams, or nil if there is none. A target that names one node matches
+// that node's primary connection.
+//
+// Any other target is matched by its address, if it has one. A connection matches if we dialled it at that address, or
+// if its packets come from that address. If the target names a site, the address that the peer advertises also matches.
 func (r *registry) find(t Target) *conn {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -341,7 +351,8 @@ func (r *registry) findDialLocked(k peerKey) *dialCall {
 	return nil
 }
 
-// joinDial returns the dial in progress for a target, creating one if there is none.
+// joinDial returns the dial in progress for a target, creating one if there is none. replaces is the lost connection
+// that a new dial replaces, or nil.
 func (r *registry) joinDial(t Target, replaces *conn) (call *dialCall, created bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -365,8 +376,9 @@ func (r *registry) setDialPeer(call *dialCall, k peerKey) {
 	call.peer = k
 }
 
-// endDial unregisters a dial. If the dial failed, it returns another connection to the peer, if there is one: the
-// spare, which is promoted if there is no usable primary, or else a healthy primary.
+// endDial unregisters a dial. If the dial failed, it returns another connection to the same peer, or nil if there is
+// none. That connection is the primary, if it is usable and not suspect. If there is no usable primary, the spare is
+// promoted and returned.
 func (r *registry) endDial(call *dialCall, failed bool) *conn {
 	r.mu.Lock()
 	defer r.mu.Unlock()

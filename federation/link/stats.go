@@ -18,7 +18,7 @@ const (
 	reasonMalformed
 	reasonBusy
 	reasonSelf
-	reasonAbandoned // the dialler found another connection
+	reasonAbandoned // the dialling side gave up, having found another connection
 	reasonCount
 )
 
@@ -43,26 +43,35 @@ type stats struct {
 
 func (s *stats) countFailure(r failReason) { s.failures[r].Add(1) }
 
-// Stats is a snapshot of a transport's counters since Open, and of its present state. Bytes are plaintext of streams
-// and datagrams, kinds and control streams included.
+// Stats is a snapshot of a transport's counters since Open, and of its present state.
+//
+// A connection that is no longer wanted is retired: it takes no new streams, and closes when its open streams have
+// ended. Until then it is retiring. A connection is superseded, and closed at once, if its peer has lost it or has
+// restarted. A connection or stream is revoked if its peer is no longer authorized.
+//
+// Every stream and datagram begins with a kind byte, which selects its handler. A stream is refused if its kind is
+// unknown, is not allowed for the peer or does not arrive in time, or if too many streams are open.
+//
+// BytesSent and BytesReceived count the plaintext of streams and datagrams. They include the kind bytes, and the
+// control stream on which the transport manages each connection.
 type Stats struct {
-	Connections int // authenticated and open, including retiring ones
-	Retiring    int // of those, waiting for their last streams
-	Handshaking int // unauthenticated, incoming
-	Dialing     int // outgoing, not yet established
+	Connections int // authenticated open connections, including retiring ones
+	Retiring    int // connections that wait for their last streams to end
+	Handshaking int // incoming connections that are not yet authenticated
+	Dialing     int // outgoing connections that are not yet established
 
-	Dialed, Accepted             uint64            // handshakes that succeeded
-	HandshakesFailed             map[string]uint64 // by reason; both directions
+	Dialed, Accepted             uint64            // successful outgoing and incoming handshakes
+	HandshakesFailed             map[string]uint64 // failed handshakes in both directions, by reason
 	Retries                      uint64            // address validations requested (QUIC Retry)
 	Closed                       uint64            // connections ended for any reason
-	Retired, Superseded, Revoked uint64            // of those, by these reasons
-	StreamsOpened                uint64            // by us
-	StreamsAccepted              uint64            // by a handler
-	StreamsActive                int64             // both directions
-	StreamsRefused               uint64            // unknown kind, not allowed, too many, no kind in time
+	Retired, Superseded, Revoked uint64            // how often each occurred; see above
+	StreamsOpened                uint64            // streams that this node opened
+	StreamsAccepted              uint64            // incoming streams passed to a handler
+	StreamsActive                int64             // streams now open, in both directions
+	StreamsRefused               uint64            // incoming streams refused; see above
 	HandlerPanics                uint64
 	DatagramsSent, DatagramsRecv uint64
-	DatagramsDropped             uint64 // queue full, no connection, or no handler
+	DatagramsDropped             uint64 // for a full queue, or no connection or handler
 	DatagramsUndecodable         uint64 // not encrypted by the peer, or replayed
 	BytesSent, BytesReceived     uint64
 	Peers                        []PeerStats
@@ -73,10 +82,10 @@ type PeerStats struct {
 	Site      identity.Site
 	Node      string
 	Role      identity.Role
-	Dialed    bool // by us
+	Dialed    bool // this node initiated the connection
 	Retiring  bool
 	Silent    time.Duration // time since the last packet, with a resolution of 250 ms
-	RTT       time.Duration // smoothed
+	RTT       time.Duration // smoothed round-trip time
 	Streams   int
 	BytesSent uint64 // on the wire, including QUIC overhead
 	BytesRecv uint64

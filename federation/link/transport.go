@@ -18,7 +18,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Transport is a node's endpoint for all its links.
+// Transport is a node's endpoint for all its links, the authenticated QUIC connections to other nodes.
 type Transport struct {
 	cfg             Config
 	log             *slog.Logger
@@ -34,7 +34,7 @@ type Transport struct {
 	limiter    *handshakeLimiter
 	registry   registry
 	stats      stats
-	dialSerial atomic.Uint64              // serial numbers of connections we dialled
+	dialSerial atomic.Uint64              // counter that numbers the connections this node dials
 	revokedBy  atomic.Pointer[Revocation] // set while a peer refuses to admit this node
 	renewals   atomic.Uint64              // counts changes of this node's identity; see Renewed
 
@@ -88,6 +88,8 @@ func Open(cfg Config) (*Transport, error) {
 	if err != nil {
 		return nil, fmt.Errorf("link: %w", err)
 	}
+	// QUIC's keys for stateless resets and for address validation tokens are derived from the node's key, so they stay
+	// the same after a restart.
 	resetSecret, err := deriveKey(cfg.Key, resetKeyLabel)
 	if err != nil {
 		return nil, fmt.Errorf("link: %w", err)
@@ -232,6 +234,7 @@ func (t *Transport) isMonitoring() bool { return t.running.Load() }
 
 // sameSite reports whether a peer is a node of this node's own site.
 func (t *Transport) sameSite(p identity.Peer) bool {
+	// chain is this node's own certificate chain, leaf first.
 	chain := t.cfg.Chain()
 	return p.Role == identity.RoleNode && len(chain) > 0 && chain[0].Role() == identity.RoleNode &&
 		chain[0].Site() == p.Site
@@ -249,8 +252,8 @@ func (t *Transport) start(f func()) bool {
 }
 
 // monitor checks the established connections four times a second, and closes expired ones. It pings a silent
-// connection, with enough padding that a restarted peer answers with a QUIC stateless reset. Once a minute it checks
-// that each peer is still trusted (readmit), and saves the known addresses.
+// connection, with enough padding that a restarted peer answers with a QUIC stateless reset. Once a minute it calls
+// readmit, which checks that each peer is still trusted, and saves the known addresses (see Open).
 func (t *Transport) monitor(ctx context.Context) {
 	tick := time.NewTicker(monitorInterval)
 	defer tick.Stop()
