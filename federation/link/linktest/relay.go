@@ -11,11 +11,11 @@ import (
 // Relay forwards UDP packets to a node, and relays the replies. It uses a separate socket towards the node for each
 // source.
 type Relay struct {
-	front  *net.UDPConn
-	target *net.UDPAddr
-	cut    atomic.Bool
-	lost   atomic.Uint64
-	tap    atomic.Pointer[func(p []byte)]
+	listener *net.UDPConn
+	target   *net.UDPAddr
+	cut      atomic.Bool
+	lost     atomic.Uint64
+	tap      atomic.Pointer[func(p []byte)]
 
 	mu        sync.Mutex
 	upstreams map[netip.AddrPort]*net.UDPConn
@@ -30,14 +30,14 @@ func NewRelay(tb testing.TB, target net.Addr) *Relay {
 	must(tb, err)
 	to, err := net.ResolveUDPAddr("udp", target.String())
 	must(tb, err)
-	r := &Relay{front: front, target: to, upstreams: make(map[netip.AddrPort]*net.UDPConn)}
+	r := &Relay{listener: front, target: to, upstreams: make(map[netip.AddrPort]*net.UDPConn)}
 	r.wg.Go(r.forward)
 	tb.Cleanup(r.close)
 	return r
 }
 
 // Addr is where the relay listens.
-func (r *Relay) Addr() string { return r.front.LocalAddr().String() }
+func (r *Relay) Addr() string { return r.listener.LocalAddr().String() }
 
 // SetCut stops or resumes forwarding.
 func (r *Relay) SetCut(cut bool) { r.cut.Store(cut) }
@@ -62,7 +62,7 @@ func (r *Relay) shouldForward(p []byte) bool {
 func (r *Relay) forward() {
 	buf := make([]byte, 65536)
 	for {
-		n, from, err := r.front.ReadFromUDPAddrPort(buf)
+		n, from, err := r.listener.ReadFromUDPAddrPort(buf)
 		if err != nil {
 			return
 		}
@@ -84,15 +84,15 @@ func (r *Relay) upstreamFor(from netip.AddrPort) *net.UDPConn {
 	if existing := r.upstreams[from]; existing != nil || r.closed {
 		return existing
 	}
-	b, err := net.DialUDP("udp", nil, r.target)
+	socket, err := net.DialUDP("udp", nil, r.target)
 	if err != nil {
 		return nil
 	}
-	r.upstreams[from] = b
+	r.upstreams[from] = socket
 	r.wg.Go(func() {
 		buf := make([]byte, 65536)
 		for {
-			n, err := b.Read(buf)
+			n, err := socket.Read(buf)
 			if err != nil {
 				if r.isClosed() {
 					return
@@ -100,11 +100,11 @@ func (r *Relay) upstreamFor(from netip.AddrPort) *net.UDPConn {
 				continue // ICMP error: the node is not listening at the moment
 			}
 			if r.shouldForward(buf[:n]) {
-				_, _ = r.front.WriteToUDPAddrPort(buf[:n], from)
+				_, _ = r.listener.WriteToUDPAddrPort(buf[:n], from)
 			}
 		}
 	})
-	return b
+	return socket
 }
 
 func (r *Relay) isClosed() bool {
@@ -116,9 +116,9 @@ func (r *Relay) isClosed() bool {
 func (r *Relay) close() {
 	r.mu.Lock()
 	r.closed = true
-	_ = r.front.Close()
-	for _, b := range r.upstreams {
-		_ = b.Close()
+	_ = r.listener.Close()
+	for _, upstream := range r.upstreams {
+		_ = upstream.Close()
 	}
 	r.mu.Unlock()
 	r.wg.Wait()
