@@ -37,17 +37,17 @@ const (
 	leaderGrace = 3 * time.Second
 )
 
-// Replica is this node's copy of the site's ledger, and its membership in the Raft cluster. In this file, "the state"
-// is the local database (Config.State), and "a cluster" is one cluster.Cluster, the local Raft instance. When a cluster
-// fails, Run repairs the state if necessary and opens a new one.
+// Replica is this node's copy of the ledger (the site's replicated state), and its membership in the Raft cluster. In
+// this file, "the state" is the local database (Config.State), and "a cluster" is one cluster.Cluster, the local Raft
+// instance. When a cluster fails, Run repairs the state if necessary and opens a new cluster.
 type Replica struct {
 	cfg Config
 
 	// These fields belong to Run, which uses them before it opens the next cluster.
 	needsReopen        bool   // reopen the state
 	needsFetch         bool   // fetch the state from another node
-	unreadableLogged   uint64 // count of unreadable states already logged
-	ignoredCheckpoints uint64 // count of ignored checkpoint files (state.db.redo) already logged
+	unreadableLogged   uint64 // value of Stats().Unreadable when it was last logged
+	ignoredCheckpoints uint64 // value of Stats().IgnoredCheckpoints when it was last logged
 
 	mu              sync.Mutex
 	cluster         *cluster.Cluster // nil while there is none
@@ -96,6 +96,8 @@ func (r *Replica) recoverState(ctx context.Context) error {
 			"the state could not be read and has been set aside: rebuilding it from log and snapshots",
 			"error", r.cfg.State.SetAsideReason())
 	}
+	// IgnoredCheckpoints counts the checkpoint files (state.db.redo) that were discarded because they did not belong to
+	// the state file.
 	ignored := r.cfg.State.Stats().IgnoredCheckpoints
 	if ignored > r.ignoredCheckpoints {
 		r.ignoredCheckpoints = ignored
