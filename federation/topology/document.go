@@ -89,8 +89,8 @@ func (d *Document) check(site identity.Site) error {
 	if len(p.Past) > maxPastCarriers {
 		return fmt.Errorf("it has had %d parents, at most %d", len(p.Past), maxPastCarriers)
 	}
-	codes := append([]identity.Site{site, p.Parent}, p.allCarriers()...)
-	for i, s := range codes {
+	sites := append([]identity.Site{site, p.Parent}, p.allCarriers()...)
+	for i, s := range sites {
 		_, err := identity.ParseSite(string(s))
 		switch {
 		case err != nil:
@@ -179,9 +179,9 @@ func (d *Document) isAtOrAbove(a, b identity.Site, upperSites func(Place) []iden
 		if a.Contains(queue[i]) && (placed == "" || placed.Contains(a)) {
 			return true
 		}
-		for _, up := range upperSites(d.Places[placed]) {
-			if !slices.Contains(queue, up) {
-				queue = append(queue, up)
+		for _, upper := range upperSites(d.Places[placed]) {
+			if !slices.Contains(queue, upper) {
+				queue = append(queue, upper)
 			}
 		}
 	}
