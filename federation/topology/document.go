@@ -14,15 +14,17 @@ import (
 // Limits of a topology document.
 const (
 	MaxDocumentBytes = 512 << 10
-	maxPastCarriers  = 64 // per site
+	maxPastCarriers  = 64 // maximum length of Place.Past
 )
 
-// Document is a topology document: it lists where the tree of sites differs from the hierarchy of site codes. It must
-// not be modified once it is shared.
+// Document is a topology document: it lists where the tree of sites differs from the hierarchy of site codes. Error
+// messages call it a "chart". It must not be modified once it is shared.
 //
 // A site's code is a prefix padded with zeros: the code 440100 has the prefix 4401. By default, a site is above all
-// sites whose prefixes extend its own, and a shorter prefix means a higher tier. A site "carries" another if it
-// forwards that site's data upward.
+// sites whose prefixes extend its own, and a shorter prefix means a higher tier. identity.Site.Contains tests for this
+// default relation, and is also true for the site itself.
+//
+// A site "carries" another if it forwards that site's data upward.
 type Document struct {
 	Version  uint64                    `json:"version"`
 	Top      identity.Site             `json:"top"`
@@ -31,14 +33,15 @@ type Document struct {
 	Stations map[identity.Site]Station `json:"stations,omitempty"`
 }
 
-// Place is the position in the tree that the top site has ordered for one site. The sites below it move with it. An
-// order is an operator's request to change the tree, such as to move a site below another parent.
+// Place is the position in the tree that the top site has assigned to one site, which is then called a placed site. The
+// sites below it move with it. A Place results from orders, which are an operator's requests to change the tree, such
+// as to move a site below another parent.
 type Place struct {
 	Name string `json:"name,omitempty"`
 	// fingerprint of the site's key; empty until its parent has reported a key for it
 	Key []byte `json:"key,omitempty"`
-	// Pinned means that an operator supplied Key. The key that the old parent reports for the site is then ignored
-	// until the move ends.
+	// Pinned means that an operator supplied Key when moving the site to another parent. Until that move ends, the key
+	// that the old parent reports for the site is ignored.
 	Pinned bool `json:"pinned,omitempty"`
 
 	Parent identity.Site   `json:"parent"`
@@ -53,8 +56,8 @@ type Place struct {
 	Since   time.Time `json:"since,omitzero"`    // time of the last order
 }
 
-// Station holds the addresses and the key of an upper site. A lower site that the document directs there, but that
-// enrolled elsewhere, needs them to reach and authenticate the upper site.
+// Station holds the addresses and the key of an upper site. The document may direct a lower site to an upper site that
+// it never enrolled with. The lower site needs the Station to reach and authenticate that upper site.
 type Station struct {
 	Addrs []string `json:"addrs"`
 	Key   []byte   `json:"key"` // fingerprint
@@ -174,8 +177,8 @@ func (d *Document) isAtOrAbove(a, b identity.Site, upperSites func(Place) []iden
 	queue := []identity.Site{b}
 	for i := 0; i < len(queue); i++ {
 		placed := d.nearestPlaced(queue[i])
-		// Check whether a is above queue[i] by its code. A Place overrides the hierarchy of codes above the placed
-		// site, so a counts only if it is at or below the nearest placed site.
+		// The part of the code hierarchy that still applies runs from queue[i] up to its nearest placed site. Above
+		// that, the Place overrides the codes. a is found if it lies in that part.
 		if a.Contains(queue[i]) && (placed == "" || placed.Contains(a)) {
 			return true
 		}
