@@ -50,13 +50,13 @@ type Status struct {
 type Uplink struct {
 	cfg Config
 
-	mu       sync.Mutex
-	state    Status
-	conn     *link.Connection // nil while not connected
-	target   link.Target      // of conn
-	avoid    string           // the address that just failed; tried last in the next round
-	changed  chan struct{}
-	badConns chan *link.Connection // connections that callers have reported as unusable
+	mu         sync.Mutex
+	state      Status
+	conn       *link.Connection // nil while not connected
+	target     link.Target      // of conn
+	failedAddr string           // the address that just failed; tried last in the next round
+	changed    chan struct{}
+	badConns   chan *link.Connection // connections that callers have reported as unusable
 }
 
 // New returns an Uplink. It does not connect until Run is called.
@@ -96,7 +96,7 @@ func (u *Uplink) Run(ctx context.Context) error {
 			continue
 		}
 		u.setConnected(conn, target)
-		releasePrevious(prev, conn)
+		releaseRedundant(prev, conn)
 		prev = conn
 		connectedAt := time.Now()
 		u.monitor(ctx, conn, target)
@@ -138,21 +138,21 @@ func (u *Uplink) Leave() {
 	}
 }
 
-// releasePrevious gives up the previous connection, unless both lead to the same node, in which case package link keeps
+// releaseRedundant gives up the previous connection, unless both lead to the same node, in which case package link keeps
 // only one. Streams to a node that has gone silent are aborted, so that their owners can retry. Other streams run to
 // completion.
-func releasePrevious(prev, current *link.Connection) {
-	if prev == nil {
+func releaseRedundant(redundant, current *link.Connection) {
+	if redundant == nil {
 		return
 	}
-	sameNode := prev.Peer().Site == current.Peer().Site && prev.Peer().Node == current.Peer().Node
+	sameNode := redundant.Peer().Site == current.Peer().Site && redundant.Peer().Node == current.Peer().Node
 	if sameNode {
 		return
 	}
-	if prev.Usable() {
-		prev.Release()
+	if redundant.Usable() {
+		redundant.Release()
 	} else {
-		prev.Close()
+		redundant.Close()
 	}
 }
 
@@ -160,10 +160,10 @@ func releasePrevious(prev, current *link.Connection) {
 func (u *Uplink) dialOrder(p Parent) []string {
 	addrs := slices.Clone(p.Addrs[:min(len(p.Addrs), addrsMax)])
 	u.mu.Lock()
-	avoid := u.avoid
+	failedAddr := u.failedAddr
 	u.mu.Unlock()
-	if i := slices.Index(addrs, avoid); i >= 0 {
-		addrs = append(slices.Delete(addrs, i, i+1), avoid)
+	if i := slices.Index(addrs, failedAddr); i >= 0 {
+		addrs = append(slices.Delete(addrs, i, i+1), failedAddr)
 	}
 	return addrs
 }
@@ -189,7 +189,7 @@ func (u *Uplink) dialRound(ctx context.Context, p Parent) (*link.Connection, lin
 		// Give up the connections that were established after the winner.
 		for range len(results) {
 			if r := <-results; r.conn != nil && winner != nil {
-				releasePrevious(r.conn, winner)
+				releaseRedundant(r.conn, winner)
 			}
 		}
 	}()
@@ -248,7 +248,7 @@ func (u *Uplink) monitor(ctx context.Context, conn *link.Connection, target link
 		case bad := <-u.badConns:
 			if bad == conn {
 				u.mu.Lock()
-				u.avoid = target.Addr
+				u.failedAddr = target.Addr
 				u.mu.Unlock()
 				return
 			}
@@ -260,7 +260,7 @@ func (u *Uplink) monitor(ctx context.Context, conn *link.Connection, target link
 				// Leave an unusable connection at once if there is another address to try, and otherwise after the
 				// grace period.
 				u.mu.Lock()
-				u.avoid = target.Addr
+				u.failedAddr = target.Addr
 				u.mu.Unlock()
 				return
 			}
@@ -277,12 +277,12 @@ func (u *Uplink) setConnected(conn *link.Connection, target link.Target) {
 	defer u.mu.Unlock()
 	u.conn = conn
 	u.target = target
-	u.avoid = ""
+	u.failedAddr = ""
 	u.state = Status{
 		Connected: true, Addr: target.Addr, Site: target.Site, Node: target.Node, Since: time.Now(),
 		Connects: u.state.Connects + 1, FailedRounds: u.state.FailedRounds,
 	}
-	u.wakeLocked()
+	u.notifyWatchersLocked()
 	u.cfg.Logger.Info("uplink up", "site", target.Site, "node", target.Node, "addr", target.Addr)
 }
 
@@ -306,11 +306,11 @@ func (u *Uplink) setDisconnected(err error) {
 	u.state.Addr = ""
 	u.state.Node = ""
 	u.state.Since = time.Now()
-	u.wakeLocked()
+	u.notifyWatchersLocked()
 	u.cfg.Logger.Warn("uplink down", "site", u.state.Site, "err", err)
 }
 
-func (u *Uplink) wakeLocked() {
+func (u *Uplink) notifyWatchersLocked() {
 	close(u.changed)
 	u.changed = make(chan struct{})
 }
