@@ -43,7 +43,7 @@ type Status struct {
 	Err       error         // why the last attempt failed, nil while connected
 
 	Connects     uint64 // connections made since New
-	FailedRounds uint64 // rounds in which no address answered
+	FailedRounds uint64 // dial rounds (attempts at all addresses) in which none answered
 }
 
 // Uplink maintains the connection to the parent site.
@@ -113,7 +113,8 @@ func (u *Uplink) Run(ctx context.Context) error {
 	return nil
 }
 
-// Call opens one stream to any node of a site, independently of the uplink.
+// Call opens one stream to any node of a site, independently of the uplink. The site need not be the parent; the type
+// Parent only supplies its code and addresses.
 func Call(ctx context.Context, t *link.Transport, site Parent, k link.Kind) (*link.Stream, error) {
 	if len(site.Addrs) == 0 {
 		return nil, fmt.Errorf("no address of %s is known", site.Site)
@@ -138,9 +139,9 @@ func (u *Uplink) Leave() {
 	}
 }
 
-// releaseRedundant gives up the previous connection, unless both lead to the same node, in which case package link keeps
-// only one. Streams to a node that has gone silent are aborted, so that their owners can retry. Other streams run to
-// completion.
+// releaseRedundant gives up a connection that current has made redundant. It does nothing if both lead to the same
+// node, because package link then keeps only one. If the redundant connection has gone silent, its streams are aborted,
+// so that their owners can retry. Otherwise they run to completion.
 func releaseRedundant(redundant, current *link.Connection) {
 	if redundant == nil {
 		return
@@ -286,8 +287,8 @@ func (u *Uplink) setConnected(conn *link.Connection, target link.Target) {
 	u.cfg.Logger.Info("uplink up", "site", target.Site, "node", target.Node, "addr", target.Addr)
 }
 
-// setDisconnected publishes that there is no connection. err is the reason that the last attempt failed, or nil if
-// there was no attempt.
+// setDisconnected publishes that there is no connection. err is the reason why the connection ended or the last dial
+// round failed. It is nil if there was no failure.
 func (u *Uplink) setDisconnected(err error) {
 	site := u.cfg.Parent().Site
 	u.mu.Lock()
