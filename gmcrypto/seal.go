@@ -26,7 +26,7 @@ const (
 	// SealKeysMax is the maximum number of data keys in a Sealer's key ring.
 	SealKeysMax = 255
 
-	sealKeyWait     = time.Second
+	dataKeyWait     = time.Second
 	sealSaltSize    = 16
 	sealCounterSize = 8
 	sealHeaderSize  = 1 + sealSaltSize + sealCounterSize
@@ -72,17 +72,17 @@ type sealLimit struct{ messages, bytes uint64 }
 
 // sealKey is a cached sub-key, with the number of the data key that it was derived from.
 type sealKey struct {
-	number byte
+	keyNumber byte
 	cipher.AEAD
 }
 
 // sealState is a sub-key with its usage counters.
 type sealState struct {
-	number   byte
-	salt     [sealSaltSize]byte
-	aead     cipher.AEAD
-	messages atomic.Uint64
-	bytes    atomic.Uint64
+	keyNumber byte
+	salt      [sealSaltSize]byte
+	aead      cipher.AEAD
+	messages  atomic.Uint64
+	bytes     atomic.Uint64
 }
 
 // NewSealer makes a sealer for one or more 16-byte data keys, the oldest first, which it copies.
@@ -138,9 +138,9 @@ func (s *Sealer) Keys() int {
 }
 
 // awaitKey returns the data key with the given number, or nil. If number is the next one to be added, it waits up to
-// sealKeyWait: another node may already use that key, and its data can arrive before the key does.
+// dataKeyWait: another node may already use that key, and its data can arrive before the key does.
 func (s *Sealer) awaitKey(number byte) []byte {
-	timeout := time.NewTimer(sealKeyWait)
+	timeout := time.NewTimer(dataKeyWait)
 	defer timeout.Stop()
 	for {
 		s.mu.RLock()
@@ -161,7 +161,7 @@ func (s *Sealer) awaitKey(number byte) []byte {
 }
 
 func (s *Sealer) rotateSubKeyLocked() error {
-	st := &sealState{number: byte(len(s.keys))}
+	st := &sealState{keyNumber: byte(len(s.keys))}
 	if _, err := rand.Read(st.salt[:]); err != nil {
 		return fmt.Errorf("generate seal salt: %w", err)
 	}
@@ -170,7 +170,7 @@ func (s *Sealer) rotateSubKeyLocked() error {
 		return err
 	}
 	st.aead = aead
-	s.cacheSubKey(st.salt, sealKey{st.number, aead})
+	s.cacheSubKey(st.salt, sealKey{st.keyNumber, aead})
 	s.current.Store(st)
 	return nil
 }
@@ -203,11 +203,11 @@ func (s *Sealer) cacheSubKey(salt [sealSaltSize]byte, key sealKey) {
 func (s *Sealer) reserveCounter(size int) (*sealState, uint64) {
 	for {
 		st := s.current.Load()
-		n := st.messages.Add(1)
-		b := st.bytes.Add(uint64(size))
+		counter := st.messages.Add(1)
+		bytesSealed := st.bytes.Add(uint64(size))
 		// A sub-key's first message is always allowed, even if it alone exceeds the byte limit.
-		if n <= s.limit.messages && (b <= s.limit.bytes || n == 1) {
-			return st, n
+		if counter <= s.limit.messages && (bytesSealed <= s.limit.bytes || counter == 1) {
+			return st, counter
 		}
 		s.mu.Lock()
 		if s.current.Load() == st {
@@ -225,10 +225,10 @@ func (s *Sealer) reserveCounter(size int) (*sealState, uint64) {
 // authenticated, not stored: Open needs the same. dst must not overlap
 // plaintext.
 func (s *Sealer) Seal(dst, plaintext, aad []byte) []byte {
-	st, n := s.reserveCounter(len(plaintext))
-	dst = append(dst, st.number)
+	st, counter := s.reserveCounter(len(plaintext))
+	dst = append(dst, st.keyNumber)
 	dst = append(dst, st.salt[:]...)
-	dst = binary.BigEndian.AppendUint64(dst, n)
+	dst = binary.BigEndian.AppendUint64(dst, counter)
 	return st.aead.Seal(dst, dst[len(dst)-gcmNonceSize:], plaintext, aad)
 }
 
@@ -242,7 +242,7 @@ func (s *Sealer) Open(dst, sealed, aad []byte) ([]byte, error) {
 	s.mu.RLock()
 	sub, known := s.cache[salt]
 	s.mu.RUnlock()
-	if known && sub.number != sealed[0] {
+	if known && sub.keyNumber != sealed[0] {
 		return nil, ErrDecrypt
 	}
 	if !known {

@@ -197,7 +197,7 @@ func TestSealFormat(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	st := &sealState{number: 1, salt: salt, aead: aead}
+	st := &sealState{keyNumber: 1, salt: salt, aead: aead}
 	st.messages.Store(6)
 	s.current.Store(st)
 	sealed := s.Seal(nil, []byte("record"), []byte("aad"))

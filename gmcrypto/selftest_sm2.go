@@ -54,15 +54,15 @@ func selfTestDecryption() error {
 	if err != nil {
 		return err
 	}
-	ct := decodeHex("0404ebfc718e8d1798620432268e77feb6415e2ede0e073c0f4f640ecd2e149a73e858f9d81e5430a57b36daab8f950a3c64e6ee6a63094d99283aff767e124df0" +
+	ciphertext := decodeHex("0404ebfc718e8d1798620432268e77feb6415e2ede0e073c0f4f640ecd2e149a73e858f9d81e5430a57b36daab8f950a3c64e6ee6a63094d99283aff767e124df0" +
 		"59983c18f809e262923c53aec295d30383b54e39d609d160afcb1908d0bd8766" +
 		"21886ca989ca9c7d58087307ca93092d651efa")
-	pt, err := k.Decrypt(ct)
-	if err != nil || string(pt) != "encryption standard" {
+	plaintext, err := k.Decrypt(ciphertext)
+	if err != nil || string(plaintext) != "encryption standard" {
 		return errSelfTest
 	}
-	ct[len(ct)-1] ^= 1
-	if _, err := k.Decrypt(ct); err == nil {
+	ciphertext[len(ciphertext)-1] ^= 1
+	if _, err := k.Decrypt(ciphertext); err == nil {
 		return errSelfTest
 	}
 	return nil
@@ -78,32 +78,32 @@ func selfTestExchange() error {
 		"785129917d45a9ea5437a59356b82338eaadda6ceb199088f14ae10defa229b5", // dB
 		"7e07124814b309489125eaed101113164ebf0f3458c5bd88335c1f9d596243d6", // rB
 	}
-	var k [4]*ecdh.PrivateKey
+	var keys [4]*ecdh.PrivateKey
 	for i, s := range scalars {
 		var err error
-		k[i], err = ecdh.P256().NewPrivateKey(decodeHex(s))
+		keys[i], err = ecdh.P256().NewPrivateKey(decodeHex(s))
 		if err != nil {
 			return err
 		}
 	}
-	dA := k[0]
-	rA := k[1]
-	dB := k[2]
-	rB := k[3]
-	u, err := dA.SM2MQV(rA, dB.PublicKey(), rB.PublicKey())
+	dA := keys[0]
+	rA := keys[1]
+	dB := keys[2]
+	rB := keys[3]
+	sharedPointA, err := dA.SM2MQV(rA, dB.PublicKey(), rB.PublicKey())
 	if err != nil {
 		return err
 	}
-	v, err := dB.SM2MQV(rB, dA.PublicKey(), rA.PublicKey())
+	sharedPointB, err := dB.SM2MQV(rB, dA.PublicKey(), rA.PublicKey())
 	if err != nil {
 		return err
 	}
-	if !bytes.Equal(u.Bytes(), v.Bytes()) {
+	if !bytes.Equal(sharedPointA.Bytes(), sharedPointB.Bytes()) {
 		return errSelfTest
 	}
 	id := []byte(selfTestDefaultID)
 	// Derive the 16-byte key as B, the responder (true). Both parties use the default ID.
-	key, err := v.SM2SharedKey(true, 16, dB.PublicKey(), dA.PublicKey(), id, id)
+	key, err := sharedPointB.SM2SharedKey(true, 16, dB.PublicKey(), dA.PublicKey(), id, id)
 	if err != nil {
 		return err
 	}
