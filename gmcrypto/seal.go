@@ -57,7 +57,7 @@ const (
 // A Sealer is safe for concurrent use. Seal allocates only to grow dst.
 type Sealer struct {
 	indexKey []byte
-	index    *keyedMAC // keyed with indexKey
+	index    *keyedMAC // computes blind indexes (see BlindIndex); keyed with indexKey
 	limit    sealLimit
 	current  atomic.Pointer[sealState]
 
@@ -109,6 +109,7 @@ func (s *Sealer) Add(key []byte) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	// A key's number must fit into the first byte of sealed data.
 	if len(s.keys) == SealKeysMax {
 		return fmt.Errorf("a site can generate at most %d data keys", SealKeysMax)
 	}
@@ -138,7 +139,7 @@ func (s *Sealer) Keys() int {
 }
 
 // awaitKey returns the data key with the given number, or nil. If number is the next one to be added, it waits up to
-// dataKeyWait: another node may already use that key, and its data can arrive before the key does.
+// dataKeyWait. Another node may already use that key, and its data can arrive before the key does.
 func (s *Sealer) awaitKey(number byte) []byte {
 	timeout := time.NewTimer(dataKeyWait)
 	defer timeout.Stop()
@@ -153,6 +154,7 @@ func (s *Sealer) awaitKey(number byte) []byte {
 			return keys[index]
 		}
 		select {
+		// The key is the next one to be added, and a key has now been added, so look again.
 		case <-added:
 		case <-timeout.C:
 			return nil
@@ -221,9 +223,8 @@ func (s *Sealer) reserveCounter(size int) (*sealState, uint64) {
 	}
 }
 
-// Seal appends the sealed form of plaintext to dst and returns it. aad is
-// authenticated, not stored: Open needs the same. dst must not overlap
-// plaintext.
+// Seal appends the sealed form of plaintext to dst and returns the result. aad is authenticated but not stored, so Open
+// must be given the same aad. dst must not overlap plaintext.
 func (s *Sealer) Seal(dst, plaintext, aad []byte) []byte {
 	st, counter := s.reserveCounter(len(plaintext))
 	dst = append(dst, st.keyNumber)
@@ -238,6 +239,7 @@ func (s *Sealer) Open(dst, sealed, aad []byte) ([]byte, error) {
 	if len(sealed) < SealOverhead {
 		return nil, ErrDecrypt
 	}
+	// sealed consists of the key number (1 byte), the salt, the counter, and the ciphertext with its tag.
 	salt := [sealSaltSize]byte(sealed[1:])
 	s.mu.RLock()
 	sub, known := s.cache[salt]

@@ -7,8 +7,8 @@ import (
 	"github.com/emmansun/gmsm/sm2"
 )
 
-// The standards give no vectors for HMAC-SM3 and HKDF-SM3. These were computed with both SM libraries (digest_test.go
-// checks them with the second one).
+// The standards give no vectors for HMAC-SM3 and HKDF-SM3. These were computed with two independent libraries,
+// emmansun/gmsm and tjfoc/gmsm. TestCrossHMACAndHKDF compares this package's results with those of the second library.
 const (
 	selfTestHMAC = "bd4a34077888162b210645b8ebf74b9af357303789357a27c7fc457244ebd398"
 	selfTestHKDF = "59fadf6f9c171ab4a9a57fa699cb54280bf8d322b4ebaa5eac37ea05409da88ae7e72f6ab919aa6ea21da2db17287a8a"
@@ -22,6 +22,8 @@ const (
 	selfTestDefaultID = "1234567812345678"
 )
 
+// selfTestSignature verifies the standard's example signature. It then makes a new signature under the label
+// "self-test", and checks that this signature is rejected for a different message and for a different label.
 func selfTestSignature() error {
 	k, err := ParsePrivateKey(decodeHex(selfTestPrivate))
 	if err != nil {
