@@ -57,10 +57,10 @@ type Conn struct {
 	plain     []byte  // undelivered plaintext; a slice of body
 	rerr      error
 
-	wmu   sync.Mutex // guards the writing half
-	out   cipherState
-	ended bool
-	werr  error
+	wmu     sync.Mutex // guards the writing half
+	out     cipherState
+	endSent bool
+	werr    error
 }
 
 func newConn(c net.Conn, buffers *bufferPool, in, out [32]byte) *Conn {
@@ -213,7 +213,7 @@ func (c *Conn) writeRecord(kind byte, p []byte) error {
 	switch {
 	case c.werr != nil:
 		return c.werr
-	case c.ended:
+	case c.endSent:
 		return ErrWriteClosed
 	}
 	size := recordOverhead + len(p)
@@ -243,13 +243,13 @@ func (c *Conn) writeRecord(kind byte, p []byte) error {
 func (c *Conn) CloseWrite() error {
 	c.wmu.Lock()
 	defer c.wmu.Unlock()
-	if c.ended && c.werr == nil {
+	if c.endSent && c.werr == nil {
 		return nil
 	}
 	if err := c.writeRecord(kindEnd, nil); err != nil {
 		return err
 	}
-	c.ended = true
+	c.endSent = true
 	if half, ok := c.c.(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()
 	}
@@ -263,10 +263,10 @@ func (c *Conn) Close() error {
 		return nil
 	}
 	if c.wmu.TryLock() {
-		if c.werr == nil && !c.ended {
+		if c.werr == nil && !c.endSent {
 			_ = c.c.SetWriteDeadline(time.Now().Add(closeTimeMax))
 			_ = c.writeRecord(kindEnd, nil) // on failure, the peer correctly sees a truncated stream
-			c.ended = true
+			c.endSent = true
 		}
 		c.out.wipe()
 		c.wmu.Unlock()

@@ -43,7 +43,7 @@ type Datagrams struct {
 type datagramKeys struct {
 	secret    [32]byte
 	epochBits uint
-	slots     [4]struct {
+	cache     [4]struct {
 		aead  cipher.AEAD
 		iv    [nonceSize]byte
 		epoch uint64
@@ -63,15 +63,15 @@ func newDatagrams(send, recv [32]byte) *Datagrams {
 // keyAndNonce returns the key and nonce for a counter. The nonce is valid until the next call.
 func (k *datagramKeys) keyAndNonce(counter uint64) (cipher.AEAD, []byte) {
 	epoch := counter >> k.epochBits
-	slot := &k.slots[epoch%uint64(len(k.slots))]
+	slot := &k.cache[epoch%uint64(len(k.cache))]
 	if slot.aead == nil || slot.epoch != epoch {
 		info := binary.BigEndian.AppendUint64([]byte(labelEpoch), epoch)
 		slot.aead, slot.iv = recordKey(k.secret[:], string(info))
 		slot.epoch = epoch
 	}
 	k.nonce = slot.iv
-	low := k.nonce[4:]
-	binary.BigEndian.PutUint64(low, binary.BigEndian.Uint64(low)^counter)
+	nonceTail := k.nonce[4:]
+	binary.BigEndian.PutUint64(nonceTail, binary.BigEndian.Uint64(nonceTail)^counter)
 	return slot.aead, k.nonce[:]
 }
 

@@ -137,7 +137,7 @@ func TestDatagramEpochs(t *testing.T) {
 			if _, err := s.Open(nil, late); err != nil { // of the epoch before
 				t.Fatal(i, err)
 			}
-			if iv := c.send.slots[c.send.counter>>4%4].iv; iv == last {
+			if iv := c.send.cache[c.send.counter>>4%4].iv; iv == last {
 				t.Fatal("the key did not change")
 			} else {
 				last = iv
@@ -145,9 +145,9 @@ func TestDatagramEpochs(t *testing.T) {
 		}
 	}
 	// Two epochs ahead is refused before a key is derived.
-	before := s.recv.slots
+	before := s.recv.cache
 	far := binary.BigEndian.AppendUint64(nil, s.recv.highest+32)
-	if _, err := s.Open(nil, append(far, make([]byte, 40)...)); !errors.Is(err, ErrRecord) || s.recv.slots != before {
+	if _, err := s.Open(nil, append(far, make([]byte, 40)...)); !errors.Is(err, ErrRecord) || s.recv.cache != before {
 		t.Fatal(err)
 	}
 }

@@ -89,33 +89,33 @@ type handshake struct {
 }
 
 func run(ctx context.Context, c net.Conn, h handshake) (*Session, error) {
-	name, steps := "server", h.runServer
+	side, runSide := "server", h.runServer
 	if h.client {
-		name = "client"
-		steps = h.runClient
+		side = "client"
+		runSide = h.runClient
 	}
 	if err := h.cfg.check(); err != nil {
-		return nil, fmt.Errorf("channel %s: %w", name, err)
+		return nil, fmt.Errorf("channel %s: %w", side, err)
 	}
 	release, err := applyDeadline(ctx, c)
 	if err != nil {
-		return nil, fmt.Errorf("channel %s: %w", name, err)
+		return nil, fmt.Errorf("channel %s: %w", side, err)
 	}
 	h.conn = c
 	h.exchange, err = newExchange(h.cfg.Key, h.random)
 	if err != nil {
 		release()
-		return nil, fmt.Errorf("channel %s: %w", name, err)
+		return nil, fmt.Errorf("channel %s: %w", side, err)
 	}
 	defer h.exchange.destroy()
 	h.transcript = newTranscript(h.cfg.Binding)
 	// The hash before the first message covers the channel binding. It is the salt from which the session's keys are
 	// derived.
 	salt := h.transcript.hash
-	if err := steps(); err != nil {
+	if err := runSide(); err != nil {
 		h.sendRefusal(err)
 		release()
-		return nil, fmt.Errorf("channel %s: %w", name, withCause(ctx, err))
+		return nil, fmt.Errorf("channel %s: %w", side, withCause(ctx, err))
 	}
 	release()
 	return newSession(h.client, h.peer, &h.exchange.key, salt[:], h.transcript.hash[:]), nil
@@ -165,43 +165,43 @@ func withCause(ctx context.Context, err error) error {
 // key confirmations of the client and the server.
 func (h *handshake) runClient() error {
 	localPoint := h.exchange.point()
-	m1, err := newHello(localPoint, h.cfg.Chain)
+	helloMsg, err := newHello(localPoint, h.cfg.Chain)
 	if err != nil {
 		return err
 	}
-	if _, err := h.conn.Write(m1); err != nil {
+	if _, err := h.conn.Write(helloMsg); err != nil {
 		return fmt.Errorf("send hello: %w", err)
 	}
-	h.transcript.add(m1)
+	h.transcript.add(helloMsg)
 	client := party{static: h.cfg.Key.Public().ECDH(), identity: h.transcript.identity(labelClient), point: localPoint}
 
 	b, err := readMessage(h.conn, typeReply)
 	if err != nil {
 		return fmt.Errorf("read reply: %w", err)
 	}
-	m2 := reply(b)
-	if err := m2.check(); err != nil {
+	replyMsg := reply(b)
+	if err := replyMsg.check(); err != nil {
 		return fmt.Errorf("read reply: %w", err)
 	}
-	if err := h.verifyPeer(m2.point(), m2.chain()); err != nil {
+	if err := h.verifyPeer(replyMsg.point(), replyMsg.chain()); err != nil {
 		return err
 	}
 	// signed returns the reply without the server's confirmation, which is added to the transcript later.
-	h.transcript.add(m2.signed())
-	server := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelServer), point: m2.point()}
+	h.transcript.add(replyMsg.confirmedBytes())
+	server := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelServer), point: replyMsg.point()}
 	// The arguments are the client, the server, and whichever of the two is the peer.
 	if err := h.exchange.agree(client, server, server); err != nil {
 		return err
 	}
-	if !confirmationMatches(m2.confirm(), &h.exchange.confirmB) {
+	if !confirmationMatches(replyMsg.confirm(), &h.exchange.confirmB) {
 		return fmt.Errorf("check reply: %w", ErrConfirm)
 	}
-	m3 := newConfirm(h.exchange.confirmA[:])
-	if _, err := h.conn.Write(m3); err != nil {
+	confirmMsg := newConfirm(h.exchange.confirmA[:])
+	if _, err := h.conn.Write(confirmMsg); err != nil {
 		return fmt.Errorf("send confirmation: %w", err)
 	}
-	h.transcript.add(m2.confirm())
-	h.transcript.add(m3)
+	h.transcript.add(replyMsg.confirm())
+	h.transcript.add(confirmMsg)
 	return nil
 }
 
@@ -211,15 +211,15 @@ func (h *handshake) runServer() error {
 	if err != nil {
 		return fmt.Errorf("read hello: %w", err)
 	}
-	m1 := hello(b)
-	if err := m1.check(); err != nil {
+	helloMsg := hello(b)
+	if err := helloMsg.check(); err != nil {
 		return fmt.Errorf("read hello: %w", err)
 	}
-	if err := h.verifyPeer(m1.point(), m1.chain()); err != nil {
+	if err := h.verifyPeer(helloMsg.point(), helloMsg.chain()); err != nil {
 		return err
 	}
-	h.transcript.add(m1)
-	client := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelClient), point: m1.point()}
+	h.transcript.add(helloMsg)
+	client := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelClient), point: helloMsg.point()}
 
 	localPoint := h.exchange.point()
 	chain := h.cfg.Chain
@@ -227,29 +227,29 @@ func (h *handshake) runServer() error {
 	if len(h.peer.Show) > 0 {
 		chain = h.peer.Show
 	}
-	m2, err := newReply(localPoint, chain)
+	replyMsg, err := newReply(localPoint, chain)
 	if err != nil {
 		return err
 	}
-	h.transcript.add(m2.signed())
+	h.transcript.add(replyMsg.confirmedBytes())
 	server := party{static: h.cfg.Key.Public().ECDH(), identity: h.transcript.identity(labelServer), point: localPoint}
 	if err := h.exchange.agree(client, server, client); err != nil {
 		return err
 	}
-	copy(m2.confirm(), h.exchange.confirmB[:])
-	if _, err := h.conn.Write(m2); err != nil {
+	copy(replyMsg.confirm(), h.exchange.confirmB[:])
+	if _, err := h.conn.Write(replyMsg); err != nil {
 		return fmt.Errorf("send reply: %w", err)
 	}
-	h.transcript.add(m2.confirm())
+	h.transcript.add(replyMsg.confirm())
 
-	m3, err := readMessage(h.conn, typeConfirm)
+	confirmMsg, err := readMessage(h.conn, typeConfirm)
 	if err != nil {
 		return fmt.Errorf("read confirmation: %w", err)
 	}
-	if !confirmationMatches(confirm(m3).value(), &h.exchange.confirmA) {
+	if !confirmationMatches(confirm(confirmMsg).value(), &h.exchange.confirmA) {
 		return fmt.Errorf("check confirmation: %w", ErrConfirm)
 	}
-	h.transcript.add(m3)
+	h.transcript.add(confirmMsg)
 	return nil
 }
 

@@ -98,11 +98,11 @@ func newReply(point []byte, chain []*identity.Certificate) (reply, error) {
 	return reply(m), setLength(m)
 }
 
-func (r reply) body() []byte    { return r[frameHeaderSize:] }
-func (r reply) point() []byte   { return r.body()[:pointSize] }
-func (r reply) chain() []byte   { return r[frameHeaderSize+pointSize : len(r)-confirmSize] }
-func (r reply) signed() []byte  { return r[:len(r)-confirmSize] }
-func (r reply) confirm() []byte { return r[len(r)-confirmSize:] }
+func (r reply) body() []byte           { return r[frameHeaderSize:] }
+func (r reply) point() []byte          { return r.body()[:pointSize] }
+func (r reply) chain() []byte          { return r[frameHeaderSize+pointSize : len(r)-confirmSize] }
+func (r reply) confirmedBytes() []byte { return r[:len(r)-confirmSize] }
+func (r reply) confirm() []byte        { return r[len(r)-confirmSize:] }
 
 func (r reply) check() error {
 	if len(r.body()) < pointSize+confirmSize {
@@ -195,37 +195,37 @@ func parseChain(b []byte) ([]*identity.Certificate, error) {
 
 // readMessage reads exactly one frame of the wanted type. It checks the length before allocating.
 func readMessage(r io.Reader, want byte) ([]byte, error) {
-	var h [frameHeaderSize]byte
-	if _, err := io.ReadFull(r, h[:]); err != nil {
+	var header [frameHeaderSize]byte
+	if _, err := io.ReadFull(r, header[:]); err != nil {
 		return nil, err
 	}
-	if string(h[:4]) != frameMagic {
+	if string(header[:4]) != frameMagic {
 		return nil, fmt.Errorf("%w: it does not begin with %s", ErrMalformed, frameMagic)
 	}
-	kind := h[5]
-	n := int(binary.BigEndian.Uint16(h[6:]))
-	if h[4] != protocolVersion {
+	kind := header[5]
+	n := int(binary.BigEndian.Uint16(header[6:]))
+	if header[4] != protocolVersion {
 		// The header layout is the same in every version. Draining the body lets the peer finish its write and read the
 		// refusal.
 		_, _ = io.CopyN(io.Discard, r, int64(min(n, bodyBytesMax)))
-		return nil, fmt.Errorf("%w: %d, want %d", ErrVersion, h[4], protocolVersion)
+		return nil, fmt.Errorf("%w: %d, want %d", ErrVersion, header[4], protocolVersion)
 	}
-	low, high := 0, 0
+	minBodyBytes, maxBodyBytes := 0, 0
 	switch {
 	case kind == typeRefusal:
-		low, high = 1, 1
+		minBodyBytes, maxBodyBytes = 1, 1
 	case kind != want:
 		return nil, fmt.Errorf("%w: type %d, want %d", ErrMalformed, kind, want)
 	case kind == typeConfirm:
-		low, high = confirmSize, confirmSize
+		minBodyBytes, maxBodyBytes = confirmSize, confirmSize
 	default:
-		high = bodyBytesMax
+		maxBodyBytes = bodyBytesMax
 	}
-	if n < low || n > high {
-		return nil, fmt.Errorf("%w: type %d with %d bytes, want %d to %d", ErrMalformed, kind, n, low, high)
+	if n < minBodyBytes || n > maxBodyBytes {
+		return nil, fmt.Errorf("%w: type %d with %d bytes, want %d to %d", ErrMalformed, kind, n, minBodyBytes, maxBodyBytes)
 	}
 	m := make([]byte, frameHeaderSize+n)
-	copy(m, h[:])
+	copy(m, header[:])
 	if _, err := io.ReadFull(r, m[frameHeaderSize:]); err != nil {
 		return nil, err
 	}
