@@ -99,8 +99,8 @@ func (c *Conn) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// readRecord reads the next record, resuming where a deadline interrupted it. It decrypts into p if the whole record
-// fits, and otherwise into c.plain.
+// readRecord reads the next record, resuming where a deadline interrupted it. If the whole plaintext fits in p, it
+// decrypts into p and returns the length. Otherwise it decrypts into c.plain and returns 0.
 func (c *Conn) readRecord(p []byte) (int, error) {
 	if err := c.fill(c.header[:], 0); err != nil {
 		return 0, err
@@ -272,6 +272,8 @@ func (c *Conn) Close() error {
 		c.wmu.Unlock()
 	}
 	err := c.c.Close()
+	// If a Read is in progress, it holds rmu. It then fails on the closed connection, and handleReadError cleans up
+	// instead.
 	if c.rmu.TryLock() {
 		c.rerr = net.ErrClosed
 		c.releaseBuffer()

@@ -18,8 +18,8 @@ const (
 	Overhead = counterSize + tagSize
 	// replayWindow is how far behind the highest counter a datagram may arrive.
 	replayWindow = 2048
-	// epochBits sets the lifetime of a datagram key to 2^24 datagrams. At 1,200 bytes each, that is 2^30.3 blocks,
-	// which keeps SM4-GCM's distinguishing advantage below 2^-68.
+	// epochBits sets the length of an epoch, the range of counters that share one key, to 2^24 datagrams. At 1,200
+	// bytes each, that is 2^30.3 blocks, which keeps SM4-GCM's distinguishing advantage below 2^-68.
 	epochBits = 24
 )
 
@@ -38,8 +38,8 @@ type Datagrams struct {
 	}
 }
 
-// datagramKeys are the keys of one direction: one for each epoch, derived from
-// the direction's secret when it is first needed.
+// datagramKeys holds the keys of one direction. The key of each epoch is derived from the direction's secret when it is
+// first needed. The keys of a few recent epochs are cached, because datagrams may arrive out of order.
 type datagramKeys struct {
 	secret    [32]byte
 	epochBits uint
@@ -48,7 +48,7 @@ type datagramKeys struct {
 		iv    [nonceSize]byte
 		epoch uint64
 	}
-	nonce [nonceSize]byte // scratch
+	nonce [nonceSize]byte // buffer for the result of keyAndNonce
 }
 
 func newDatagrams(send, recv [32]byte) *Datagrams {
@@ -70,6 +70,7 @@ func (k *datagramKeys) keyAndNonce(counter uint64) (cipher.AEAD, []byte) {
 		slot.epoch = epoch
 	}
 	k.nonce = slot.iv
+	// XOR the counter into the last eight bytes of the IV.
 	nonceTail := k.nonce[4:]
 	binary.BigEndian.PutUint64(nonceTail, binary.BigEndian.Uint64(nonceTail)^counter)
 	return slot.aead, k.nonce[:]

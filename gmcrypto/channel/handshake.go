@@ -76,7 +76,8 @@ func Server(ctx context.Context, c net.Conn, cfg Config) (*Session, error) {
 	return run(ctx, c, handshake{cfg: cfg, random: rand.Reader})
 }
 
-// handshake is the single-use state of one side.
+// handshake is the single-use state of one side. exchange performs the SM2 key agreement, and transcript is the running
+// hash of the messages.
 type handshake struct {
 	cfg    Config
 	client bool
@@ -109,8 +110,8 @@ func run(ctx context.Context, c net.Conn, h handshake) (*Session, error) {
 	}
 	defer h.exchange.destroy()
 	h.transcript = newTranscript(h.cfg.Binding)
-	// The hash before the first message covers the channel binding. It is the salt from which the session's keys are
-	// derived.
+	// Copy the transcript's hash before the first message is added. At this point it covers the channel binding, and it
+	// is the salt from which the session's keys are derived.
 	salt := h.transcript.hash
 	if err := runSide(); err != nil {
 		h.sendRefusal(err)
@@ -161,8 +162,11 @@ func withCause(ctx context.Context, err error) error {
 	return fmt.Errorf("%w (%w)", err, cause)
 }
 
-// runClient sends the hello (m1), reads the reply (m2) and sends the confirmation (m3). confirmA and confirmB are the
-// key confirmations of the client and the server.
+// runClient sends the hello, reads the reply and sends the confirmation.
+//
+// The hello and the reply each carry the sender's certificate chain and its point, which is its ephemeral public key. A
+// party holds the public values of one side. exchange.confirmA and exchange.confirmB prove that the client and the
+// server, respectively, have derived the shared key.
 func (h *handshake) runClient() error {
 	localPoint := h.exchange.point()
 	helloMsg, err := newHello(localPoint, h.cfg.Chain)
@@ -189,7 +193,8 @@ func (h *handshake) runClient() error {
 	// signed returns the reply without the server's confirmation, which is added to the transcript later.
 	h.transcript.add(replyMsg.confirmedBytes())
 	server := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelServer), point: replyMsg.point()}
-	// The arguments are the client, the server, and whichever of the two is the peer.
+	// agree computes the shared key and both confirmations. Its arguments are the client, the server, and whichever of
+	// the two is the peer.
 	if err := h.exchange.agree(client, server, server); err != nil {
 		return err
 	}
@@ -205,7 +210,7 @@ func (h *handshake) runClient() error {
 	return nil
 }
 
-// runServer reads the hello (m1), sends the reply (m2) and reads the confirmation (m3).
+// runServer reads the hello, sends the reply and reads the confirmation. runClient describes their contents.
 func (h *handshake) runServer() error {
 	b, err := readMessage(h.conn, typeHello)
 	if err != nil {
@@ -236,6 +241,7 @@ func (h *handshake) runServer() error {
 	if err := h.exchange.agree(client, server, client); err != nil {
 		return err
 	}
+	// The server's confirmation is known only now. Write it into the space reserved for it in the reply.
 	copy(replyMsg.confirm(), h.exchange.confirmB[:])
 	if _, err := h.conn.Write(replyMsg); err != nil {
 		return fmt.Errorf("send reply: %w", err)
@@ -284,8 +290,8 @@ func (h *handshake) verifyPeer(point, chain []byte) error {
 	return nil
 }
 
-// sendRefusal sends the peer a one-byte hint for err, if there is a hint and the peer is still in the handshake. Write
-// errors are harmless and ignored.
+// sendRefusal sends the peer a one-byte hint about the reason for err, if there is such a hint and the peer is still in
+// the handshake. It sends nothing if err is itself a refusal from the peer. Write errors are harmless and ignored.
 func (h *handshake) sendRefusal(err error) {
 	var refused *RefusedError
 	hint, ok := hintFor(err)

@@ -27,15 +27,16 @@ const (
 )
 
 const (
-	// suiteSM is the only suite: SM2 key exchange, SM3, SM4-GCM.
+	// suiteSM is the only suite: SM2 key exchange, SM3, SM4-GCM. The names RA, RB, SA and SB below are those of the SM2
+	// key exchange, in which A is the client and B is the server.
 	suiteSM = 1
 
 	pointSize   = 64 // x || y, without the 0x04 in front
 	confirmSize = 32
 	suiteSize   = 4 // suite(2) || reserved(2), zero
 
-	// bodyBytesMax caps hello and reply before anything is known of the peer: a
-	// chain of eight ordinary certificates is under 6 KiB.
+	// bodyBytesMax limits the body of a hello or reply, which is read before the peer is authenticated. It is ample: a
+	// chain of eight ordinary certificates takes less than 6 KiB.
 	bodyBytesMax = 24 << 10
 )
 
@@ -111,7 +112,7 @@ func (r reply) check() error {
 	return nil
 }
 
-// confirm is message 3, client to server; the body is SA, 32 bytes.
+// confirm is message 3, client to server. Its body is SA, the client's key confirmation of 32 bytes.
 type confirm []byte
 
 func newConfirm(sa []byte) confirm {
@@ -131,6 +132,7 @@ func newRefusal(h Hint) []byte {
 	return m
 }
 
+// newFrame returns a frame header whose body length is still zero. The caller appends the body and sets the length.
 func newFrame(kind byte) []byte {
 	m := make([]byte, 0, 2048)
 	m = append(m, frameMagic...)
@@ -146,7 +148,8 @@ func setLength(m []byte) error {
 	return nil
 }
 
-// appendChain writes count(1), then for each certificate length(2) and DER.
+// appendChain appends the number of certificates in one byte. Each certificate follows as a two-byte length and its DER
+// encoding.
 func appendChain(m []byte, chain []*identity.Certificate) ([]byte, error) {
 	if len(chain) == 0 || len(chain) > identity.ChainMax {
 		return nil, fmt.Errorf("%w: our chain has %d certificates, want 1 to %d", ErrConfig, len(chain),

@@ -17,9 +17,11 @@ type Session struct {
 	datagrams *Datagrams
 	buffers   bufferPool
 
-	mu        sync.Mutex // guards the fields below
-	master    [32]byte
-	exporter  [32]byte
+	mu sync.Mutex // guards the fields below
+	// master is the secret from which the keys of streams and datagrams are derived. exporter is the secret for Export.
+	master   [32]byte
+	exporter [32]byte
+	// used records the stream ids that have been used, for each of the four classes of id (see Stream).
 	used      [4]streamWindow
 	destroyed bool
 }
@@ -137,6 +139,7 @@ func (w *streamWindow) claim(n uint64) bool {
 	// n is too old for the window to show whether it was used.
 	case w.next-n > streamWindowSize:
 		return false
+	// n is within the window, and its bit shows that it was used.
 	case w.bits[n/64%uint64(len(w.bits))]&(1<<(n%64)) != 0:
 		return false
 	}
