@@ -52,13 +52,13 @@ func ParseDER(der []byte) (*Certificate, error) {
 }
 
 func fromX509(x *smx509.Certificate) (*Certificate, error) {
-	pub, ok := x.PublicKey.(*ecdsa.PublicKey)
+	pub, isEllipticKey := x.PublicKey.(*ecdsa.PublicKey)
 	switch {
 	case x.Version != 3:
 		return nil, fmt.Errorf("%w: version %d, want 3", ErrMalformed, x.Version)
 	case x.SignatureAlgorithm != smx509.SM2WithSM3:
 		return nil, fmt.Errorf("%w: signature algorithm %v, want SM2 with SM3", ErrMalformed, x.SignatureAlgorithm)
-	case !ok:
+	case !isEllipticKey:
 		return nil, fmt.Errorf("%w: public key is %T, want SM2", ErrMalformed, x.PublicKey)
 	case x.SerialNumber.Sign() <= 0 || len(x.SerialNumber.Bytes()) > serialBytesMax:
 		return nil, fmt.Errorf("%w: serial number must be positive, at most %d bytes", ErrMalformed, serialBytesMax)
@@ -153,8 +153,8 @@ func (c *Certificate) PublicKey() *gmcrypto.PublicKey { return c.key }
 func (c *Certificate) Fingerprint() gmcrypto.Fingerprint { return c.fingerprint }
 
 // Equal reports whether both are the same certificate, byte for byte.
-func (c *Certificate) Equal(certificate *Certificate) bool {
-	return c != nil && certificate != nil && c.fingerprint == certificate.fingerprint
+func (c *Certificate) Equal(other *Certificate) bool {
+	return c != nil && other != nil && c.fingerprint == other.fingerprint
 }
 
 // String is the certificate's name, such as "fengsui:node:440106:n1".

@@ -196,10 +196,10 @@ func namesIssuer(c, parent *Certificate) bool {
 // be that successor.
 func (t *Trust) checkStep(path []*Certificate, i int, allowSuccessor bool) error {
 	child, parent := path[i-1], path[i]
-	authoritiesBelow := 0 // certificates of other sites' authorities below parent; a successor does not count
+	otherSitesBelow := 0 // certificates of other sites' authorities below parent; a successor does not count
 	for _, c := range path[:i] {
 		if c.Role() == RoleSite && c.Site() != parent.Site() {
-			authoritiesBelow++
+			otherSitesBelow++
 		}
 	}
 	// Only the top site may sign a successor for itself.
@@ -214,9 +214,9 @@ func (t *Trust) checkStep(path []*Certificate, i int, allowSuccessor bool) error
 	case child.Role() == RoleNode && parent.Site() != child.Site():
 		return newChainError(path, i-1,
 			fmt.Errorf("%w: a node of %s signed by %s", ErrLevel, child.Site(), parent.Site()))
-	case authoritiesBelow > parent.x.MaxPathLen:
+	case otherSitesBelow > parent.x.MaxPathLen:
 		return newChainError(path, i,
-			fmt.Errorf("%w: %d authorities below it, %d allowed", ErrPathLength, authoritiesBelow, parent.x.MaxPathLen))
+			fmt.Errorf("%w: %d authorities below it, %d allowed", ErrPathLength, otherSitesBelow, parent.x.MaxPathLen))
 	case !namesIssuer(child, parent):
 		return newChainError(path, i-1, fmt.Errorf("%w: it names another issuer", ErrSignature))
 	}
@@ -252,10 +252,10 @@ type signatureCache struct {
 
 func (c *signatureCache) check(child, parent *Certificate) error {
 	var id [64]byte
-	a := child.Fingerprint()
-	b := parent.Fingerprint()
-	copy(id[:32], a[:])
-	copy(id[32:], b[:])
+	childFingerprint := child.Fingerprint()
+	parentFingerprint := parent.Fingerprint()
+	copy(id[:32], childFingerprint[:])
+	copy(id[32:], parentFingerprint[:])
 	c.mu.Lock()
 	_, known := c.seen[id]
 	c.mu.Unlock()
