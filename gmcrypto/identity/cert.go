@@ -12,23 +12,26 @@ import (
 )
 
 const (
-	// ChainMax is the maximum number of certificates in a chain. It includes the root, and two earlier roots for peers
-	// that do not know the current one yet.
+	// ChainMax is the maximum number of certificates in a chain, including the root. It leaves space for two earlier
+	// roots: when the root is rotated, the previous root signs the new one, so a peer that only knows an earlier root
+	// can still verify the chain.
 	ChainMax = 10
-	// CertificateBytesMax is the maximum size of one certificate or request.
+	// CertificateBytesMax is the maximum size of one certificate or certificate request.
 	CertificateBytesMax = 8 << 10
 )
 
-// pathLengthMax is the path length constraint of a root: six authorities below it.
+// pathLengthMax is the path length constraint of a root: at most six levels of certificate authorities may follow it.
 const pathLengthMax = 6
 
 const (
+	// Each site is a certificate authority, which signs for its nodes and for the sites below it. A node only signs
+	// messages and takes part in key exchanges.
 	usageSite = smx509.KeyUsageCertSign | smx509.KeyUsageCRLSign | smx509.KeyUsageDigitalSignature
 	usageNode = smx509.KeyUsageDigitalSignature | smx509.KeyUsageKeyAgreement
 )
 
-// Certificate is an SM2 certificate that fits the profile of this package.
-// Immutable; safe to share.
+// Certificate is an SM2 certificate that fits the profile of this package, that is, it has passed the checks in
+// fromX509. It is immutable and safe to share.
 type Certificate struct {
 	x           *smx509.Certificate
 	subject     subject
@@ -51,6 +54,8 @@ func ParseDER(der []byte) (*Certificate, error) {
 	return fromX509(x)
 }
 
+// fromX509 checks a parsed certificate against the profile: its version, algorithms, serial number, extensions, names
+// and key usage.
 func fromX509(x *smx509.Certificate) (*Certificate, error) {
 	pub, isEllipticKey := x.PublicKey.(*ecdsa.PublicKey)
 	switch {
@@ -99,6 +104,7 @@ func (c *Certificate) checkUsage() error {
 	if !bytes.Equal(x.SubjectKeyId, keyID(c.key)) {
 		return fmt.Errorf("%w: key identifier is not that of the key", ErrMalformed)
 	}
+	// The certificate belongs to a node, or to a peer that is enrolling and has no certificate from a site yet.
 	if c.subject.role != RoleSite {
 		if x.IsCA || !x.BasicConstraintsValid || x.KeyUsage != usageNode {
 			return fmt.Errorf("%w: a %s must have key usage signature and key agreement, and not be an authority",

@@ -13,7 +13,8 @@ import (
 // maxCachedSignatures bounds a Trust's cache of verified signatures. Each key takes 64 bytes.
 const maxCachedSignatures = 4096
 
-// Peer is the identity proved by a verified chain.
+// Peer is the identity proved by a verified chain. Each site has an authority: a certificate with RoleSite, which signs
+// the certificates of the site's nodes and the authorities of the sites below it.
 type Peer struct {
 	Site  Site
 	Node  string // empty for a site authority
@@ -23,7 +24,8 @@ type Peer struct {
 	// Lapsed means that the chain is valid except that it has expired, so the peer may only request renewal. Verify
 	// never sets it; a caller that tolerates ErrExpired does.
 	Lapsed bool
-	// Show is the chain that a server presents to this peer in place of its usual one. Verify never sets it.
+	// Show, if set, is the certificate chain that this side, as the server, presents to the peer in place of its usual
+	// chain. Verify never sets it; a caller does so for host agents.
 	Show []*Certificate
 }
 
@@ -51,13 +53,15 @@ func (p Peer) String() string {
 	return s
 }
 
-// Trust is a set of trust anchors. Only Follow, which installs a succession of roots, changes the set. That change also
-// applies to every Trust derived with WithEnrollingPeers. A Trust is safe for concurrent use.
+// Trust is a set of trust anchors, the root authorities to which a chain must lead. The set changes only when Follow
+// replaces a root with its successor. That change also applies to every Trust derived with WithEnrollingPeers. A Trust
+// is safe for concurrent use.
 type Trust struct {
 	anchors        *atomic.Pointer[map[gmcrypto.Fingerprint]anchor] // the map is never written to
 	allowEnrolling bool
 	signatures     *signatureCache
-	// roots that sites had before they joined this tree (see SetFormer); not shared with derived trusts
+	// formerTrusts holds the roots that sites had before they joined this tree of sites (see SetFormer). It is not
+	// shared with derived trusts.
 	formerTrusts atomic.Pointer[[]formerTrust]
 }
 
@@ -150,6 +154,7 @@ func (t *Trust) verifyEnrolling(chain []*Certificate) (Peer, error) {
 		return Peer{}, newChainError(chain, 1,
 			fmt.Errorf("%w: nothing may follow an enrolling peer's certificate", ErrMalformed))
 	}
+	// c.x is the parsed X.509 certificate.
 	if err := c.x.CheckSignature(c.x.SignatureAlgorithm, c.x.RawTBSCertificate, c.x.Signature); err != nil {
 		return Peer{}, newChainError(chain, 0, ErrSignature)
 	}
@@ -183,17 +188,17 @@ func (t *Trust) pathToAnchor(chain []*Certificate) ([]*Certificate, anchor, erro
 	return append(append([]*Certificate(nil), chain...), issuer.cert), issuer, nil
 }
 
-// namesIssuer reports whether c names parent as its issuer. The profile binds key identifiers to keys, so a matching
-// parent has the right key.
+// namesIssuer reports whether c names parent as its issuer. This package's certificate format ties each key identifier
+// to one key, so a parent with a matching identifier has the right key.
 func namesIssuer(c, parent *Certificate) bool {
 	return bytes.Equal(c.x.RawIssuer, parent.x.RawSubject) && bytes.Equal(c.x.AuthorityKeyId, parent.x.SubjectKeyId)
 }
 
 // checkStep checks that path[i] was allowed to sign path[i-1] and did so.
 //
-// A successor is a new root of the top site that is signed by an earlier root of that site. allowSuccessor permits
-// path[i-1] to be such a successor. It is false if the anchor's successor is already known, because no other root can
-// be that successor.
+// An authority normally signs only the authorities of lower sites. The exception is a successor: a new root of the top
+// site that is signed by an earlier root of that site. allowSuccessor permits path[i-1] to be a successor. It is false
+// once the anchor's successor is known, because an anchor has only one.
 func (t *Trust) checkStep(path []*Certificate, i int, allowSuccessor bool) error {
 	child, parent := path[i-1], path[i]
 	otherSitesBelow := 0 // certificates of other sites' authorities below parent; a successor does not count
