@@ -33,9 +33,9 @@ const (
 
 // chunkAAD generates the associated data that binds each chunk to its file and position.
 type chunkAAD struct {
-	prefix  []byte // the part before the chunk number
-	context string
-	n       uint64
+	prefix      []byte // the part before the chunk number
+	context     string
+	chunkNumber uint64
 }
 
 func newChunkAAD(fileID []byte, context string) chunkAAD {
@@ -43,8 +43,8 @@ func newChunkAAD(fileID []byte, context string) chunkAAD {
 }
 
 func (a *chunkAAD) next(last bool) []byte {
-	b := binary.BigEndian.AppendUint64(a.prefix[:len(a.prefix):len(a.prefix)], a.n)
-	a.n++
+	b := binary.BigEndian.AppendUint64(a.prefix[:len(a.prefix):len(a.prefix)], a.chunkNumber)
+	a.chunkNumber++
 	if last {
 		b = append(b, 1)
 	} else {
@@ -180,7 +180,7 @@ func (r *Reader) readChunk() error {
 	last := length&lastChunkFlag != 0
 	length &^= lastChunkFlag
 	if length > chunkBytes+maxSealOverhead {
-		return fmt.Errorf("%w: chunk %d has %d bytes", ErrDamaged, r.aad.n, length)
+		return fmt.Errorf("%w: chunk %d has %d bytes", ErrDamaged, r.aad.chunkNumber, length)
 	}
 	if cap(r.sealed) < int(length) {
 		r.sealed = make([]byte, length)
@@ -189,7 +189,7 @@ func (r *Reader) readChunk() error {
 	if _, err := io.ReadFull(r.r, r.sealed); err != nil {
 		return wrapReadError(err)
 	}
-	n := r.aad.n
+	n := r.aad.chunkNumber
 	plaintext, err := r.sealer.Open(r.plaintext[:0], r.sealed, r.aad.next(last))
 	if err != nil {
 		return fmt.Errorf("%w: chunk %d: %w", ErrDamaged, n, err)
