@@ -42,6 +42,8 @@ func newChunkAAD(fileID []byte, context string) chunkAAD {
 	return chunkAAD{prefix: append([]byte("fengsui sealed file v1"), fileID...), context: context}
 }
 
+// next returns the associated data of the next chunk, and advances the chunk number. last marks the file's final chunk,
+// so that a truncation can be detected.
 func (a *chunkAAD) next(last bool) []byte {
 	b := binary.BigEndian.AppendUint64(a.prefix[:len(a.prefix):len(a.prefix)], a.chunkNumber)
 	a.chunkNumber++
@@ -105,6 +107,7 @@ func (w *Writer) Close() error {
 	if w.err == nil {
 		w.flush(true)
 		if w.err == nil {
+			// This call succeeds, but all later calls fail.
 			w.err = errors.New("the sealed file is closed")
 			return nil
 		}
