@@ -26,7 +26,7 @@ type Batch struct {
 }
 
 // message is a range of Batch.padded: the content up to end, then padding up to next.
-type message struct{ start, end, next int }
+type message struct{ start, end, paddedEnd int }
 
 // Add copies one message, given in pieces.
 func (b *Batch) Add(pieces ...[]byte) {
@@ -43,7 +43,7 @@ func (b *Batch) Add(pieces ...[]byte) {
 	zeroCount := -(end - start + markerAndLengthBytes) & (blockBytes - 1) // distance to the next multiple
 	b.padded = append(b.padded, zeros[:zeroCount]...)
 	b.padded = binary.BigEndian.AppendUint64(b.padded, uint64(end-start)*8)
-	b.messages = append(b.messages, message{start: start, end: end, next: len(b.padded)})
+	b.messages = append(b.messages, message{start: start, end: end, paddedEnd: len(b.padded)})
 }
 
 // Sums appends the digests to dst in the order of Add, and empties the batch.
@@ -102,10 +102,10 @@ var roundConstants = func() (k [64]uint32) {
 // sumVector hashes the messages in parallel, giving each SIMD lane the next message as soon as it has finished one.
 func (b *Batch) sumVector(sums [][32]byte) {
 	var (
-		state [8][lanes]uint32
-		words [68][lanes]uint32
-		rest  [lanes][]byte // blocks still to be hashed; empty if the SIMD lane is idle
-		index [lanes]int    // index of each SIMD lane's message
+		state        [8][lanes]uint32
+		words        [68][lanes]uint32
+		rest         [lanes][]byte // blocks still to be hashed; empty if the SIMD lane is idle
+		messageIndex [lanes]int    // index of each SIMD lane's message
 	)
 	next := 0 // index of the first message that has not been started
 	for {
@@ -118,8 +118,8 @@ func (b *Batch) sumVector(sums [][32]byte) {
 					sums[next] = gmcrypto.SM3(b.padded[m.start:m.end])
 					continue
 				}
-				rest[l] = b.padded[m.start:m.next]
-				index[l] = next
+				rest[l] = b.padded[m.start:m.paddedEnd]
+				messageIndex[l] = next
 				for i, v := range &initialState {
 					state[i][l] = v
 				}
@@ -139,7 +139,7 @@ func (b *Batch) sumVector(sums [][32]byte) {
 		for l := range lanes {
 			// After a message's last block, the state is its digest.
 			if len(rest[l]) == blockBytes {
-				sum := &sums[index[l]]
+				sum := &sums[messageIndex[l]]
 				for i := range state {
 					binary.BigEndian.PutUint32(sum[4*i:4*i+4], state[i][l])
 				}
