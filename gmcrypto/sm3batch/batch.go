@@ -25,7 +25,7 @@ type Batch struct {
 	messages []message
 }
 
-// message is a range of Batch.padded: the content up to end, then padding up to next.
+// message is a range of Batch.padded: the content up to end, then padding up to paddedEnd.
 type message struct{ start, end, paddedEnd int }
 
 // Add copies one message, given in pieces.
@@ -68,6 +68,8 @@ var vectorWorks = sync.OnceValue(func() bool {
 		return false
 	}
 	var b Batch
+	// The test hashes messages of different lengths. There is one more than there are SIMD lanes, so one lane is
+	// reused.
 	var sums [lanes + 1][32]byte
 	var text []byte
 	for i := range sums {
@@ -100,6 +102,7 @@ var roundConstants = func() (k [64]uint32) {
 }()
 
 // sumVector hashes the messages in parallel, giving each SIMD lane the next message as soon as it has finished one.
+// words holds each SIMD lane's expanded block. sumVector fills its first 16 words, and compress derives the others.
 func (b *Batch) sumVector(sums [][32]byte) {
 	var (
 		state        [8][lanes]uint32
