@@ -60,8 +60,8 @@ func (h *handshake) exchangeHellos(suites []Suite) error {
 	}
 	h.clientRandom = helloRandom()
 	// vector prefixes its content with a length of the given number of bytes. The empty vector is the session ID.
-	h.send(typeClientHello, uint16Bytes(version), h.clientRandom, vector(1, nil), vector(2, offer),
-		vector(1, []byte{noCompression}))
+	h.send(typeClientHello, uint16Bytes(version), h.clientRandom, lengthPrefixed(1, nil), lengthPrefixed(2, offer),
+		lengthPrefixed(1, []byte{noCompression}))
 	if err := h.flush(); err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func (h *handshake) sendSecret(encrypted []byte, certRequested bool, own *Creden
 		}
 		h.sendCertificates(chain)
 	}
-	h.send(typeClientKeyExchange, vector(2, encrypted))
+	h.send(typeClientKeyExchange, lengthPrefixed(2, encrypted))
 	if chain == nil {
 		return nil
 	}
@@ -145,6 +145,6 @@ func (h *handshake) sendSecret(encrypted []byte, certRequested bool, own *Creden
 	if err != nil {
 		return err
 	}
-	h.send(typeCertificateVerify, vector(2, signature))
+	h.send(typeCertificateVerify, lengthPrefixed(2, signature))
 	return nil
 }

@@ -51,16 +51,16 @@ func (g gmssl) next(want messageType) (cryptobyte.String, error) {
 // hello offers the extensions of GmSSL, which refuses an answer with any that it has not offered.
 func (g gmssl) hello() error {
 	extension := func(number uint16, content []byte) []byte {
-		return append(uint16Bytes(number), vector(2, content)...)
+		return append(uint16Bytes(number), lengthPrefixed(2, content)...)
 	}
 	const serverName, supportedGroups, signatureAlgorithms, curveSM2, sm2WithSM3 = 0, 10, 13, 41, 0x0708
 	g.clientRandom = helloRandom()
-	g.send(typeClientHello, uint16Bytes(version), g.clientRandom, vector(1, nil),
-		vector(2, uint16Bytes(uint16(g.suite))), vector(1, []byte{noCompression}),
-		vector(2, slices.Concat(
-			extension(serverName, vector(2, append([]byte{0}, vector(2, []byte(g.cfg.ServerName))...))),
-			extension(supportedGroups, vector(2, uint16Bytes(curveSM2))),
-			extension(signatureAlgorithms, vector(2, uint16Bytes(sm2WithSM3))))))
+	g.send(typeClientHello, uint16Bytes(version), g.clientRandom, lengthPrefixed(1, nil),
+		lengthPrefixed(2, uint16Bytes(uint16(g.suite))), lengthPrefixed(1, []byte{noCompression}),
+		lengthPrefixed(2, slices.Concat(
+			extension(serverName, lengthPrefixed(2, append([]byte{0}, lengthPrefixed(2, []byte(g.cfg.ServerName))...))),
+			extension(supportedGroups, lengthPrefixed(2, uint16Bytes(curveSM2))),
+			extension(signatureAlgorithms, lengthPrefixed(2, uint16Bytes(sm2WithSM3))))))
 	if err := g.flush(); err != nil {
 		return err
 	}
@@ -100,7 +100,7 @@ func (g gmssl) server() (*Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	return encryption, signing.verify(slices.Concat(g.clientRandom, g.serverRandom, vector(3, encryption.x.Raw)),
+	return encryption, signing.verify(slices.Concat(g.clientRandom, g.serverRandom, lengthPrefixed(3, encryption.x.Raw)),
 		signature)
 }
 
@@ -149,10 +149,10 @@ func (g gmssl) run() error {
 	if asked {
 		g.sendCertificates(append([]*Certificate{own.Certificate}, own.Issuers...))
 	}
-	g.send(typeClientKeyExchange, vector(2, must(encryption.key.Encrypt(secret))))
+	g.send(typeClientKeyExchange, lengthPrefixed(2, must(encryption.key.Encrypt(secret))))
 	if asked { // over the messages, not their digest
 		g.send(typeCertificateVerify,
-			vector(2, must(own.Key.CertificateSigner().Sign(rand.Reader, g.messages, sm2.DefaultSM2SignerOpts))))
+			lengthPrefixed(2, must(own.Key.CertificateSigner().Sign(rand.Reader, g.rawTranscript, sm2.DefaultSM2SignerOpts))))
 	}
 	client, server, err := g.deriveKeys(secret)
 	if err != nil {

@@ -49,7 +49,7 @@ type handshake struct {
 	*Conn
 	unread                     []byte    // buffered message bytes; messages need not align with records
 	transcript                 hash.Hash // hash of all handshake messages so far
-	messages                   []byte    // the bytes hashed into transcript
+	rawTranscript              []byte    // the bytes hashed into transcript
 	clientRandom, serverRandom []byte
 	masterSecret               []byte
 }
@@ -70,8 +70,8 @@ func runHandshake(ctx context.Context, raw net.Conn, steps func(*handshake) erro
 	return h.Conn, nil
 }
 
-// vector returns content with a big-endian length prefix of lengthSize bytes.
-func vector(lengthSize int, content []byte) []byte {
+// lengthPrefixed returns content with a big-endian length prefix of lengthSize bytes.
+func lengthPrefixed(lengthSize int, content []byte) []byte {
 	length := binary.BigEndian.AppendUint32(nil, uint32(len(content)))
 	return append(length[4-lengthSize:], content...)
 }
@@ -91,9 +91,9 @@ func helloRandom() []byte {
 
 // send queues a message; a flight goes out with flush.
 func (h *handshake) send(kind messageType, parts ...[]byte) {
-	message := append([]byte{byte(kind)}, vector(3, slices.Concat(parts...))...)
+	message := append([]byte{byte(kind)}, lengthPrefixed(3, slices.Concat(parts...))...)
 	h.transcript.Write(message)
-	h.messages = append(h.messages, message...)
+	h.rawTranscript = append(h.rawTranscript, message...)
 	h.queue(recordHandshake, message)
 }
 
@@ -128,7 +128,7 @@ func (h *handshake) receive(want messageType) (cryptobyte.String, error) {
 	message := h.unread[:size:size]
 	h.unread = h.unread[size:]
 	h.transcript.Write(message)
-	h.messages = append(h.messages, message...)
+	h.rawTranscript = append(h.rawTranscript, message...)
 	return message[messageHeaderSize:], nil
 }
 
@@ -148,9 +148,9 @@ func (h *handshake) receiveVector(want messageType) ([]byte, error) {
 func (h *handshake) sendCertificates(chain []*Certificate) {
 	var list []byte
 	for _, c := range chain {
-		list = append(list, vector(3, c.x.Raw)...)
+		list = append(list, lengthPrefixed(3, c.x.Raw)...)
 	}
-	h.send(typeCertificate, vector(3, list))
+	h.send(typeCertificate, lengthPrefixed(3, list))
 }
 
 func (h *handshake) receiveCertificates() ([]*Certificate, error) {
@@ -179,7 +179,7 @@ func (h *handshake) receiveCertificates() ([]*Certificate, error) {
 // exchangeParams returns the data that the server signs to bind the encryption certificate to this connection
 // (§6.4.5.4).
 func (h *handshake) exchangeParams(encryption *Certificate) []byte {
-	return slices.Concat(h.clientRandom, h.serverRandom, vector(3, encryption.x.Raw))
+	return slices.Concat(h.clientRandom, h.serverRandom, lengthPrefixed(3, encryption.x.Raw))
 }
 
 // deriveKeys derives the connection's keys from the premaster secret.

@@ -70,29 +70,29 @@ func Server(ctx context.Context, raw net.Conn, cfg ServerConfig) (*Conn, error) 
 		if err != nil {
 			return err
 		}
-		client, server, err := h.deriveKeys(secret)
+		clientKeys, serverKeys, err := h.deriveKeys(secret)
 		if err != nil {
 			return err
 		}
-		if err := h.receiveFinished(clientFinished, client); err != nil {
+		if err := h.receiveFinished(clientFinished, clientKeys); err != nil {
 			return err
 		}
-		return h.sendFinished(serverFinished, server)
+		return h.sendFinished(serverFinished, serverKeys)
 	})
 }
 
 type clientHello struct {
-	version           uint16
-	random            []byte
-	suites            []Suite
-	compressions      cryptobyte.String
-	asksRenegotiation bool
+	version             uint16
+	random              []byte
+	suites              []Suite
+	compressions        cryptobyte.String
+	secureRenegotiation bool
 }
 
 func (h *clientHello) parse(body cryptobyte.String) bool {
-	var session, suites, extensions, ignored cryptobyte.String
+	var sessionID, suites, extensions, ignored cryptobyte.String
 	if !body.ReadUint16(&h.version) || !body.ReadBytes(&h.random, randomSize) ||
-		!body.ReadUint8LengthPrefixed(&session) || len(session) > sessionIDMax ||
+		!body.ReadUint8LengthPrefixed(&sessionID) || len(sessionID) > sessionIDMax ||
 		!body.ReadUint16LengthPrefixed(&suites) || !body.ReadUint8LengthPrefixed(&h.compressions) {
 		return false
 	}
@@ -100,7 +100,7 @@ func (h *clientHello) parse(body cryptobyte.String) bool {
 	for suites.ReadUint16(&number) {
 		h.suites = append(h.suites, Suite(number))
 	}
-	h.asksRenegotiation = slices.Contains(h.suites, suiteRenegotiation)
+	h.secureRenegotiation = slices.Contains(h.suites, suiteRenegotiation)
 	// the standard defines no extensions, but browsers send those of TLS
 	if !body.Empty() && !body.ReadUint16LengthPrefixed(&extensions) {
 		return false
@@ -109,7 +109,7 @@ func (h *clientHello) parse(body cryptobyte.String) bool {
 		if !extensions.ReadUint16(&number) || !extensions.ReadUint16LengthPrefixed(&ignored) {
 			return false
 		}
-		h.asksRenegotiation = h.asksRenegotiation || number == extensionRenegotiation
+		h.secureRenegotiation = h.secureRenegotiation || number == extensionRenegotiation
 	}
 	return suites.Empty() && body.Empty()
 }
@@ -144,25 +144,25 @@ func (h *handshake) sendServerFlight(hello *clientHello, own *Identity, cfg Serv
 		return err
 	}
 	var extensions []byte
-	if hello.asksRenegotiation {
+	if hello.secureRenegotiation {
 		// Answer with an empty renegotiation_info extension.
-		extensions = vector(2, slices.Concat(uint16Bytes(extensionRenegotiation), vector(2, vector(1, nil))))
+		extensions = lengthPrefixed(2, slices.Concat(uint16Bytes(extensionRenegotiation), lengthPrefixed(2, lengthPrefixed(1, nil))))
 	}
 	// vector prefixes its content with a length of the given number of bytes.
-	emptySessionID := vector(1, nil)
+	emptySessionID := lengthPrefixed(1, nil)
 	h.send(typeServerHello, uint16Bytes(version), h.serverRandom, emptySessionID, uint16Bytes(uint16(h.suite)),
 		[]byte{noCompression}, extensions)
 	h.sendCertificates(append([]*Certificate{own.Signing.Certificate, own.Encryption.Certificate},
 		own.Signing.Issuers...))
-	h.send(typeServerKeyExchange, vector(2, signature))
+	h.send(typeServerKeyExchange, lengthPrefixed(2, signature))
 	if cfg.AskClients {
 		var names []byte
 		for _, c := range cfg.Authorities {
 			if len(names)+2+len(c.x.RawSubject) <= authoritiesMax {
-				names = append(names, vector(2, c.x.RawSubject)...)
+				names = append(names, lengthPrefixed(2, c.x.RawSubject)...)
 			}
 		}
-		h.send(typeCertificateRequest, vector(1, []byte{certificateTypeSM2}), vector(2, names))
+		h.send(typeCertificateRequest, lengthPrefixed(1, []byte{certificateTypeSM2}), lengthPrefixed(2, names))
 	}
 	h.send(typeServerHelloDone)
 	return h.flush()
@@ -186,7 +186,7 @@ func (h *handshake) receiveSecret(own *Identity, certRequested bool) (secret []b
 	if len(chain) > 0 {
 		h.peer = chain[0]
 		digest := h.transcript.Sum(nil)
-		messages := h.messages
+		messages := h.rawTranscript
 		signature, err := h.receiveVector(typeCertificateVerify)
 		if err != nil {
 			return nil, err

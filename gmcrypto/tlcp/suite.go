@@ -53,11 +53,11 @@ type protection interface {
 
 // protections splits the key block (§6.5.2) into the record protection of the client and that of the server.
 func (s Suite) protections(master, clientRandom, serverRandom []byte) (client, server protection, err error) {
-	block := prf(master, "key expansion", slices.Concat(serverRandom, clientRandom), 2*(sm3.Size+keySize))
+	keyBlock := prf(master, "key expansion", slices.Concat(serverRandom, clientRandom), 2*(sm3.Size+keySize))
 	// takePair takes the next two values of n bytes from the key block: the client's, then the server's.
 	takePair := func(n int) [2][]byte {
-		both := [2][]byte{block[:n], block[n : 2*n]}
-		block = block[2*n:]
+		both := [2][]byte{keyBlock[:n], keyBlock[n : 2*n]}
+		keyBlock = keyBlock[2*n:]
 		return both
 	}
 	var macKeys, keys, salts [2][]byte
@@ -140,9 +140,9 @@ func (c *cbc) seal(dst []byte, seq uint64, kind recordType, plain []byte) []byte
 	c.mac.Write(additionalData(seq, kind, len(plain)))
 	c.mac.Write(plain)
 	dst = c.mac.Sum(append(dst, plain...))
-	missing := sm4.BlockSize - (len(dst)-start)%sm4.BlockSize
-	for range missing {
-		dst = append(dst, byte(missing-1))
+	paddingBytes := sm4.BlockSize - (len(dst)-start)%sm4.BlockSize
+	for range paddingBytes {
+		dst = append(dst, byte(paddingBytes-1))
 	}
 	cipher.NewCBCEncrypter(c.block, iv).CryptBlocks(dst[start:], dst[start:])
 	return dst
@@ -162,23 +162,23 @@ func (c *cbc) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 	padding := data[len(data)-1]
 	longest := len(data) - sm3.Size - 1
 	shortest := max(longest-paddingMax, 0)
-	claimed := longest - int(padding) // if negative, it is none of the lengths tried
+	claimedLength := longest - int(padding) // if negative, it is none of the lengths tried
 
 	c.mac.Reset()
-	c.mac.Write(additionalData(seq, kind, claimed))
+	c.mac.Write(additionalData(seq, kind, claimedLength))
 	c.mac.Write(data[:shortest])
 	sum := make([]byte, 0, sm3.Size)
-	good := 0
+	valid := 0
 	for n := shortest; n <= longest; n++ {
-		isClaimedLength := subtle.ConstantTimeEq(int32(n), int32(claimed))
+		isClaimedLength := subtle.ConstantTimeEq(int32(n), int32(claimedLength))
 		macMatches := subtle.ConstantTimeCompare(c.mac.Sum(sum), data[n:n+sm3.Size])
-		good |= isClaimedLength & macMatches
+		valid |= isClaimedLength & macMatches
 		// Every byte after the matching MAC must be padding.
-		good &= subtle.ConstantTimeByteEq(data[n+sm3.Size], padding)
+		valid &= subtle.ConstantTimeByteEq(data[n+sm3.Size], padding)
 		c.mac.Write(data[n : n+1])
 	}
-	if good != 1 {
+	if valid != 1 {
 		return nil, false
 	}
-	return data[:claimed], true
+	return data[:claimedLength], true
 }

@@ -202,11 +202,11 @@ func TestADowngradeIsNoticed(t *testing.T) {
 }
 
 func TestABrowsersHelloInPieces(t *testing.T) {
-	extensions := slices.Concat([]byte{0, 0}, vector(2, []byte(host)), []byte{0xff, 0x01, 0, 1, 0})
-	body := slices.Concat([]byte{1, 1}, helloRandom(), vector(1, randomBytes(32)),
-		vector(2, []byte{0xe0, 0x11, 0xe0, 0x13}), []byte{1, 0}, vector(2, extensions))
+	extensions := slices.Concat([]byte{0, 0}, lengthPrefixed(2, []byte(host)), []byte{0xff, 0x01, 0, 1, 0})
+	body := slices.Concat([]byte{1, 1}, helloRandom(), lengthPrefixed(1, randomBytes(32)),
+		lengthPrefixed(2, []byte{0xe0, 0x11, 0xe0, 0x13}), []byte{1, 0}, lengthPrefixed(2, extensions))
 	var said []byte
-	for piece := range slices.Chunk(append([]byte{1}, vector(3, body)...), 3) {
+	for piece := range slices.Chunk(append([]byte{1}, lengthPrefixed(3, body)...), 3) {
 		said = append(appendHeader(said, recordHandshake, len(piece)), piece...)
 	}
 	browser := &recording{said: bytes.NewReader(said)}
@@ -292,7 +292,7 @@ func FuzzKeyExchange(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, encrypted []byte) {
 		h := &handshake{Conn: newConn(&recording{said: bytes.NewReader(nil)}), transcript: gmcrypto.NewSM3()}
-		h.unread = append([]byte{byte(typeClientKeyExchange)}, vector(3, vector(2, encrypted))...)
+		h.unread = append([]byte{byte(typeClientKeyExchange)}, lengthPrefixed(3, lengthPrefixed(2, encrypted))...)
 		if secret, err := h.receiveSecret(p.identity, false); len(encrypted) > 0 && len(encrypted) < plainMax &&
 			len(secret) != secretSize {
 			t.Errorf("the server shows that it could not decrypt: %v", err)
