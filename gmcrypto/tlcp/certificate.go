@@ -25,14 +25,14 @@ const (
 	pemRequest     = "CERTIFICATE REQUEST"
 )
 
-// Certificate is an X.509 certificate for an SM2 key, issued by any authority. The certificates of sites and nodes are
-// in package identity. It is immutable.
+// Certificate is an immutable X.509 certificate for an SM2 key, issued by any authority. Fengsui's own certificates for
+// sites and nodes have separate types in package identity.
 type Certificate struct {
 	x   *smx509.Certificate
 	key *gmcrypto.PublicKey
 }
 
-// ParseCertificate reads DER. It checks no signature and no time.
+// ParseCertificate parses a DER-encoded certificate. It checks neither the signature nor the validity period.
 func ParseCertificate(der []byte) (*Certificate, error) {
 	x, err := smx509.ParseCertificate(bytes.Clone(der))
 	if err != nil {
@@ -55,8 +55,8 @@ func sm2Key(key any) (*gmcrypto.PublicKey, error) {
 	return gmcrypto.FromECDSA(point)
 }
 
-// ParsePEM parses the SM2 certificates in text, of which there must be at least one. It skips keys and certificates of
-// other algorithms.
+// ParsePEM parses the SM2 certificates in text, of which there must be at least one. It skips PEM blocks that are not
+// certificates, such as keys. It also skips certificates for algorithms other than SM2.
 func ParsePEM(text []byte) ([]*Certificate, error) {
 	var list []*Certificate
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
@@ -161,7 +161,8 @@ func LoadCredential(certificateFile, keyFile string, passphrase []byte) (*Creden
 	return &Credential{Certificate: chain[0], Issuers: chain[1:], Key: key}, nil
 }
 
-// sign signs under the default identity of GB/T 35276, as the protocol demands.
+// sign signs message with SM2. An SM2 signature also covers a user ID, and TLCP requires the default ID that GB/T 35276
+// defines.
 func (c *Credential) sign(message []byte) ([]byte, error) {
 	signature, err := c.Key.CertificateSigner().Sign(rand.Reader, message, sm2.DefaultSM2SignerOpts)
 	if err != nil {

@@ -43,13 +43,16 @@ const (
 	serverFinished = "server finished"
 )
 
-// handshake is the state of a handshake in progress, on either side. Each side is sequential code that names the
-// message it reads next, so there is no state machine for an out-of-order message to confuse.
+// handshake is the state of a handshake in progress, on either side. Section numbers in this file refer to GB/T
+// 38636-2020.
+//
+// Each side is written as sequential code that names the message it expects next. There is thus no state machine that
+// an out-of-order message could confuse.
 type handshake struct {
 	*Conn
 	unread                     []byte    // buffered message bytes; messages need not align with records
 	transcript                 hash.Hash // hash of all handshake messages so far
-	rawTranscript              []byte    // the bytes hashed into transcript
+	rawTranscript              []byte    // the same messages unhashed, because some clients sign these instead of their hash
 	clientRandom, serverRandom []byte
 	masterSecret               []byte
 }
@@ -84,12 +87,12 @@ func randomBytes(n int) []byte {
 	return b
 }
 
-// helloRandom begins with the time, as §6.4.5.2 asks.
+// helloRandom returns the random value for a hello message. It begins with the time, as §6.4.5.2 requires.
 func helloRandom() []byte {
 	return append(binary.BigEndian.AppendUint32(nil, uint32(time.Now().Unix())), randomBytes(randomSize-4)...)
 }
 
-// send queues a message; a flight goes out with flush.
+// send queues a message. The queued messages are sent together by flush.
 func (h *handshake) send(kind messageType, parts ...[]byte) {
 	message := append([]byte{byte(kind)}, lengthPrefixed(3, slices.Concat(parts...))...)
 	h.transcript.Write(message)
@@ -115,6 +118,7 @@ func (h *handshake) receive(want messageType) (cryptobyte.String, error) {
 		return nil, err
 	}
 	kind := messageType(h.unread[0])
+	// The header is the type byte followed by a 24-bit length.
 	size := messageHeaderSize + int(binary.BigEndian.Uint32(h.unread)&0xffffff)
 	switch {
 	case kind != want:
@@ -132,7 +136,7 @@ func (h *handshake) receive(want messageType) (cryptobyte.String, error) {
 	return message[messageHeaderSize:], nil
 }
 
-// receiveVector reads a message that is one signature or one ciphertext.
+// receiveVector reads a message whose body is one value with a 16-bit length prefix: a signature or a ciphertext.
 func (h *handshake) receiveVector(want messageType) ([]byte, error) {
 	body, err := h.receive(want)
 	if err != nil {
@@ -148,6 +152,7 @@ func (h *handshake) receiveVector(want messageType) ([]byte, error) {
 func (h *handshake) sendCertificates(chain []*Certificate) {
 	var list []byte
 	for _, c := range chain {
+		// c.x is the parsed X.509 certificate, and Raw is its DER encoding.
 		list = append(list, lengthPrefixed(3, c.x.Raw)...)
 	}
 	h.send(typeCertificate, lengthPrefixed(3, list))
@@ -200,7 +205,8 @@ func (h *handshake) receiveFinished(label string, p protection) error {
 	if err != nil {
 		return err
 	}
-	// data received in plaintext must not be treated as protected
+	// The record must be the single byte 1. No handshake bytes may be left in the buffer either: they arrived in
+	// plaintext, and must not be treated as protected.
 	if len(change) != 1 || change[0] != 1 || len(h.unread) > 0 {
 		return malformed("change of cipher")
 	}

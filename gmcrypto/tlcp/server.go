@@ -11,7 +11,8 @@ import (
 	"golang.org/x/crypto/cryptobyte"
 )
 
-// Identity is the two credentials of a server.
+// Identity is the two credentials of a server. TLCP, the Chinese counterpart of TLS (GB/T 38636-2020), uses separate
+// certificates for signing and for encryption.
 type Identity struct{ Signing, Encryption *Credential }
 
 // ServerConfig holds a server's credentials and its client authentication settings.
@@ -32,6 +33,7 @@ var ErrRequestRefused = errors.New("the client aborted when asked for its certif
 func CheckAuthorities(list []*Certificate) error {
 	size := 0
 	for i, c := range list {
+		// Each name is sent with a two-byte length. c.x is the parsed X.509 certificate.
 		size += 2 + len(c.x.RawSubject)
 		if size > authoritiesMax {
 			return fmt.Errorf("only the first %d of %d authorities fit in the %d bytes of a request: keep those that issue your clients' certificates",
@@ -145,10 +147,12 @@ func (h *handshake) sendServerFlight(hello *clientHello, own *Identity, cfg Serv
 	}
 	var extensions []byte
 	if hello.secureRenegotiation {
-		// Answer with an empty renegotiation_info extension.
+		// Answer with an empty renegotiation_info extension. vector(n, content) prefixes content with its length in n
+		// bytes. From the outside in, the three vectors are the list of extensions, this extension's data, and its
+		// empty value.
 		extensions = lengthPrefixed(2, slices.Concat(uint16Bytes(extensionRenegotiation), lengthPrefixed(2, lengthPrefixed(1, nil))))
 	}
-	// vector prefixes its content with a length of the given number of bytes.
+	// The ServerHello has no session ID.
 	emptySessionID := lengthPrefixed(1, nil)
 	h.send(typeServerHello, uint16Bytes(version), h.serverRandom, emptySessionID, uint16Bytes(uint16(h.suite)),
 		[]byte{noCompression}, extensions)
@@ -168,7 +172,7 @@ func (h *handshake) sendServerFlight(hello *clientHello, own *Identity, cfg Serv
 	return h.flush()
 }
 
-// receiveSecret reads the client's flight up to its ChangeCipherSpec.
+// receiveSecret reads the client's flight up to its ChangeCipherSpec, and returns the pre-master secret.
 func (h *handshake) receiveSecret(own *Identity, certRequested bool) (secret []byte, err error) {
 	var chain []*Certificate
 	if certRequested {

@@ -32,7 +32,8 @@ const (
 	paddingMax   = 255
 )
 
-// prf is P_SM3 (§5.2.4, §5.2.5).
+// prf is the pseudorandom function P_SM3. It expands secret, label and seed to n bytes, like the PRF of TLS 1.2. See
+// §5.2.4 and §5.2.5 of GB/T 38636-2020, to which all section numbers in this file refer.
 func prf(secret []byte, label string, seed []byte, n int) []byte {
 	seed = slices.Concat([]byte(label), seed)
 	var out []byte
@@ -53,6 +54,7 @@ type protection interface {
 
 // protections splits the key block (§6.5.2) into the record protection of the client and that of the server.
 func (s Suite) protections(master, clientRandom, serverRandom []byte) (client, server protection, err error) {
+	// The length is what CBC needs. GCM uses only the beginning.
 	keyBlock := prf(master, "key expansion", slices.Concat(serverRandom, clientRandom), 2*(sm3.Size+keySize))
 	// takePair takes the next two values of n bytes from the key block: the client's, then the server's.
 	takePair := func(n int) [2][]byte {
@@ -108,7 +110,7 @@ type gcm struct {
 }
 
 func (g *gcm) seal(dst []byte, seq uint64, kind recordType, plain []byte) []byte {
-	dst = binary.BigEndian.AppendUint64(dst, seq) // a counter cannot repeat, as 64 random bits could
+	dst = binary.BigEndian.AppendUint64(dst, seq) // the explicit nonce is the sequence number, which unlike a random value cannot repeat
 	return g.aead.Seal(dst, slices.Concat(g.salt, dst[len(dst)-explicitSize:]), plain,
 		additionalData(seq, kind, len(plain)))
 }
@@ -140,6 +142,8 @@ func (c *cbc) seal(dst []byte, seq uint64, kind recordType, plain []byte) []byte
 	c.mac.Write(additionalData(seq, kind, len(plain)))
 	c.mac.Write(plain)
 	dst = c.mac.Sum(append(dst, plain...))
+	// Pad to a whole block. Every padding byte, and the final length byte, holds the length of the padding without that
+	// byte.
 	paddingBytes := sm4.BlockSize - (len(dst)-start)%sm4.BlockSize
 	for range paddingBytes {
 		dst = append(dst, byte(paddingBytes-1))
@@ -160,6 +164,7 @@ func (c *cbc) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 	cipher.NewCBCDecrypter(c.block, iv).CryptBlocks(data, data)
 
 	padding := data[len(data)-1]
+	// longest and shortest bound the length of the content. claimedLength is the length that the last byte implies.
 	longest := len(data) - sm3.Size - 1
 	shortest := max(longest-paddingMax, 0)
 	claimedLength := longest - int(padding) // if negative, it is none of the lengths tried
@@ -173,7 +178,8 @@ func (c *cbc) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 		isClaimedLength := subtle.ConstantTimeEq(int32(n), int32(claimedLength))
 		macMatches := subtle.ConstantTimeCompare(c.mac.Sum(sum), data[n:n+sm3.Size])
 		valid |= isClaimedLength & macMatches
-		// Every byte after the matching MAC must be padding.
+		// Every byte after the matching MAC must be padding. Each iteration checks one such byte. Before the match,
+		// valid is still 0, so the check has no effect.
 		valid &= subtle.ConstantTimeByteEq(data[n+sm3.Size], padding)
 		c.mac.Write(data[n : n+1])
 	}
