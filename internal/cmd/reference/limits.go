@@ -12,9 +12,9 @@ import (
 // introduction of the page and of its four tables: limits with common metrics (settable), other limits with a
 // configuration key (keyed), fixed limits, and limits of replicated state (shared).
 type limitsText struct {
-	pageIntro, settableIntro, keyedIntro, fixedIntro, sharedIntro string
-	subjectHeading, value, key, metric, atLimitHeading            string
-	byVolume, byMemory, colon, comma                              string
+	pageIntro, settableIntro, keyedIntro, fixedIntro, sharedIntro           string
+	subjectHeading, valueHeading, keyHeading, metricHeading, atLimitHeading string
+	volumeRangeFormat, memoryRangeFormat, colon, comma                      string
 }
 
 func limitsTextFor(code string) limitsText {
@@ -25,18 +25,18 @@ func limitsTextFor(code string) limitsText {
 				"各项的指标为 `fengsui_limit_used`、`fengsui_limit_max` 和 `fengsui_limit_lost_total`，标签 `limit` 为配置项去掉 `limits.` 后的名称。" +
 				"按流量来源、输入或工作协程分别计的上限，以用量最大者为准。`fengsui node status` 列出已用九成或已有丢弃的项，缓存除外。\n\n" +
 				"主机和外部地址的删除会同步到本站点其他节点，主机的删除还会同步到上级，因此以写入节点中最小的上限为准。观测数据的大小为估算值；`shelves.db` 会重用空闲页，但不会缩小。\n",
-			keyedIntro:     "## 其他可配置的上限\n",
-			fixedIntro:     "## 固定的上限\n\n按节点计。\n",
-			sharedIntro:    "## 复制状态的上限\n\n按站点计。所有节点必须一致，因此不可配置。\n",
-			subjectHeading: "对象",
-			value:          "默认值",
-			key:            "配置项",
-			metric:         "指标",
-			atLimitHeading: "达到上限后",
-			byVolume:       "卷容量的 1/%d，%s 至 %s",
-			byMemory:       "按内存，%s 至 %s",
-			colon:          "：",
-			comma:          "、",
+			keyedIntro:        "## 其他可配置的上限\n",
+			fixedIntro:        "## 固定的上限\n\n按节点计。\n",
+			sharedIntro:       "## 复制状态的上限\n\n按站点计。所有节点必须一致，因此不可配置。\n",
+			subjectHeading:    "对象",
+			valueHeading:      "默认值",
+			keyHeading:        "配置项",
+			metricHeading:     "指标",
+			atLimitHeading:    "达到上限后",
+			volumeRangeFormat: "卷容量的 1/%d，%s 至 %s",
+			memoryRangeFormat: "按内存，%s 至 %s",
+			colon:             "：",
+			comma:             "、",
 		}
 	}
 	return limitsText{
@@ -50,18 +50,18 @@ func limitsTextFor(code string) limitsText {
 			"`fengsui node status` lists those that are 90 % used or have dropped something, except caches.\n\n" +
 			"Dropped machines and external addresses also leave the site's other nodes, and machines the sites above, so the lowest limit of the nodes that record them counts. " +
 			"The size of observations is an estimate. `shelves.db` reuses its free pages, and never shrinks.\n",
-		keyedIntro:     "## Other limits with a key\n",
-		fixedIntro:     "## Fixed limits\n\nThese count for each node.\n",
-		sharedIntro:    "## Limits of replicated state\n\nThese count for each site. All nodes must agree on them, so they have no key.\n",
-		subjectHeading: "what",
-		value:          "default",
-		key:            "key",
-		metric:         "metric",
-		atLimitHeading: "at the limit",
-		byVolume:       "1/%d of the volume, %s to %s",
-		byMemory:       "by memory, %s to %s",
-		colon:          ": ",
-		comma:          ", ",
+		keyedIntro:        "## Other limits with a key\n",
+		fixedIntro:        "## Fixed limits\n\nThese count for each node.\n",
+		sharedIntro:       "## Limits of replicated state\n\nThese count for each site. All nodes must agree on them, so they have no key.\n",
+		subjectHeading:    "what",
+		valueHeading:      "default",
+		keyHeading:        "key",
+		metricHeading:     "metric",
+		atLimitHeading:    "at the limit",
+		volumeRangeFormat: "1/%d of the volume, %s to %s",
+		memoryRangeFormat: "by memory, %s to %s",
+		colon:             ": ",
+		comma:             ", ",
 	}
 }
 
@@ -87,22 +87,22 @@ func limitsPage(l language) string {
 	var b strings.Builder
 	b.WriteString(text.pageIntro)
 	type optionalColumns struct{ key, metric bool }
-	table := func(head string, list []limits.Limit, with optionalColumns) {
+	writeTable := func(intro string, list []limits.Limit, include optionalColumns) {
 		// row writes one row of the table, and returns its number of columns.
 		row := func(subject, key, value, metric, atLimit string) int {
 			cells := []string{subject}
-			if with.key {
+			if include.key {
 				cells = append(cells, key)
 			}
 			cells = append(cells, value)
-			if with.metric {
+			if include.metric {
 				cells = append(cells, metric)
 			}
 			b.WriteString("| " + strings.Join(append(cells, atLimit), " | ") + " |\n")
 			return len(cells) + 1
 		}
-		b.WriteString("\n" + head + "\n")
-		columns := row(text.subjectHeading, text.key, text.value, text.metric, text.atLimitHeading)
+		b.WriteString("\n" + intro + "\n")
+		columns := row(text.subjectHeading, text.keyHeading, text.valueHeading, text.metricHeading, text.atLimitHeading)
 		b.WriteString(strings.Repeat("|---", columns) + "|\n")
 		for _, limit := range list {
 			subject := localize(limit.Description)
@@ -115,10 +115,10 @@ func limitsPage(l language) string {
 			isSettable := limit.Max > 0 // only the limits of limits.Settable have a Max
 			scalesWithMemory := isSettable && !limit.FixedDefault
 			if limit.VolumeDivisor > 0 {
-				value = fmt.Sprintf(text.byVolume, limit.VolumeDivisor,
+				value = fmt.Sprintf(text.volumeRangeFormat, limit.VolumeDivisor,
 					formatAmount(limit, limit.Value/limits.VolumeFloorDivisor), formatAmount(limit, limit.Value))
 			} else if scalesWithMemory {
-				value = fmt.Sprintf(text.byMemory, formatAmount(limit, limit.Value/limits.MemoryFloorDivisor),
+				value = fmt.Sprintf(text.memoryRangeFormat, formatAmount(limit, limit.Value/limits.MemoryFloorDivisor),
 					formatAmount(limit, limit.Value))
 			} else if value == "" {
 				value = formatAmount(limit, limit.Value)
@@ -127,10 +127,10 @@ func limitsPage(l language) string {
 		}
 	}
 	settable := limits.Settable()
-	table(text.settableIntro, settable[:], optionalColumns{key: true})
-	table(text.keyedIntro, keyed, optionalColumns{key: true, metric: true})
-	table(text.fixedIntro, fixed, optionalColumns{metric: true})
-	table(text.sharedIntro, shared, optionalColumns{metric: true})
+	writeTable(text.settableIntro, settable[:], optionalColumns{key: true})
+	writeTable(text.keyedIntro, keyed, optionalColumns{key: true, metric: true})
+	writeTable(text.fixedIntro, fixed, optionalColumns{metric: true})
+	writeTable(text.sharedIntro, shared, optionalColumns{metric: true})
 	return b.String()
 }
 

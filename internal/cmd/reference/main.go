@@ -23,8 +23,8 @@ type language struct {
 	code, suffix, example string
 	// commandsIntro begins the commands page. sharedHeading is the title of its section on all commands.
 	commandsIntro, sharedHeading string
-	// configurationIntro begins the configuration page. variablesHead is the header of its tables of variables.
-	configurationIntro, variablesHead string
+	// configurationIntro begins the configuration page. variablesHeader is the header of its tables of variables.
+	configurationIntro, variablesHeader string
 }
 
 func languages() []language {
@@ -35,7 +35,7 @@ func languages() []language {
 		sharedHeading: "For all commands",
 		configurationIntro: "# Configuration\n\n[中文](configuration.zh-CN.md)\n\n`make generate` writes this page from the text that `fengsui help config` prints. " +
 			"`fengsui config check` checks a file.\n",
-		variablesHead: "| key | environment variable |",
+		variablesHeader: "| key | environment variable |",
 	}, {
 		code: "zh", suffix: ".zh-CN.md", example: helpzh.Example(),
 		commandsIntro: "# 命令参考\n\n[English](commands.md)\n\n本页由 `make generate` 生成，内容与 `fengsui COMMAND --help` 的输出相同。" +
@@ -43,7 +43,7 @@ func languages() []language {
 		sharedHeading: "通用说明",
 		configurationIntro: "# 配置参考\n\n[English](configuration.md)\n\n本页由 `make generate` 生成，内容与 `fengsui help config` 的输出相同。" +
 			"可用 `fengsui config check` 检查配置文件。\n",
-		variablesHead: "| 配置项 | 环境变量 |",
+		variablesHeader: "| 配置项 | 环境变量 |",
 	}}
 }
 
@@ -81,8 +81,8 @@ func commandsPage(ctx context.Context, l language) string {
 			// A group has no heading of its own, so its index entry links to its first command.
 			anchor := strings.ReplaceAll(group.Sections[0].Title, " ", "-")
 			fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", group.Title, anchor, group.Summary)
-			for _, c := range group.Sections {
-				fmt.Fprintf(&body, "\n### %s\n%s", c.Title, fencedBlock("text", c.Summary+"\n\n"+c.Text))
+			for _, command := range group.Sections {
+				fmt.Fprintf(&body, "\n### %s\n%s", command.Title, fencedBlock("text", command.Summary+"\n\n"+command.Text))
 			}
 		}
 	}
@@ -100,21 +100,21 @@ func configurationPage(l language) string {
 	var b strings.Builder
 	// Each top-level key gets a section. In a match m, m[0] is where the key's comment begins, and m[2]:m[3] is the
 	// key.
-	starts := topLevelKey.FindAllStringSubmatchIndex(l.example, -1)
-	b.WriteString(l.configurationIntro + fencedBlock("yaml", l.example[:starts[0][0]]))
-	for i, m := range starts {
+	matches := topLevelKey.FindAllStringSubmatchIndex(l.example, -1)
+	b.WriteString(l.configurationIntro + fencedBlock("yaml", l.example[:matches[0][0]]))
+	for i, m := range matches {
 		key := l.example[m[2]:m[3]]
 		end := len(l.example)
-		if i+1 < len(starts) {
-			end = starts[i+1][0]
+		if i+1 < len(matches) {
+			end = matches[i+1][0]
 		}
 		fmt.Fprintf(&b, "\n## %s\n%s", key, fencedBlock("yaml", l.example[m[0]:end]))
 		// The table header is written only before the section's first environment variable.
-		head := "\n" + l.variablesHead + "\n|---|---|\n"
+		pendingHeader := "\n" + l.variablesHeader + "\n|---|---|\n"
 		for _, k := range config.Keys() {
 			if k.Env != "" && strings.HasPrefix(k.Path+".", key+".") {
-				fmt.Fprintf(&b, "%s| `%s` | `%s` |\n", head, k.Path, k.Env)
-				head = ""
+				fmt.Fprintf(&b, "%s| `%s` | `%s` |\n", pendingHeader, k.Path, k.Env)
+				pendingHeader = ""
 			}
 		}
 	}
