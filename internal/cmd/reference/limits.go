@@ -8,9 +8,12 @@ import (
 	"fengsui/node/infra/limits"
 )
 
-// limitsText holds the text of the limits page in one language. The fields that end in Intro hold the title and
-// introduction of the page and of its four tables: limits with common metrics (settable), other limits with a
-// configuration key (keyed), fixed limits, and limits of replicated state (shared).
+// limitsText holds the text of the limits page in one language.
+//
+// The fields that end in Intro hold a title and an introduction, for the page and for each of its four tables. The
+// settable table lists the configurable limits that share the fengsui_limit metrics. The keyed table lists the other
+// configurable limits. The fixed table lists the limits that cannot be configured. The shared table lists the limits of
+// replicated state.
 type limitsText struct {
 	pageIntro, settableIntro, keyedIntro, fixedIntro, sharedIntro           string
 	subjectHeading, valueHeading, keyHeading, metricHeading, atLimitHeading string
@@ -42,6 +45,10 @@ func limitsTextFor(code string) limitsText {
 	return limitsText{
 		pageIntro: "# Limits\n\n[中文](limits.zh-CN.md)\n\n`make generate` writes this page. It lists the stores and tables that traffic, logs or other sites can grow, " +
 			"and what happens at their limits.\n",
+		// This text explains that a default which scales with memory is largest on machines with 8 GiB or more. For a
+		// limit that applies to each source, input or worker, the metric reports the highest usage among them. Dropped
+		// machines and external addresses are also deleted on the site's other nodes, and dropped machines are also
+		// deleted at the sites above.
 		settableIntro: "## Limits with common metrics\n\nA key that is 0 or left out has its default, and a change needs a restart. " +
 			"A default by memory is largest from 8 GiB, and shrinks in proportion with less. " +
 			"A single number is the default on every machine, because less would cost detections or data.\n\n" +
@@ -108,6 +115,8 @@ func limitsPage(l language) string {
 			subject := localize(limit.Description)
 			value := localize(limit.Default)
 			if len(limit.Files) > 0 {
+				// Show each file name as inline code. inlineCode adds the outermost backticks, and the separator adds
+				// those between the names.
 				subject += text.colon + inlineCode(strings.Join(limit.Files, "`"+text.comma+"`"))
 			}
 			// The default scales with the size of the data volume, scales with memory, or is fixed. A default that

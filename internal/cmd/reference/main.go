@@ -19,11 +19,13 @@ const outputDir = "docs/reference"
 
 // language holds the fixed text of the pages in one language. The rest comes from the program's help.
 type language struct {
-	// code selects the language of the help, suffix ends the file names, and example is the example configuration.
+	// code selects the language of the help. suffix ends the names of the generated files. example is the text of the
+	// example configuration.
 	code, suffix, example string
 	// commandsIntro begins the commands page. sharedHeading is the title of its section on all commands.
 	commandsIntro, sharedHeading string
-	// configurationIntro begins the configuration page. variablesHeader is the header of its tables of variables.
+	// configurationIntro begins the configuration page. variablesHeader is the header row of its tables of environment
+	// variables.
 	configurationIntro, variablesHeader string
 }
 
@@ -98,8 +100,8 @@ var topLevelKey = regexp.MustCompile(`(?m)^(?:#.*\n)*(\w+):`)
 
 func configurationPage(l language) string {
 	var b strings.Builder
-	// Each top-level key gets a section. In a match m, m[0] is where the key's comment begins, and m[2]:m[3] is the
-	// key.
+	// Each top-level key gets a section. In a match m, m[0] is the offset at which the key's comment begins, and
+	// m[2]:m[3] is the range of the key's name. The text before the first match goes into the introduction.
 	matches := topLevelKey.FindAllStringSubmatchIndex(l.example, -1)
 	b.WriteString(l.configurationIntro + fencedBlock("yaml", l.example[:matches[0][0]]))
 	for i, m := range matches {
@@ -109,7 +111,8 @@ func configurationPage(l language) string {
 			end = matches[i+1][0]
 		}
 		fmt.Fprintf(&b, "\n## %s\n%s", key, fencedBlock("yaml", l.example[m[0]:end]))
-		// The table header is written only before the section's first environment variable.
+		// List the environment variables of the section's keys. pendingHeader is written before the first of them and
+		// is then emptied, so a section without variables gets no table.
 		pendingHeader := "\n" + l.variablesHeader + "\n|---|---|\n"
 		for _, k := range config.Keys() {
 			if k.Env != "" && strings.HasPrefix(k.Path+".", key+".") {
