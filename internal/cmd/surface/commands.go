@@ -29,8 +29,8 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 			return nil, nil, fmt.Errorf("the code of the command %q is not found at %s:%d", c.Name, c.File, c.Line)
 		}
 		for _, name := range c.Spellings {
-			w := &callWalker{source: s, command: name + ":", printed: printed, inAPI: inAPI, seen: map[string]bool{}}
-			w.visit(start, scope{})
+			w := &callWalker{source: s, factPrefix: name + ":", printed: printed, inAPI: inAPI, seen: map[string]bool{}}
+			w.walk(start, scope{})
 			commands.add(name)
 			for _, f := range c.Flags {
 				if command.IsBoolFlag(f) {
@@ -60,7 +60,7 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 // A name such as "store tail" consists of a group and a verb. In case 2, the verb alone also matches if the
 // constructor's name begins with the group.
 func (s *source) findCommand(c cli.Description) ast.Node {
-	var constructor, runner ast.Node
+	var constructor, funcAtLine ast.Node
 	group, verb, _ := strings.Cut(c.Name, " ")
 	for _, file := range s.commands {
 		name := s.fset.Position(file.Pos()).Filename
@@ -76,22 +76,22 @@ func (s *source) findCommand(c cli.Description) ast.Node {
 					continue
 				}
 				first := n.Args[0]
-				if row, ok := first.(*ast.CompositeLit); ok {
-					first = fieldValue(row, "Name")
+				if literal, ok := first.(*ast.CompositeLit); ok {
+					first = fieldValue(literal, "Name")
 				}
-				word := s.constString(first)
-				namesVerbOfGroup := word == verb && verb != "" && strings.HasPrefix(callee(n.Fun).String(), group)
-				if word == c.Name || namesVerbOfGroup {
+				firstArgName := s.constString(first)
+				namesVerbOfGroup := firstArgName == verb && verb != "" && strings.HasPrefix(callee(n.Fun).String(), group)
+				if firstArgName == c.Name || namesVerbOfGroup {
 					constructor = n
 				}
 			case *ast.FuncLit, *ast.FuncDecl:
-				if inCommandFile && runner == nil && s.fset.Position(n.Pos()).Line == c.Line {
-					runner = n
+				if inCommandFile && funcAtLine == nil && s.fset.Position(n.Pos()).Line == c.Line {
+					funcAtLine = n
 				}
 			}
 		}
 	}
-	return cmp.Or(constructor, runner)
+	return cmp.Or(constructor, funcAtLine)
 }
 
 func isCommand(t types.Type) bool {
@@ -101,11 +101,11 @@ func isCommand(t types.Type) bool {
 // callWalker walks the call graph of one command.
 type callWalker struct {
 	*source
-	command string
-	printed facts
-	flags   []string
-	inAPI   map[string]bool // Go types whose fields api.txt lists
-	seen    map[string]bool
+	factPrefix string
+	printed    facts
+	flags      []string
+	inAPI      map[string]bool // Go types whose fields api.txt lists
+	seen       map[string]bool
 }
 
 // exprInfo describes an expression: its type and, for a map literal, its entries.
@@ -141,9 +141,9 @@ func (w *callWalker) valueOf(e ast.Expr, sc scope) exprInfo {
 	return v
 }
 
-// visit follows every function that code uses. The traversal reaches a call before the identifier of the called
+// walk follows every function that code uses. The traversal reaches a call before the identifier of the called
 // function, so the call's arguments are already recorded when that identifier is reached.
-func (w *callWalker) visit(code ast.Node, sc scope) {
+func (w *callWalker) walk(code ast.Node, sc scope) {
 	arguments := map[*ast.Ident][]ast.Expr{}
 	for n := range ast.Preorder(code) {
 		switch n := n.(type) {
@@ -200,22 +200,22 @@ func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, 
 	}
 	// Bind the callee's type parameters and its parameters of type any. They become part of callKey, so that the callee
 	// is visited once for each distinct binding.
-	inner := scope{}
+	calleeScope := scope{}
 	signature := w.info.Defs[decl.Name].(*types.Func).Signature()
 	for i := range signature.TypeParams().Len() {
 		t := sc.resolve(w.info.Instances[id].TypeArgs.At(i))
-		inner[signature.TypeParams().At(i).Obj()] = exprInfo{typ: t}
+		calleeScope[signature.TypeParams().At(i).Obj()] = exprInfo{typ: t}
 		callKey += " " + t.String()
 	}
 	for i := range min(len(args), signature.Params().Len()) {
 		if p := signature.Params().At(i); types.Identical(p.Type(), types.Universe.Lookup("any").Type()) {
-			inner[p] = w.valueOf(args[i], sc)
-			callKey += fmt.Sprint(" ", inner[p])
+			calleeScope[p] = w.valueOf(args[i], sc)
+			callKey += fmt.Sprint(" ", calleeScope[p])
 		}
 	}
 	if !w.seen[callKey] {
 		w.seen[callKey] = true
-		w.visit(decl.Body, inner)
+		w.walk(decl.Body, calleeScope)
 	}
 }
 
@@ -225,7 +225,7 @@ func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, 
 func (w *callWalker) recordJSON(path string, expr exprInfo, sc scope, ancestors []types.Type) {
 	record := func(kind string) {
 		if path != "" {
-			w.printed.add(w.command, path, kind)
+			w.printed.add(w.factPrefix, path, kind)
 		}
 	}
 	t := sc.resolve(expr.typ)

@@ -18,7 +18,7 @@ type schema struct {
 	Enum                 []any
 }
 
-type content map[string]struct{ Schema *schema }
+type contentByMediaType map[string]struct{ Schema *schema }
 
 type document struct {
 	Paths map[string]map[string]struct {
@@ -28,8 +28,8 @@ type document struct {
 			Required bool
 			Schema   *schema
 		}
-		RequestBody struct{ Content content }
-		Responses   map[string]struct{ Content content }
+		RequestBody struct{ Content contentByMediaType }
+		Responses   map[string]struct{ Content contentByMediaType }
 	}
 	Components struct{ Schemas map[string]*schema }
 }
