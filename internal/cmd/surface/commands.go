@@ -15,8 +15,9 @@ import (
 
 // commandFacts returns two sets of facts: the commands with their flags, and the JSON fields that each command can
 // print. A fact is one line of the public surface that other programs may rely on. The fields are found by static
-// analysis of every value that the command's code can pass to encoding/json. The values of schemas are the Go types
-// that the API uses.
+// analysis of every value that the command's code can pass to encoding/json.
+//
+// s is the type-checked source code of the commands. schemas maps each schema of the API to its Go type.
 func commandFacts(s *source, all []cli.Description, schemas map[string]string) (commands, printed facts, err error) {
 	commands, printed = facts{}, facts{}
 	inAPI := map[string]bool{}
@@ -76,6 +77,7 @@ func (s *source) findCommand(c cli.Description) ast.Node {
 					continue
 				}
 				first := n.Args[0]
+				// The first argument is either the name itself, or a struct literal with a Name field.
 				if literal, ok := first.(*ast.CompositeLit); ok {
 					first = fieldValue(literal, "Name")
 				}
@@ -124,6 +126,7 @@ func (sc scope) resolve(t types.Type) types.Type {
 	return t
 }
 
+// valueOf describes the expression e, with its parameters resolved in sc. A map key that is not a constant becomes "*".
 func (w *callWalker) valueOf(e ast.Expr, sc scope) exprInfo {
 	if id, ok := e.(*ast.Ident); ok && sc[w.info.Uses[id]].typ != nil {
 		return sc[w.info.Uses[id]]
@@ -178,7 +181,8 @@ func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, 
 	if len(args) > 0 && slices.Contains(jsonEncoders, callKey) {
 		w.recordJSON("", w.valueOf(args[0], sc), sc, nil)
 	}
-	// Record a flag definition. Its name is the first argument, or the second for methods such as BoolVar.
+	// Record a flag definition. The methods that define flags take at least three arguments. The flag's name is the
+	// first argument, or the second for methods such as BoolVar.
 	if strings.HasPrefix(callKey, "(*flag.FlagSet).") && len(args) >= 3 {
 		flag := cmp.Or(w.constString(args[0]), w.constString(args[1]))
 		if flag != "" && strings.HasPrefix(fn.Name(), "Bool") {
@@ -267,6 +271,7 @@ func (w *callWalker) recordJSON(path string, expr exprInfo, sc scope, ancestors 
 			w.recordJSON(path+".*", exprInfo{typ: u.Elem()}, sc, append(ancestors, t))
 		}
 	case interface{ Elem() types.Type }: // a slice or an array
+		// encoding/json writes a []byte as a base64 string.
 		if types.Identical(u.(types.Type), types.NewSlice(types.Typ[types.Byte])) {
 			record("string")
 		} else if !slices.Contains(ancestors, t) {

@@ -20,6 +20,7 @@ type schema struct {
 
 type contentByMediaType map[string]struct{ Schema *schema }
 
+// document is the part of an OpenAPI document that apiFacts reads. Paths is keyed by route, and then by HTTP method.
 type document struct {
 	Paths map[string]map[string]struct {
 		OperationID string
@@ -35,8 +36,11 @@ type document struct {
 }
 
 // apiFacts lists the routes, parameters, schemas and fields of an OpenAPI document. Each fact is one line that
-// describes a part of the API on which clients may rely. The fact "takes X" says that callers supply the input of the
-// operation or schema X. X must therefore not gain required fields in a later release.
+// describes a part of the API on which clients may rely.
+//
+// The fact "takes X" marks X, an operation or a schema, as having input that clients supply. The fact "requires X F"
+// says that the parameter or field F of X is mandatory. A later release must not add a "requires" fact for such an X,
+// because existing clients would not send F.
 func apiFacts(text []byte) (facts, error) {
 	var d document
 	if err := json.Unmarshal(text, &d); err != nil {
@@ -77,12 +81,15 @@ func apiFacts(text []byte) (facts, error) {
 // mapValueSchema returns the schema of a map's values.
 func (s *schema) mapValueSchema() *schema {
 	var v *schema
-	if json.Unmarshal(s.AdditionalProperties, &v) != nil { // absent, true or false
+	if json.Unmarshal(s.AdditionalProperties, &v) != nil { // additionalProperties is absent or a boolean, and not a schema
 		return nil
 	}
 	return v
 }
 
+// addSchema adds the facts about the type, enum values and properties of s. kind is the first word of each fact, such
+// as "field" or "parameter". location is the path to s, in which "[]" stands for the elements of an array and ".*" for
+// the values of a map.
 func (f facts) addSchema(kind, location string, s *schema) {
 	switch {
 	case s == nil:
