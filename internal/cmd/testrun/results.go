@@ -27,13 +27,13 @@ type outcome struct {
 
 // results collects the output of go test -json. It prints a line for each package, and the output of failed tests.
 type results struct {
-	out      io.Writer
-	outcomes map[testID]*outcome
-	running  map[testID][]string // output so far
+	out           io.Writer
+	outcomes      map[testID]*outcome
+	pendingOutput map[testID][]string // output so far
 }
 
 func newResults(out io.Writer) *results {
-	return &results{out: out, outcomes: map[testID]*outcome{}, running: map[testID][]string{}}
+	return &results{out: out, outcomes: map[testID]*outcome{}, pendingOutput: map[testID][]string{}}
 }
 
 func (r *results) runAndCollect(cmd *exec.Cmd) error {
@@ -75,7 +75,7 @@ func (r *results) read(events io.Reader) error {
 		case "build-output":
 			fmt.Fprint(r.out, e.Output)
 		case "output":
-			r.running[t] = append(r.running[t], e.Output)
+			r.pendingOutput[t] = append(r.pendingOutput[t], e.Output)
 		case "pass", "fail", "skip":
 			r.recordOutcome(t, e.Action, e.Elapsed)
 		}
@@ -89,15 +89,15 @@ var logLine = regexp.MustCompile(`^\s+\S+\.go:\d+: (.*)`)
 func (r *results) recordOutcome(t testID, action string, seconds float64) {
 	// After a panic or a timeout, the running tests never report a result. They fail together with their package.
 	if t.name == "" {
-		for unfinished := range r.running {
+		for unfinished := range r.pendingOutput {
 			if unfinished.pkg == t.pkg && unfinished.name != "" && action == "fail" {
 				r.recordOutcome(unfinished, "fail", 0)
 			}
 		}
 	}
 	o := &outcome{action: action, seconds: seconds}
-	output := r.running[t]
-	delete(r.running, t)
+	output := r.pendingOutput[t]
+	delete(r.pendingOutput, t)
 	switch {
 	case action == "fail":
 		fmt.Fprint(r.out, strings.Join(output, ""))
@@ -147,7 +147,7 @@ func (r *results) report(allowed allowedSkips, strict bool) bool {
 	for _, t := range r.withAction("fail") {
 		failures = append(failures, t.String())
 	}
-	reasons := map[string][]testID{}
+	skipsByReason := map[string][]testID{}
 	skipped := 0
 	for _, t := range r.withAction("skip") {
 		reason := cmp.Or(r.outcomes[t].reason, "no reason given")
@@ -163,18 +163,18 @@ func (r *results) report(allowed allowedSkips, strict bool) bool {
 		if allowance != nil {
 			reason = allowance.reason + " (" + allowance.runBy + ")"
 		}
-		reasons[reason] = append(reasons[reason], t)
+		skipsByReason[reason] = append(skipsByReason[reason], t)
 		skipped++
 	}
 	if skipped > 0 {
 		fmt.Fprintln(r.out, "\nSkipped, by reason:")
 	}
-	for _, reason := range slices.Sorted(maps.Keys(reasons)) {
+	for _, reason := range slices.Sorted(maps.Keys(skipsByReason)) {
 		more := ""
-		if len(reasons[reason]) > 1 {
+		if len(skipsByReason[reason]) > 1 {
 			more = ", ..."
 		}
-		fmt.Fprintf(r.out, "%5d  %.160s: %s%s\n", len(reasons[reason]), reason, reasons[reason][0], more)
+		fmt.Fprintf(r.out, "%5d  %.160s: %s%s\n", len(skipsByReason[reason]), reason, skipsByReason[reason][0], more)
 	}
 	if skipped > 0 && !strict {
 		fmt.Fprintf(r.out, "make test-system runs these, except those that %s lists.\n", allowedSkipsFile)
