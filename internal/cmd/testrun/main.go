@@ -4,7 +4,7 @@
 //	testrun [-race] [-count N] PACKAGE...   runs every test that needs only Go, and records the skipped ones
 //	testrun [-race] -system                 runs the recorded tests; here a skip is a failure
 //
-// Only the tests named in .ci/skips.txt may be skipped by both.
+// A test may be skipped in both of these runs only if it is listed in .ci/skips.txt.
 package main
 
 import (
@@ -141,8 +141,9 @@ func (r runner) runSkipped(res *results, allowed allowedSkips) error {
 		pkg, name, _ := strings.Cut(strings.TrimSpace(line), " ")
 		t := testID{pkg: pkg, name: name}
 		allowance := allowed.find(t)
-		// allowance is the test's line in allowedSkipsFile, if it has one. A listed test stays skipped, unless it skips
-		// only under the race detector (withoutRace). Such a test is run here without the detector.
+		// allowance is the test's line in allowedSkipsFile, if it has one. Its runBy field says how the test is run
+		// instead. A listed test stays skipped, unless runBy is withoutRace. Such a test skips itself only under the
+		// race detector, so it is run here without the detector.
 		if allowance != nil && allowance.runBy != withoutRace {
 			res.outcomes[t] = &outcome{action: "skip"}
 			continue
@@ -174,6 +175,7 @@ func selectTests(tests []testID) (packages []string, pattern string) {
 
 // run tests the packages in parallel, and then the exclusivePackages one at a time.
 func (r runner) run(res *results, packages []string, flags ...string) error {
+	// Each group is one call of go test. The first group holds all packages that may run together.
 	groups := [][]string{
 		slices.DeleteFunc(slices.Clone(packages), func(p string) bool { return slices.Contains(exclusivePackages, p) }),
 	}
@@ -194,8 +196,8 @@ func (r runner) run(res *results, packages []string, flags ...string) error {
 }
 
 func (r runner) command(args []string) *exec.Cmd {
-	// Vet is part of make check. Without the race detector, the flags match those of the shipped program, so the build
-	// cache is shared.
+	// Vet is turned off because make check runs it. Without the race detector, the build flags match those of the
+	// shipped program, so the two builds share the build cache.
 	flags := []string{
 		"test",
 		"-json",

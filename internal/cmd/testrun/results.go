@@ -29,7 +29,7 @@ type outcome struct {
 type results struct {
 	out           io.Writer
 	outcomes      map[testID]*outcome
-	pendingOutput map[testID][]string // output so far
+	pendingOutput map[testID][]string // output of the tests and packages that have not finished
 }
 
 func newResults(out io.Writer) *results {
@@ -110,7 +110,7 @@ func (r *results) recordOutcome(t testID, action string, seconds float64) {
 			}
 		}
 	}
-	if before := r.outcomes[t]; before == nil || before.action != "fail" { // a failure in any of several runs wins
+	if before := r.outcomes[t]; before == nil || before.action != "fail" { // if a test runs several times, any failure is kept
 		r.outcomes[t] = o
 	}
 }
@@ -152,9 +152,11 @@ func (r *results) report(allowed allowedSkips, strict bool) bool {
 	for _, t := range r.withAction("skip") {
 		reason := cmp.Or(r.outcomes[t].reason, "no reason given")
 		allowance := allowed.find(t)
-		// An allowance permits a test to skip, and its runBy says how the test is run instead. The value withoutRace
-		// permits a skip only under the race detector. Such a test should have been run again without the detector, so
-		// a remaining skip is a failure.
+		// An allowance is an entry in allowedSkipsFile that permits a test to skip. Its runBy says how the test is run
+		// instead.
+		//
+		// An allowance with runBy withoutRace is for a test that skips under the race detector. Such a test should have
+		// been run again without the detector. If its outcome is still a skip, that counts as a failure.
 		if strict && (allowance == nil || allowance.runBy == withoutRace) {
 			failures = append(failures, fmt.Sprintf("%s skipped: %s (provide what it needs, or give the reason in %s)",
 				t, reason, allowedSkipsFile))
