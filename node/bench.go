@@ -45,19 +45,19 @@ type LedgerResults struct {
 	SegmentRecords  uint64  `json:"segment_records"`
 	SegmentBytes    uint64  `json:"segment_bytes"`
 	BytesPerRecord  float64 `json:"segment_bytes_per_record"`
-	Snapshot        float64 `json:"snapshot"`
+	SnapshotSeconds float64 `json:"snapshot"`
 	SnapshotBytes   int64   `json:"snapshot_bytes"`
-	Restart         float64 `json:"restart_to_serving"`
+	RestartSeconds  float64 `json:"restart_to_serving"`
 	ResidentBytes   int64   `json:"resident_bytes"`      // when idle
 	ResidentPeak    int64   `json:"resident_most_bytes"` // the peak under load
 	// IdleP99 and ArchivingP99 are the 99th percentiles of commit latency in milliseconds, on an idle node and while
 	// records are being archived.
 	IdleP99      float64 `json:"commit_p99_quiet_ms"`
 	ArchivingP99 float64 `json:"commit_p99_sealing_ms"`
-	// NewNodeVotes and NewNodeHasAllSegments are the times until an added node is a voting member, and until it holds
+	// SecondsUntilNewNodeVotes and SecondsUntilNewNodeHasAllSegments are the times until an added node is a voting member, and until it holds
 	// every segment.
-	NewNodeVotes          float64 `json:"new_node_votes"`
-	NewNodeHasAllSegments float64 `json:"new_node_has_all_segments"`
+	SecondsUntilNewNodeVotes          float64 `json:"new_node_votes"`
+	SecondsUntilNewNodeHasAllSegments float64 `json:"new_node_has_all_segments"`
 }
 
 // bench is a site under measurement.
@@ -65,15 +65,15 @@ type bench struct {
 	LedgerBenchmark
 	ctx       context.Context
 	templates []journal.Record // kept encoded, because decoded they would use more memory than the node under test
-	n         *Node
-	out       LedgerResults
+	node      *Node
+	results   LedgerResults
 }
 
 // BenchLedger fills a single-node site with distinct alerts and measures it. It uses a real node, a real disk and the
 // real write path of the ledger.
 func BenchLedger(ctx context.Context, cfg LedgerBenchmark) (*LedgerResults, error) {
 	be := &bench{LedgerBenchmark: cfg, ctx: ctx}
-	be.out.Records = cfg.Records
+	be.results.Records = cfg.Records
 	for _, step := range []struct {
 		name string
 		do   func() error
@@ -91,14 +91,14 @@ func BenchLedger(ctx context.Context, cfg LedgerBenchmark) (*LedgerResults, erro
 			return nil, errors.Join(fmt.Errorf("%s: %w", step.name, err), be.stop())
 		}
 	}
-	return &be.out, be.stop()
+	return &be.results, be.stop()
 }
 
 // withPeakMemory wraps a step so that it counts towards the peak memory use.
 func (be *bench) withPeakMemory(step func() error) func() error {
 	return func() error {
 		peak, err := resident.Peak(step)
-		be.out.ResidentPeak = max(be.out.ResidentPeak, peak)
+		be.results.ResidentPeak = max(be.results.ResidentPeak, peak)
 		return err
 	}
 }
@@ -135,11 +135,11 @@ func startBenchNode(cfg config.Config) (*Node, error) {
 }
 
 func (be *bench) stop() error {
-	if be.n == nil {
+	if be.node == nil {
 		return nil
 	}
-	n := be.n
-	be.n = nil
+	n := be.node
+	be.node = nil
 	return n.Stop()
 }
 
@@ -160,11 +160,11 @@ func (be *bench) pollUntil(f func() (bool, error)) error {
 // makeTemplates replays the capture in a separate site, so that the rules do not count towards the memory of the
 // measured site.
 func (be *bench) makeTemplates() (err error) {
-	be.n, err = be.initNode("sensor", "n1", "")
+	be.node, err = be.initNode("sensor", "n1", "")
 	if err != nil {
 		return err
 	}
-	n := be.n
+	n := be.node
 	if err := be.pollUntil(func() (bool, error) { return n.Cluster.IsLeader(), nil }); err != nil {
 		return err
 	}
@@ -197,7 +197,7 @@ func (be *bench) makeTemplates() (err error) {
 			be.templates = append(be.templates, records...)
 		}
 	}
-	be.out.Templates = len(be.templates)
+	be.results.Templates = len(be.templates)
 	be.Rules = nil
 	if len(be.templates) == 0 {
 		return errors.New("the rules find nothing in the capture")
@@ -272,7 +272,7 @@ func (p *producer) batch(class wire.Class, size int) ([]byte, error) {
 		}
 		list = append(list, r)
 	}
-	n := p.bench.n
+	n := p.bench.node
 	// Form packs the records into a batch. The batch is then encrypted and numbered, as a node's intake does.
 	b, err := n.Codec.Form(list)
 	if err != nil {
@@ -325,7 +325,7 @@ func (be *bench) commitRecords(records int, seed uint64) error {
 				}
 				// AppendOwn may take only the first batches, and returns one answer for each that it took.
 				for len(group) > 0 {
-					answers, err := be.n.mesh.AppendOwn(be.ctx, group)
+					answers, err := be.node.mesh.AppendOwn(be.ctx, group)
 					if err != nil {
 						errs <- err
 						return
@@ -341,11 +341,11 @@ func (be *bench) commitRecords(records int, seed uint64) error {
 }
 
 func (be *bench) fillLedger() (err error) {
-	be.n, err = be.initNode("ledger", "n1", "")
+	be.node, err = be.initNode("ledger", "n1", "")
 	if err != nil {
 		return err
 	}
-	if err := be.pollUntil(func() (bool, error) { return be.n.Cluster.IsLeader(), nil }); err != nil {
+	if err := be.pollUntil(func() (bool, error) { return be.node.Cluster.IsLeader(), nil }); err != nil {
 		return err
 	}
 	start := time.Now()
@@ -361,7 +361,7 @@ func (be *bench) fillLedger() (err error) {
 		be.Progress(fmt.Sprintf("  %d records after %v, %d MB resident", done, time.Since(start).Round(time.Second),
 			resident.Bytes()>>20))
 	}
-	be.out.AppendPerSecond = float64(be.Records) / time.Since(start).Seconds()
+	be.results.AppendPerSecond = float64(be.Records) / time.Since(start).Seconds()
 	return nil
 }
 
@@ -369,8 +369,8 @@ func (be *bench) fillLedger() (err error) {
 // once it is full. Archiving moves it from the state database to a segment file.
 func (be *bench) waitForSegments() error {
 	return be.pollUntil(func() (bool, error) {
-		s := be.n.History.Stats()
-		return s.Waiting == 0 && be.n.ClosedRuns() == 0, nil
+		s := be.node.History.Stats()
+		return s.Waiting == 0 && be.node.ClosedRuns() == 0, nil
 	})
 }
 
@@ -389,7 +389,7 @@ func (be *bench) measureCommits() error {
 				return 0, err
 			}
 			start := time.Now()
-			if _, err := be.n.mesh.AppendOwn(be.ctx, [][]byte{b}); err != nil {
+			if _, err := be.node.mesh.AppendOwn(be.ctx, [][]byte{b}); err != nil {
 				return 0, err
 			}
 			latenciesMs = append(latenciesMs, float64(time.Since(start).Microseconds())/1000)
@@ -415,7 +415,7 @@ func (be *bench) measureCommits() error {
 			return err
 		}
 		// Commit at least one alert, and continue until the run has been archived.
-		archivingP99, err := measureP99(func(i int) bool { return i == 0 || be.n.ClosedRuns() > 0 })
+		archivingP99, err := measureP99(func(i int) bool { return i == 0 || be.node.ClosedRuns() > 0 })
 		if err != nil {
 			return err
 		}
@@ -424,41 +424,41 @@ func (be *bench) measureCommits() error {
 	}
 	slices.Sort(idle)
 	slices.Sort(archiving)
-	be.out.IdleP99 = idle[len(idle)/2]
-	be.out.ArchivingP99 = archiving[len(archiving)/2]
+	be.results.IdleP99 = idle[len(idle)/2]
+	be.results.ArchivingP99 = archiving[len(archiving)/2]
 	return nil
 }
 
 // measureState measures the size of the state and the segments, the size and duration of a snapshot, and the idle
 // memory use.
 func (be *bench) measureState() error {
-	info, err := os.Stat(filepath.Join(be.n.Config.Data, format.StateDir, "state.db"))
+	info, err := os.Stat(filepath.Join(be.node.Config.Data, format.StateDir, "state.db"))
 	if err != nil {
 		return err
 	}
-	be.out.StateBytes = info.Size()
-	runs, err := be.n.mesh.Runs()
+	be.results.StateBytes = info.Size()
+	runs, err := be.node.mesh.Runs()
 	if err != nil {
 		return err
 	}
 	for _, r := range runs {
 		// A run (a range of journal entries) is Sealed once it has been written to a segment file.
 		if r.Sealed {
-			be.out.Segments++
-			be.out.SegmentRecords += r.Records
-			be.out.SegmentBytes += r.Size
+			be.results.Segments++
+			be.results.SegmentRecords += r.Records
+			be.results.SegmentBytes += r.Size
 		}
 	}
-	be.out.BytesPerRecord = float64(be.out.SegmentBytes) / float64(max(be.out.SegmentRecords, 1))
+	be.results.BytesPerRecord = float64(be.results.SegmentBytes) / float64(max(be.results.SegmentRecords, 1))
 	count := &byteCount{}
 	start := time.Now()
-	if _, err := be.n.mesh.State.Copy(count); err != nil {
+	if _, err := be.node.mesh.State.Copy(count); err != nil {
 		return err
 	}
-	be.out.Snapshot = time.Since(start).Seconds()
-	be.out.SnapshotBytes = count.n
+	be.results.SnapshotSeconds = time.Since(start).Seconds()
+	be.results.SnapshotBytes = count.n
 	debug.FreeOSMemory()
-	be.out.ResidentBytes = resident.Bytes()
+	be.results.ResidentBytes = resident.Bytes()
 	return nil
 }
 
@@ -474,7 +474,7 @@ var _ io.Writer = (*byteCount)(nil)
 // measureRestart stops the node, and measures the time until a new one has committed an alert and listed the newest
 // alerts.
 func (be *bench) measureRestart() error {
-	cfg := *be.n.Config
+	cfg := *be.node.Config
 	if err := be.stop(); err != nil {
 		return err
 	}
@@ -483,7 +483,7 @@ func (be *bench) measureRestart() error {
 	if err != nil {
 		return err
 	}
-	be.n = n
+	be.node = n
 	const seed = 1 << 42 // differs from the seeds of the earlier steps
 	b, err := be.newProducer(seed).batch(wire.ClassAlarm, 1)
 	if err != nil {
@@ -498,13 +498,13 @@ func (be *bench) measureRestart() error {
 	if _, err := n.records.Reader.Alerts(be.ctx, api.AlertFilter{Newest: true, Limit: 10}); err != nil {
 		return err
 	}
-	be.out.Restart = time.Since(start).Seconds()
+	be.results.RestartSeconds = time.Since(start).Seconds()
 	return nil
 }
 
 // measureJoin adds a second node, and measures the time until it votes and until it holds all segments.
 func (be *bench) measureJoin() error {
-	invite, err := be.n.tree.Invite(be.ctx, api.InviteRequest{Purpose: "node", Name: "n2", TTL: time.Hour})
+	invite, err := be.node.tree.Invite(be.ctx, api.InviteRequest{Purpose: "node", Name: "n2", TTL: time.Hour})
 	if err != nil {
 		return err
 	}
@@ -514,7 +514,7 @@ func (be *bench) measureJoin() error {
 		return err
 	}
 	err = be.pollUntil(func() (bool, error) { return second.mesh.IsMember(), nil })
-	be.out.NewNodeVotes = time.Since(start).Seconds()
+	be.results.SecondsUntilNewNodeVotes = time.Since(start).Seconds()
 	if err == nil {
 		err = be.pollUntil(func() (bool, error) {
 			runs, err := second.mesh.Runs()
@@ -524,7 +524,7 @@ func (be *bench) measureJoin() error {
 			lacksSegment := func(r *journal.Run) bool { return r.Sealed && !slices.Contains(r.Holders, "n2") }
 			return !slices.ContainsFunc(runs, lacksSegment), nil
 		})
-		be.out.NewNodeHasAllSegments = time.Since(start).Seconds()
+		be.results.SecondsUntilNewNodeHasAllSegments = time.Since(start).Seconds()
 	}
 	return errors.Join(err, second.Stop())
 }
@@ -540,13 +540,13 @@ func NewAlertSource(ctx context.Context, b LedgerBenchmark) (*AlertSource, error
 
 // Fill commits this many alerts to a node's ledger. Each seed gives other alerts.
 func (s *AlertSource) Fill(n *Node, records int, seed uint64) error {
-	s.bench.n = n
+	s.bench.node = n
 	return s.bench.commitRecords(records, seed)
 }
 
 // NewGenerator returns a function that makes the next alert record for a node.
 func (s *AlertSource) NewGenerator(n *Node, seed uint64) func() (journal.Record, error) {
-	s.bench.n = n
+	s.bench.node = n
 	p := s.bench.newProducer(seed)
 	templates := s.bench.templates
 	next := 0

@@ -54,63 +54,63 @@ import (
 // assemble creates a node's modules, in the order in which they open: site, siem, soc, features.
 func assemble(opt Options) *Node {
 	n := &Node{opt: opt}
-	n.mesh = add(n, mesh.New(tables, mesh.Options{Raft: n.opt.Raft, Retry: n.opt.LedgerRetry, Socket: n.opt.Socket}))
-	n.storage = add(n, storagemod.New(n.mesh))
-	n.damage = add(n, damagemod.New(n.mesh, n.storage))
-	add(n, clockmod.New(n.mesh))
-	n.tree = add(n, tree.New(n.mesh))
-	add(n, treemod.New(n.tree))
-	n.platforms = add(n, thirdpartymod.New(n.mesh, n.tree))
-	n.policy = add(n, policymod.New(n.tree))
-	backups := add(n, backupmod.New(n.mesh, n.storage, n.tree))
-	add(n, upgrademod.New(n.mesh, n.tree))
-	add(n, availabilitymod.New())
+	n.mesh = addModule(n, mesh.New(tables, mesh.Options{Raft: n.opt.Raft, Retry: n.opt.LedgerRetry, Socket: n.opt.Socket}))
+	n.storage = addModule(n, storagemod.New(n.mesh))
+	n.damage = addModule(n, damagemod.New(n.mesh, n.storage))
+	addModule(n, clockmod.New(n.mesh))
+	n.tree = addModule(n, tree.New(n.mesh))
+	addModule(n, treemod.New(n.tree))
+	n.platforms = addModule(n, thirdpartymod.New(n.mesh, n.tree))
+	n.policy = addModule(n, policymod.New(n.tree))
+	backups := addModule(n, backupmod.New(n.mesh, n.storage, n.tree))
+	addModule(n, upgrademod.New(n.mesh, n.tree))
+	addModule(n, availabilitymod.New())
 
-	masks := add(n, maskingmod.New(n.platforms, n.policy))
-	n.records = add(n, recordsmod.New(n.tree, masks, n.platforms))
-	add(n, accounts{n})
-	n.settings = add(n, settingsmod.New())
-	addresses := add(n, enrichmod.New())
-	n.events = add(n, eventsmod.New(n.mesh, masks, n.records))
-	n.detection = add(n, detectionmod.New(n.mesh, n.tree, n.policy, n.settings, addresses))
-	n.sensor = add(n, sensormod.New(n.tree, n.policy, masks, n.settings, addresses, n.events, n.detection))
-	n.collector = add(n,
-		collectormod.New(n.mesh, n.policy, masks, n.settings, addresses, n.events, n.detection, n.sensor))
-	search := add(n, searchmod.New(n.tree, n.policy, masks, n.records, n.events))
-	n.forward = add(n, forwardmod.New(masks, n.records, n.events))
+	masking := addModule(n, maskingmod.New(n.platforms, n.policy))
+	n.records = addModule(n, recordsmod.New(n.tree, masking, n.platforms))
+	addModule(n, accounts{n})
+	n.settings = addModule(n, settingsmod.New())
+	enrichment := addModule(n, enrichmod.New())
+	n.events = addModule(n, eventsmod.New(n.mesh, masking, n.records))
+	n.detection = addModule(n, detectionmod.New(n.mesh, n.tree, n.policy, n.settings, enrichment))
+	n.sensor = addModule(n, sensormod.New(n.tree, n.policy, masking, n.settings, enrichment, n.events, n.detection))
+	n.collector = addModule(n,
+		collectormod.New(n.mesh, n.policy, masking, n.settings, enrichment, n.events, n.detection, n.sensor))
+	search := addModule(n, searchmod.New(n.tree, n.policy, masking, n.records, n.events))
+	n.forward = addModule(n, forwardmod.New(masking, n.records, n.events))
 
-	dispatch := add(n, dispatchmod.New(masks, n.records, addresses))
-	triage := add(n, triagemod.New(n.mesh, n.tree, n.policy, masks, n.records, addresses, n.events, n.detection,
+	dispatch := addModule(n, dispatchmod.New(masking, n.records, enrichment))
+	triage := addModule(n, triagemod.New(n.mesh, n.tree, n.policy, masking, n.records, enrichment, n.events, n.detection,
 		n.sensor, dispatch))
-	cases := add(n, casesmod.New(n.tree, n.policy, masks, n.records, dispatch, triage))
-	add(n, planmod.New())
-	add(n, exchangemod.New(cases))
-	reports := add(n, reportmod.New(n.tree, dispatch, triage, cases))
-	add(n, dashboardmod.New(n.tree, n.policy, n.records, dispatch))
+	cases := addModule(n, casesmod.New(n.tree, n.policy, masking, n.records, dispatch, triage))
+	addModule(n, planmod.New())
+	addModule(n, exchangemod.New(cases))
+	reports := addModule(n, reportmod.New(n.tree, dispatch, triage, cases))
+	addModule(n, dashboardmod.New(n.tree, n.policy, n.records, dispatch))
 
-	intel := add(n, threatintelmod.New(n.tree, n.policy, n.events, n.detection, dispatch, masks, n.records,
+	intel := addModule(n, threatintelmod.New(n.tree, n.policy, n.events, n.detection, dispatch, masking, n.records,
 		triage, cases))
-	add(n, updatesmod.New(n.tree, n.policy, intel))
-	assets := add(n, assetsmod.New(n.policy, addresses, n.events, n.detection, dispatch, triage, cases))
-	vulns := add(n, vulnmgmtmod.New(n.policy, addresses, n.detection, dispatch, triage, cases, intel, assets))
+	addModule(n, updatesmod.New(n.tree, n.policy, intel))
+	assets := addModule(n, assetsmod.New(n.policy, enrichment, n.events, n.detection, dispatch, triage, cases))
+	vulns := addModule(n, vulnmgmtmod.New(n.policy, enrichment, n.detection, dispatch, triage, cases, intel, assets))
 	reports.Hooks.Risk = vulns
-	add(n, cloudmod.New(n.records, addresses, n.events, n.detection, n.collector, dispatch, assets))
-	add(n, websitemod.New(n.tree, n.policy, addresses, intel, vulns))
-	files := add(n, filescanmod.New(n.policy, n.sensor))
-	data := add(n, datasecmod.New(n.policy, n.detection, triage, vulns))
-	add(n, appauditmod.New(n.policy, masks, n.records, n.detection, search, dispatch, cases, assets, data))
-	add(n, agentmod.New())
-	hosts := add(n, hostsmod.New(n.mesh, n.tree, n.collector, assets, vulns, files))
-	add(n, responsemod.New(n.tree, n.policy, n.records, dispatch, triage, cases, hosts))
-	add(n, honeypotmod.New(n.mesh, dispatch, cases))
-	add(n, handbackmod.New(n.tree, backups, n.records, dispatch, assets, hosts))
-	n.doctor = add(n, doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, addresses, n.detection, n.sensor,
-		n.collector, dispatch, intel, n.events, status{n}))
-	add(n, storecatalogmod.New(n.records, search, cases, intel, assets, vulns, n.doctor))
+	addModule(n, cloudmod.New(n.records, enrichment, n.events, n.detection, n.collector, dispatch, assets))
+	addModule(n, websitemod.New(n.tree, n.policy, enrichment, intel, vulns))
+	fileScan := addModule(n, filescanmod.New(n.policy, n.sensor))
+	dataSecurity := addModule(n, datasecmod.New(n.policy, n.detection, triage, vulns))
+	addModule(n, appauditmod.New(n.policy, masking, n.records, n.detection, search, dispatch, cases, assets, dataSecurity))
+	addModule(n, agentmod.New())
+	hosts := addModule(n, hostsmod.New(n.mesh, n.tree, n.collector, assets, vulns, fileScan))
+	addModule(n, responsemod.New(n.tree, n.policy, n.records, dispatch, triage, cases, hosts))
+	addModule(n, honeypotmod.New(n.mesh, dispatch, cases))
+	addModule(n, handbackmod.New(n.tree, backups, n.records, dispatch, assets, hosts))
+	n.doctor = addModule(n, doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, enrichment, n.detection, n.sensor,
+		n.collector, dispatch, intel, n.events, nodeStatusAPI{n}))
+	addModule(n, storecatalogmod.New(n.records, search, cases, intel, assets, vulns, n.doctor))
 	return n
 }
 
-func add[M module.Module](n *Node, m M) M {
+func addModule[M module.Module](n *Node, m M) M {
 	n.modules = append(n.modules, m)
 	return m
 }

@@ -109,4 +109,4 @@ func Run(ctx context.Context, cfg config.Config, opt Options) error {
 func (n *Node) Modules() []module.Module { return n.modules }
 
 // StatusSource returns the source of the node's status and health, as the API sees it.
-func (n *Node) StatusSource() api.Node { return status{n} }
+func (n *Node) StatusSource() api.Node { return nodeStatusAPI{n} }

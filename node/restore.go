@@ -64,20 +64,20 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if err := gmcrypto.SelfTest(); err != nil {
 		return nil, fmt.Errorf("check the cryptography: %w", err)
 	}
-	key, err := enrol.ParseRecovery(opt.Key)
+	recoveryKey, err := enrol.ParseRecovery(opt.Key)
 	if err != nil {
 		return nil, err
 	}
-	source, err := backup.Open(opt.From)
+	backupCopy, err := backup.Open(opt.From)
 	if err != nil {
 		return nil, err
 	}
-	if site := identity.Site(cfg.Site); source.Keys.Site != site {
-		return nil, fmt.Errorf("this is a backup of %s, and %s is configured for %s", source.Keys.Site, cfg.Data, site)
+	if site := identity.Site(cfg.Site); backupCopy.Keys.Site != site {
+		return nil, fmt.Errorf("this is a backup of %s, and %s is configured for %s", backupCopy.Keys.Site, cfg.Data, site)
 	}
-	opt.Progress(fmt.Sprintf("checking the backup that %s/%s made at %s", source.Keys.Site, source.Node,
-		beijing.Stamp(source.At)))
-	sealer, err := source.Verify(key)
+	opt.Progress(fmt.Sprintf("checking the backup that %s/%s made at %s", backupCopy.Keys.Site, backupCopy.Node,
+		beijing.Stamp(backupCopy.At)))
+	sealer, err := backupCopy.Verify(recoveryKey)
 	if err != nil {
 		return nil, err
 	}
@@ -90,37 +90,37 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	}
 	// This Close is for the error paths. On success, reinitializeSite closes the state and reports the error.
 	defer func() { _ = state.Close() }()
-	snapshot, err := source.OpenState()
+	snapshot, err := backupCopy.OpenState()
 	if err != nil {
 		return nil, err
 	}
 	if err := state.Restore(snapshot); err != nil {
 		return nil, err
 	}
-	out := &RecoveryResult{Site: source.Keys.Site, Node: cfg.Node, DataAsOf: source.At, Result: &nodefiles.Result{}}
+	out := &RecoveryResult{Site: backupCopy.Keys.Site, Node: cfg.Node, DataAsOf: backupCopy.At, Result: &nodefiles.Result{}}
 	if err := checkNodeNameUnused(state, out.Site, cfg.Node); err != nil {
 		return nil, err
 	}
-	opt.Progress(fmt.Sprintf("copying %d segments", source.Segments))
-	n, damaged, err := source.CopySegments(ctx, filepath.Join(cfg.Data, format.ArchiveDir), sealer)
+	opt.Progress(fmt.Sprintf("copying %d segments", backupCopy.Segments))
+	segmentCount, damaged, err := backupCopy.CopySegments(ctx, filepath.Join(cfg.Data, format.ArchiveDir), sealer)
 	if err != nil {
 		return nil, err
 	}
 	for _, d := range damaged {
 		out.Damaged = append(out.Damaged, d.String())
 	}
-	out.Segments = n
+	out.Segments = segmentCount
 	opt.Progress("copying observations, files and the configuration")
-	restoredConfig, err := nodefiles.Restore(source, sealer, &cfg, out.Result)
+	restoredConfig, err := nodefiles.Restore(backupCopy, sealer, &cfg, out.Result)
 	if err != nil {
 		return nil, err
 	}
 	// Add to the result what the restore means for the site's parent, children and other nodes.
-	if err := out.noteTreePosition(state, &cfg, source, sealer); err != nil {
+	if err := out.noteTreePosition(state, &cfg, backupCopy, sealer); err != nil {
 		return nil, err
 	}
 	opt.Progress("beginning the site anew")
-	commands, err := restoreCommands(source, key, sealer, cfg.Node)
+	commands, err := restoreCommands(backupCopy, recoveryKey, sealer, cfg.Node)
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +128,7 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 		commands...); err != nil {
 		return nil, err
 	}
-	pass, err := restoredConfig.Passphrase()
+	passphrase, err := restoredConfig.Passphrase()
 	if err != nil {
 		return nil, err
 	}
@@ -136,13 +136,13 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 		Dir:        cfg.Data,
 		Site:       out.Site,
 		Node:       cfg.Node,
-		Passphrase: pass,
+		Passphrase: passphrase,
 		Logger:     opt.Logger,
 		Progress:   opt.Progress,
-	}, source.NewestKeys(key), key); err != nil {
+	}, backupCopy.NewestKeys(recoveryKey), recoveryKey); err != nil {
 		return nil, err
 	}
-	if err := clockguard.SetLastKnownTime(cfg.Data, source.At); err != nil {
+	if err := clockguard.SetLastKnownTime(cfg.Data, backupCopy.At); err != nil {
 		return nil, err
 	}
 	if err := format.Mark(cfg.Data); err != nil {
@@ -166,9 +166,9 @@ func RestoreDefaults(from, recoveryKey string) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	known := nodefiles.Addresses(source, sealer)
-	known["site"] = source.Keys.Site.String()
-	return known, nil
+	defaults := nodefiles.Addresses(source, sealer)
+	defaults["site"] = source.Keys.Site.String()
+	return defaults, nil
 }
 
 // restoreTables returns the table definitions for the state machine during a restore.
@@ -193,11 +193,11 @@ func restoreCommands(
 ) ([]ledger.Command, error) {
 	record := restores.Record{At: time.Now(), CompleteThrough: source.At, LostNode: source.Node, Node: node}
 	for _, keys := range []*enrol.Recoverable{source.Keys, source.NewestKeys(key)} {
-		public, _, err := keys.Open(key)
+		publicKey, _, err := keys.Open(key)
 		if err != nil {
 			return nil, err
 		}
-		record.Keys = append(record.Keys, public.Bytes())
+		record.Keys = append(record.Keys, publicKey.Bytes())
 	}
 	body, err := restores.EncodeCommand(record, sealer)
 	return []ledger.Command{
@@ -244,15 +244,15 @@ func prepareRestoreDir(dir string) error {
 // RecoverQuorum makes a stopped node the only node of its site, with the data that it has. It is for a site that has
 // permanently lost most of its nodes. Data that only those nodes had is lost, and none of them may be started again.
 // Unless accept is set, it changes nothing and only reports the node's state.
-func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryResult, error) {
+func RecoverQuorum(cfg config.Config, log *slog.Logger, confirmed bool) (*RecoveryResult, error) {
 	if err := lockAndMigrate(&cfg, log); err != nil {
 		return nil, err
 	}
-	pass, err := cfg.Passphrase()
+	passphrase, err := cfg.Passphrase()
 	if err != nil {
 		return nil, err
 	}
-	cred, err := enrol.Load(cfg.Data, pass)
+	cred, err := enrol.Load(cfg.Data, passphrase)
 	if err != nil {
 		return nil, err
 	}
@@ -271,7 +271,7 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 	if info, err := os.Stat(filepath.Join(cfg.Data, format.StateDir, "state.db")); err == nil {
 		out.DataAsOf = info.ModTime() // time of the last commit that it has seen
 	}
-	if !accept {
+	if !confirmed {
 		out.Index, _ = state.Applied()
 		// The commands are discarded. The call only fills in out.Revoked.
 		_, err := out.recoveryCommands(&cfg, state, "")

@@ -135,7 +135,7 @@ func (n *Node) openClockGuard() error {
 // shutdown, and Budget limits the time that the service may take to stop.
 func (n *Node) openMonitor() error {
 	n.registerMachineMetrics()
-	n.countPanics()
+	n.registerPanicMetric()
 	n.Health.Add("parts", n.checkServicePanics)
 	n.Health.Add("certificate", n.checkCertificate)
 	n.Health.Add("disk", n.checkDisk)
@@ -196,7 +196,7 @@ func shrinkAfterStart(ctx context.Context) error {
 // an idle node's heap.
 func (n *Node) Handler(log *slog.Logger) http.Handler {
 	core := api.Core{
-		Node:            status{n},
+		Node:            nodeStatusAPI{n},
 		Site:            n.SiteName(),
 		Users:           n.Users,
 		Requests:        n.approvalService(),

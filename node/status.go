@@ -17,11 +17,11 @@ import (
 	"fengsui/node/site/tree"
 )
 
-// status implements api.Node.
-type status struct{ *Node }
+// nodeStatusAPI implements api.Node.
+type nodeStatusAPI struct{ *Node }
 
 // Status returns the node's status.
-func (s status) Status(ctx context.Context) (api.Status, error) {
+func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 	cert := s.Cred.Certificate()
 	intake := s.Intake.Stats()
 	out := api.Status{
@@ -94,7 +94,7 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 }
 
 // Health runs all health checks.
-func (s status) Health(ctx context.Context) (api.Health, error) {
+func (s nodeStatusAPI) Health(ctx context.Context) (api.Health, error) {
 	stateNames := map[telemetry.State]string{
 		telemetry.OK:       "ok",
 		telemetry.Degraded: "degraded",
@@ -159,7 +159,7 @@ func (n *Node) checkDisk(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-func (n *Node) countPanics() {
+func (n *Node) registerPanicMetric() {
 	n.AddFamily(telemetry.Family{
 		Name:   "fengsui_part_panics_total",
 		Help:   "Panics of a part of the node; it was started again.",

@@ -66,11 +66,11 @@ func (r *RecoveryResult) recoveryCommands(
 // noteTreePosition reads the restored site's parent, children and other nodes from the state f. It records the parent
 // in r, and adds to r the notes about what may be missing since the backup.
 func (r *RecoveryResult) noteTreePosition(
-	f *fsm.FSM, cfg *config.Config, source *backup.Copy, sealer *gmcrypto.Sealer,
+	state *fsm.FSM, cfg *config.Config, restoredBackup *backup.Copy, sealer *gmcrypto.Sealer,
 ) error {
-	addresses := nodefiles.Addresses(source, sealer)
+	addresses := nodefiles.Addresses(restoredBackup, sealer)
 	position := nodefiles.TreePosition{Address: cmp.Or(addresses["advertise"], addresses["listen"])}
-	err := f.View(func(tx *bbolt.Tx) error {
+	err := state.View(func(tx *bbolt.Tx) error {
 		b := tx.Bucket([]byte(schema.TableRegister))
 		parent, errParent := register.ParentOf(b)
 		nodes, errNodes := register.Members(b, wire.PurposeNode)
@@ -81,7 +81,7 @@ func (r *RecoveryResult) noteTreePosition(
 			}
 			if m.Purpose == wire.PurposeSite {
 				position.Children = append(position.Children, m.Site)
-			} else if m.Node != source.Node {
+			} else if m.Node != restoredBackup.Node {
 				position.Others = append(position.Others, m.Node)
 			}
 		}

@@ -87,14 +87,14 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 		"committed", e.Sprintf("%.0f a second", r.AppendPerSecond),
 		"state.db", mb(r.StateBytes),
 		"segments", e.Sprintf("%d, %s, %.1f bytes a record", r.Segments, mb(int64(r.SegmentBytes)), r.BytesPerRecord),
-		"snapshot", fmt.Sprintf("%s, %s", seconds(r.Snapshot), mb(r.SnapshotBytes)),
-		"restart to serving", seconds(r.Restart),
+		"snapshot", fmt.Sprintf("%s, %s", seconds(r.SnapshotSeconds), mb(r.SnapshotBytes)),
+		"restart to serving", seconds(r.RestartSeconds),
 		"resident", e.Sprintf("%s, at most %s while records pour in", mb(r.ResidentBytes), mb(r.ResidentPeak)),
 		"commit, p99", e.Sprintf("%s quiet, %s while a segment is written (%.1f ×)", ms(r.IdleP99), ms(r.ArchivingP99),
 			r.ArchivingP99/r.IdleP99),
 		"new node",
-		e.Sprintf("votes after %s, holds all segments after %s", seconds(r.NewNodeVotes),
-			seconds(r.NewNodeHasAllSegments)),
+		e.Sprintf("votes after %s, holds all segments after %s", seconds(r.SecondsUntilNewNodeVotes),
+			seconds(r.SecondsUntilNewNodeHasAllSegments)),
 	)
 }
 
