@@ -24,8 +24,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// WithOperator returns a context in which ledger commands are audited under the name of the operating system user with
-// the given uid.
+// WithOperator returns a context in which commands to the ledger, the site's replicated state, are audited under the
+// name of the operating system user with the given uid.
 func (n *Node) WithOperator(ctx context.Context, uid int) context.Context {
 	name := "uid " + strconv.Itoa(uid)
 	if u, err := osuser.LookupId(strconv.Itoa(uid)); err == nil {
@@ -51,7 +51,7 @@ func ownCertificates(console config.Console) ca.OwnCertificates {
 }
 
 // accounts is the module for users, approvals, the audit recorder and the console's certificates. It registers no API
-// routes, because the router has theirs built in.
+// routes, because the routes for these services are built into the router.
 type accounts struct{ n *Node }
 
 // Spec implements module.Module.
@@ -70,7 +70,9 @@ func (n *Node) openAccounts(*module.Host) error {
 		Ledger:   n.Table(schema.TableAudit),
 		ReadOnly: n.Cluster.ReadOnly,
 		NewID:    n.Intake.NewID,
-		Seal:     n.records.Reader.SealActor,
+		// Seal encrypts the name and address of the person who acted. Spool queues an audit record until the ledger has
+		// it.
+		Seal: n.records.Reader.SealActor,
 		Spool: func(r journal.Record) bool {
 			return n.Intake.Offer(ingest.Record{Class: wire.ClassAudit, Record: r})
 		},
@@ -152,6 +154,7 @@ func (n *Node) alertAccountReset(a *user.Account) {
 		Time:     now,
 		Detector: "audit",
 		Rule:     "account-reset",
+		// 1 is the highest severity.
 		Severity: 1,
 		Entity:   fmt.Sprintf("account:%d", a.Number),
 		Msg:      "An account of the console was reset at the node's command line",

@@ -34,7 +34,8 @@ type LedgerBenchmark struct {
 	Progress func(step string)
 }
 
-// LedgerResults holds the measurements of BenchLedger. Times are in seconds unless the name says otherwise.
+// LedgerResults holds the measurements of BenchLedger. Times are in seconds unless a comment says otherwise. A segment
+// is an archive file to which older records are moved from the state database.
 type LedgerResults struct {
 	Records int `json:"records"`
 	// number of alerts that the sensor raised; the records are variations of these
@@ -48,14 +49,13 @@ type LedgerResults struct {
 	SnapshotSeconds float64 `json:"snapshot"`
 	SnapshotBytes   int64   `json:"snapshot_bytes"`
 	RestartSeconds  float64 `json:"restart_to_serving"`
-	ResidentBytes   int64   `json:"resident_bytes"`      // when idle
-	ResidentPeak    int64   `json:"resident_most_bytes"` // the peak under load
+	ResidentBytes   int64   `json:"resident_bytes"`      // resident memory when idle
+	ResidentPeak    int64   `json:"resident_most_bytes"` // peak resident memory under load
 	// IdleP99 and ArchivingP99 are the 99th percentiles of commit latency in milliseconds, on an idle node and while
 	// records are being archived.
 	IdleP99      float64 `json:"commit_p99_quiet_ms"`
 	ArchivingP99 float64 `json:"commit_p99_sealing_ms"`
-	// SecondsUntilNewNodeVotes and SecondsUntilNewNodeHasAllSegments are the times until an added node is a voting member, and until it holds
-	// every segment.
+	// These are the times until an added node is a voting member, and until it holds every segment.
 	SecondsUntilNewNodeVotes          float64 `json:"new_node_votes"`
 	SecondsUntilNewNodeHasAllSegments float64 `json:"new_node_has_all_segments"`
 }
@@ -184,6 +184,7 @@ func (be *bench) makeTemplates() (err error) {
 	if job.State != "done" {
 		return fmt.Errorf("the replay is %s: %s", job.State, job.Error)
 	}
+	// Severe alerts are kept in the journal of ClassAlarm, and all others in that of ClassAlert.
 	for _, class := range []wire.Class{wire.ClassAlert, wire.ClassAlarm} {
 		entries, err := n.Entries(class)
 		if err != nil {
@@ -229,7 +230,7 @@ func (be *bench) newProducer(seed uint64) *producer {
 }
 
 // record returns a variation of a template alert, with a different time, hosts, ports and flow. An alert record has two
-// parts: journal.TagEvent describes the event, and journal.TagParties the parties involved.
+// parts. The first (journal.TagEvent) describes the event, and the second (journal.TagParties) the parties involved.
 func (p *producer) record(template *journal.Record) (journal.Record, error) {
 	details, errDetails := alertcodec.DecodeAlert(template.Type, template.Parts[0].Data)
 	parties, errParties := alertcodec.DecodeAlert(template.Type, template.Parts[1].Data)
@@ -273,7 +274,8 @@ func (p *producer) batch(class wire.Class, size int) ([]byte, error) {
 		list = append(list, r)
 	}
 	n := p.bench.node
-	// Form packs the records into a batch. The batch is then encrypted and numbered, as a node's intake does.
+	// Form packs the records into a batch. The batch is then encrypted and numbered, as a node does with its own
+	// alerts.
 	b, err := n.Codec.Form(list)
 	if err != nil {
 		return nil, err
@@ -323,7 +325,8 @@ func (be *bench) commitRecords(records int, seed uint64) error {
 					group = append(group, b)
 					left = left - size
 				}
-				// AppendOwn may take only the first batches, and returns one answer for each that it took.
+				// AppendOwn commits batches of this site's own records. It may accept only the first few, and returns
+				// one answer for each accepted batch.
 				for len(group) > 0 {
 					answers, err := be.node.mesh.AppendOwn(be.ctx, group)
 					if err != nil {

@@ -51,9 +51,12 @@ import (
 	"fengsui/node/soc/triage/triagemod"
 )
 
-// assemble creates a node's modules, in the order in which they open: site, siem, soc, features.
+// assemble creates a node's modules, in the order in which they open. The arguments of each constructor are the earlier
+// modules that it depends on.
 func assemble(opt Options) *Node {
 	n := &Node{opt: opt}
+	// The site layer: replication, storage, and the links to other sites. n.damage watches for damaged files, and
+	// n.platforms connects other vendors' platforms.
 	n.mesh = addModule(n, mesh.New(tables, mesh.Options{Raft: n.opt.Raft, Retry: n.opt.LedgerRetry, Socket: n.opt.Socket}))
 	n.storage = addModule(n, storagemod.New(n.mesh))
 	n.damage = addModule(n, damagemod.New(n.mesh, n.storage))
@@ -66,6 +69,7 @@ func assemble(opt Options) *Node {
 	addModule(n, upgrademod.New(n.mesh, n.tree))
 	addModule(n, availabilitymod.New())
 
+	// The SIEM layer: collection, detection, storage and search of events. The accounts module is among them.
 	masking := addModule(n, maskingmod.New(n.platforms, n.policy))
 	n.records = addModule(n, recordsmod.New(n.tree, masking, n.platforms))
 	addModule(n, accounts{n})
@@ -79,6 +83,7 @@ func assemble(opt Options) *Node {
 	search := addModule(n, searchmod.New(n.tree, n.policy, masking, n.records, n.events))
 	n.forward = addModule(n, forwardmod.New(masking, n.records, n.events))
 
+	// The security operations (SOC) layer: notification, triage, cases and reports.
 	dispatch := addModule(n, dispatchmod.New(masking, n.records, enrichment))
 	triage := addModule(n, triagemod.New(n.mesh, n.tree, n.policy, masking, n.records, enrichment, n.events, n.detection,
 		n.sensor, dispatch))
@@ -88,11 +93,13 @@ func assemble(opt Options) *Node {
 	reports := addModule(n, reportmod.New(n.tree, dispatch, triage, cases))
 	addModule(n, dashboardmod.New(n.tree, n.policy, n.records, dispatch))
 
+	// The features, which build on the layers above.
 	intel := addModule(n, threatintelmod.New(n.tree, n.policy, n.events, n.detection, dispatch, masking, n.records,
 		triage, cases))
 	addModule(n, updatesmod.New(n.tree, n.policy, intel))
 	assets := addModule(n, assetsmod.New(n.policy, enrichment, n.events, n.detection, dispatch, triage, cases))
 	vulns := addModule(n, vulnmgmtmod.New(n.policy, enrichment, n.detection, dispatch, triage, cases, intel, assets))
+	// The report module is created earlier, so it receives this dependency through a hook.
 	reports.Hooks.Risk = vulns
 	addModule(n, cloudmod.New(n.records, enrichment, n.events, n.detection, n.collector, dispatch, assets))
 	addModule(n, websitemod.New(n.tree, n.policy, enrichment, intel, vulns))
@@ -103,6 +110,7 @@ func assemble(opt Options) *Node {
 	hosts := addModule(n, hostsmod.New(n.mesh, n.tree, n.collector, assets, vulns, fileScan))
 	addModule(n, responsemod.New(n.tree, n.policy, n.records, dispatch, triage, cases, hosts))
 	addModule(n, honeypotmod.New(n.mesh, dispatch, cases))
+	// This module recovers lost data from the parent site, and returns such data to child sites.
 	addModule(n, handbackmod.New(n.tree, backups, n.records, dispatch, assets, hosts))
 	n.doctor = addModule(n, doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, enrichment, n.detection, n.sensor,
 		n.collector, dispatch, intel, n.events, nodeStatusAPI{n}))
@@ -110,6 +118,7 @@ func assemble(opt Options) *Node {
 	return n
 }
 
+// addModule appends m to the node's modules. It returns m, so that later modules can depend on it.
 func addModule[M module.Module](n *Node, m M) M {
 	n.modules = append(n.modules, m)
 	return m

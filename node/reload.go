@@ -66,8 +66,11 @@ func (n *Node) reload() (config.Reloaded, error) {
 	var result config.Reloaded
 	if err == nil {
 		// updated is the configuration that will be in force. result lists the changes that are applied now, and those
-		// that need a restart.
+		// that need a restart. A setting also counts as changed if a file that it names was modified after the node
+		// started.
 		updated, result = previous.Reload(next, n.Started)
+		// Apply the configuration. A traffic source or log input that cannot be opened does not fail the reload, and is
+		// listed in result.Failed.
 		result.Failed, err = n.settings.Manager.Reload(context.Background(), updated)
 	}
 	if err != nil {
@@ -77,8 +80,9 @@ func (n *Node) reload() (config.Reloaded, error) {
 	n.Live.Store(updated)
 	n.Log.Info("the configuration was read again", "applied", strings.Join(result.Applied, ","),
 		"needs_restart", strings.Join(result.Restart, ","))
-	// Reset the upload bandwidth limit only if its configuration has changed, so that a limit set with the command
-	// `uplink limit` survives other reloads.
+	// The governor limits uploads to the parent site to a percentage (Upward) of the link's bandwidth (Link). Reset its
+	// rate only if these settings have changed, so that a limit set with the command `uplink limit` survives other
+	// reloads.
 	if g := updated.Governor; g != previous.Governor {
 		n.sensor.Governor.Bucket().Set(governor.Limits{Link: g.Link, UploadPercent: g.Upward}.Rate())
 	}
@@ -121,7 +125,8 @@ func (n *Node) registerMachineMetrics() {
 	})
 }
 
-// initLimits computes the limits for this machine and registers the metrics of their use.
+// initLimits computes the capacity limits, whose defaults depend on this machine's memory and disk size. It registers
+// metrics that show how much of each limit is used.
 func (n *Node) initLimits() error {
 	// Self returns a function that measures this process's resources, including the memory available to it.
 	sampleResources := governor.Self()

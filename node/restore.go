@@ -34,7 +34,8 @@ import (
 // restore was interrupted, and its partial state may be deleted.
 const restoringFile = "restoring"
 
-// RecoveryResult describes a site after Restore or RecoverQuorum.
+// RecoveryResult describes a site after Restore or RecoverQuorum. Index is the index of the last Raft entry applied to
+// its state.
 type RecoveryResult struct {
 	Site     identity.Site `json:"site"`
 	Node     string        `json:"node"`
@@ -77,6 +78,7 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	}
 	opt.Progress(fmt.Sprintf("checking the backup that %s/%s made at %s", backupCopy.Keys.Site, backupCopy.Node,
 		beijing.Stamp(backupCopy.At)))
+	// Verify checks the backup, and returns the sealer that decrypts the site's records.
 	sealer, err := backupCopy.Verify(recoveryKey)
 	if err != nil {
 		return nil, err
@@ -115,7 +117,8 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if err != nil {
 		return nil, err
 	}
-	// Add to the result what the restore means for the site's parent, children and other nodes.
+	// Add the site's parent to the result, and the consequences of the restore for the parent, the children and the
+	// site's other nodes.
 	if err := out.noteTreePosition(state, &cfg, backupCopy, sealer); err != nil {
 		return nil, err
 	}
@@ -132,6 +135,8 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if err != nil {
 		return nil, err
 	}
+	// Restore the credentials from the newest backup, even if the data comes from an older one. The site may have
+	// changed its key in between, and other sites accept only the latest key.
 	if err := enrol.Restore(enrol.Config{
 		Dir:        cfg.Data,
 		Site:       out.Site,
@@ -145,6 +150,7 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if err := clockguard.SetLastKnownTime(cfg.Data, backupCopy.At); err != nil {
 		return nil, err
 	}
+	// Record that the data directory has the current format.
 	if err := format.Mark(cfg.Data); err != nil {
 		return nil, err
 	}
@@ -186,8 +192,11 @@ func restoreTables(site identity.Site) []fsm.Spec {
 }
 
 // restoreCommands returns two ledger commands. The first records the restore, with the site's public keys from this
-// backup and from the newest backup. The second skips a range of account numbers. Numbers that were assigned after the
-// backup must not be reused, because the audit trails of the sites above attribute them to other users.
+// backup and from the newest backup.
+//
+// The second command skips a range of account numbers. Accounts that were created after the backup are lost, but the
+// audit trails of the sites above still refer to their numbers. Reusing such a number would attribute those entries to
+// a different user.
 func restoreCommands(
 	source *backup.Copy, key *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, node string,
 ) ([]ledger.Command, error) {
@@ -214,6 +223,7 @@ func newCommand(kind uint16, body []byte) ledger.Command {
 // prepareRestoreDir prepares dir for a restored state. It deletes only the leftovers of an interrupted restore, never
 // the data of a node or an operator.
 func prepareRestoreDir(dir string) error {
+	// Refuse a directory of a newer release.
 	if err := format.Check(dir); err != nil {
 		return err
 	}
@@ -243,7 +253,7 @@ func prepareRestoreDir(dir string) error {
 
 // RecoverQuorum makes a stopped node the only node of its site, with the data that it has. It is for a site that has
 // permanently lost most of its nodes. Data that only those nodes had is lost, and none of them may be started again.
-// Unless accept is set, it changes nothing and only reports the node's state.
+// Unless confirmed is set, it changes nothing and only reports the node's state.
 func RecoverQuorum(cfg config.Config, log *slog.Logger, confirmed bool) (*RecoveryResult, error) {
 	if err := lockAndMigrate(&cfg, log); err != nil {
 		return nil, err
@@ -277,8 +287,8 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, confirmed bool) (*Recove
 		_, err := out.recoveryCommands(&cfg, state, "")
 		return out, errors.Join(err, state.Close())
 	}
-	// Through is the time up to which the state is known to be complete. DataAsOf is only the time of this node's last
-	// commit, and the node may have been behind the leader by then. So subtract an hour as a safety margin.
+	// CompleteThrough is the time up to which the state is known to be complete. DataAsOf is only the time of this
+	// node's last commit, and the node may have been behind the leader by then. So subtract an hour as a safety margin.
 	record := restores.Record{
 		At:              time.Now(),
 		CompleteThrough: out.DataAsOf.Add(-time.Hour),

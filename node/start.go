@@ -131,8 +131,10 @@ func (n *Node) openClockGuard() error {
 // openMonitor registers the node's own metrics, health checks and housekeeping services, and opens the metrics page if
 // one is configured.
 //
-// Services start in ascending Order and stop in reverse. Why gives the reason for a service's Order, mostly in terms of
-// shutdown, and Budget limits the time that the service may take to stop.
+// Services start in ascending Order and stop in reverse. Budget limits the time that a service may take to stop. Why
+// gives the reason for its Order, mostly in terms of shutdown. Certificate renewal stops late, because handshakes need
+// a valid certificate until the end. Reloading stops early, so that the configuration does not change during shutdown.
+// The metrics page also stops early, so that it never shows a partly stopped node.
 func (n *Node) openMonitor() error {
 	n.registerMachineMetrics()
 	n.registerPanicMetric()
@@ -147,6 +149,8 @@ func (n *Node) openMonitor() error {
 		Restart: true,
 		Why:     "handshakes use the newest certificate until the end",
 	})
+	// Signal handling and releasing memory affect the whole process. They run only if the node is standalone, that is,
+	// not embedded in another program.
 	if n.Standalone {
 		n.Lifecycle.Add(lifecycle.Service{
 			Name:    "reload",
@@ -227,6 +231,7 @@ func (n *Node) openAPI() error {
 	})
 	if err == nil {
 		n.Lifecycle.Add(lifecycle.Service{
+			// The API has a high Order, so it stops first and no new requests arrive during shutdown.
 			Name:   "api",
 			Order:  520,
 			Budget: 4 * time.Second,

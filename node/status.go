@@ -17,12 +17,13 @@ import (
 	"fengsui/node/site/tree"
 )
 
-// nodeStatusAPI implements api.Node.
+// nodeStatusAPI implements api.Node, which serves the node's status and health.
 type nodeStatusAPI struct{ *Node }
 
 // Status returns the node's status.
 func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 	cert := s.Cred.Certificate()
+	// The intake queues records and commits them to the ledger, the site's replicated store.
 	intake := s.Intake.Stats()
 	out := api.Status{
 		Version:   s.Version,
@@ -71,10 +72,11 @@ func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 	// Aggregated counts the alerts that were merged into another alert's record.
 	out.Pipeline.Aggregated = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)
 	// Without a quorum the node accepts no writes. That is normal for a short time at every start and change of leader,
-	// so no reason is given in out.ReadOnly.
+	// so out.ReadOnly, which holds the reason for the read-only state, stays empty.
 	if !out.Cluster.Quorum {
 		out.State = "read-only"
 	}
+	// Refusal returns the reason why the storage rejects writes, if it does.
 	if reason := storagemod.DescribeReadOnly(s.storage.Refusal(), intake); reason != "" {
 		out.State = "read-only"
 		out.ReadOnly = reason

@@ -26,14 +26,17 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// recoveryCommands returns the ledger commands that revoke the site's other nodes and begin a new epoch. An epoch is a
-// generation of the site's record numbering, so after the change the parent never mistakes a new record for an old one
-// with the same number. recoveryCommands also lists the revoked nodes in r.Revoked.
+// recoveryCommands returns the ledger commands that revoke the site's other nodes and begin a new epoch. It also lists
+// the revoked nodes in r.Revoked. f is the site's replicated state.
+//
+// An epoch is a generation of the site's record numbering. With a new epoch, the parent never mistakes a new record for
+// an old one with the same number.
 func (r *RecoveryResult) recoveryCommands(
 	cfg *config.Config, f *fsm.FSM, reason string,
 ) (list []ledger.Command, err error) {
 	now := time.Now()
 	add := func(kind uint16, body []byte) {
+		// Version is the version of the body's layout.
 		c := ledger.Command{Kind: kind, Version: 1, At: now, Body: body}
 		_, _ = rand.Read(c.ID[:]) // never fails
 		list = append(list, c)
@@ -52,6 +55,7 @@ func (r *RecoveryResult) recoveryCommands(
 			if err != nil {
 				return err
 			}
+			// KindDecide is the command that approves, rejects or, as here, revokes a member.
 			add(register.KindDecide, body)
 			r.Revoked = append(r.Revoked, m.Node)
 		}
@@ -63,8 +67,8 @@ func (r *RecoveryResult) recoveryCommands(
 	return list, err
 }
 
-// noteTreePosition reads the restored site's parent, children and other nodes from the state f. It records the parent
-// in r, and adds to r the notes about what may be missing since the backup.
+// noteTreePosition reads the restored site's parent, child sites and other nodes from state. It records the parent in
+// r, and adds to r the notes about the data that may be missing since the backup.
 func (r *RecoveryResult) noteTreePosition(
 	state *fsm.FSM, cfg *config.Config, restoredBackup *backup.Copy, sealer *gmcrypto.Sealer,
 ) error {
@@ -106,8 +110,8 @@ func checkNodeNameUnused(f *fsm.FSM, site identity.Site, node string) error {
 	})
 }
 
-// Entries returns the batches of a class of records, oldest first, from the start of the journal. It stops at the first
-// batch that has been archived.
+// Entries returns the journal entries (batches of records) of one class, oldest first, from the start of the journal.
+// It stops at the first entry that has been archived.
 func (n *Node) Entries(class wire.Class) (all []*journal.Entry, err error) {
 	err = n.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
 		const pageBytes = 1 << 20
@@ -166,7 +170,8 @@ func existingSite(cfg *config.Config) (site enrol.ExistingSite, err error) {
 			if m.State == wire.EnrolApproved && m.Node != cfg.Node {
 				site.OtherNodes = append(site.OtherNodes, m.Node)
 			}
-			// A node that was revoked after the site's keys were last generated (Drawn) still knows them.
+			// GetDrawn returns the time when the site's keys were last generated. A node that was revoked after that
+			// time still knows the keys.
 			if m.State == wire.EnrolRevoked && m.DecidedAt > keys.GetDrawn() {
 				site.NeedsNewKey = true
 			}
