@@ -66,7 +66,7 @@ func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 	out.Evidence = s.sensor.EvidenceStatus()
 	out.History = s.storage.HistoryStatus()
 	out.Events = s.events.EventsStatus()
-	out.Share = s.forward.ShareStatus()
+	out.Forwarding = s.forward.ShareStatus()
 	out.BlindSpots = s.doctor.BlindSpots(ctx)
 	out.Pipeline.Alerts, out.Pipeline.Records = s.sensor.Service.Counts()
 	// Aggregated counts the alerts that were merged into another alert's record.

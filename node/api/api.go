@@ -30,22 +30,22 @@ type Status struct {
 	Restarts      []Restart `json:"restarts,omitempty"`  // services that panicked and were restarted
 	ReadOnly      string    `json:"read_only,omitempty"` // why the ledger accepts no commands, and since when
 	// why the site's keys are not yet in their intended state
-	KeyProblem   string          `json:"keys,omitempty"`
-	Revoked      string          `json:"revoked,omitempty"` // which site no longer admits this node, and since when
-	ClockProblem string          `json:"clock,omitempty"`   // why deletion by age is paused
-	Cluster      ClusterStatus   `json:"cluster"`
-	Parent       *ParentStatus   `json:"parent,omitempty"` // nil at the root of the tree
-	Capture      []CaptureStatus `json:"capture"`
-	Inputs       []InputStatus   `json:"inputs"` // log inputs
-	Detection    Detection       `json:"detection"`
-	Pipeline     PipelineStatus  `json:"pipeline"`
-	Certificate  Certificate     `json:"certificate"`
-	Roots        []Root          `json:"roots"` // currently trusted, newest first
-	Load         LoadStatus      `json:"load"`
-	Evidence     *EvidenceStatus `json:"evidence,omitempty"` // nil when no packets are kept
-	History      HistoryStatus   `json:"history"`
-	Events       EventsStatus    `json:"events"`
-	Share        []ShareStatus   `json:"share"`
+	KeyProblem   string             `json:"keys,omitempty"`
+	Revoked      string             `json:"revoked,omitempty"` // which site no longer admits this node, and since when
+	ClockProblem string             `json:"clock,omitempty"`   // why deletion by age is paused
+	Cluster      ClusterStatus      `json:"cluster"`
+	Parent       *ParentStatus      `json:"parent,omitempty"` // nil at the root of the tree
+	Capture      []CaptureStatus    `json:"capture"`
+	Inputs       []InputStatus      `json:"inputs"` // log inputs
+	Detection    Detection          `json:"detection"`
+	Pipeline     PipelineStatus     `json:"pipeline"`
+	Certificate  Certificate        `json:"certificate"`
+	Roots        []Root             `json:"roots"` // currently trusted, newest first
+	Load         LoadStatus         `json:"load"`
+	Evidence     *EvidenceStatus    `json:"evidence,omitempty"` // nil when no packets are kept
+	History      HistoryStatus      `json:"history"`
+	Events       EventsStatus       `json:"events"`
+	Forwarding   []ForwardingStatus `json:"share"`
 	// Damage lists the damaged files in the data directory, including those that were restored within the last week.
 	Damage []FileLoss    `json:"damage,omitempty"`
 	Limits []LimitStatus `json:"limits,omitempty"`
@@ -53,8 +53,8 @@ type Status struct {
 	BlindSpots []BlindSpot `json:"blind_spots" doc:"why this node may miss attacks, the worst first"`
 }
 
-// ShareStatus counts the items forwarded to an external system since the node started.
-type ShareStatus struct {
+// ForwardingStatus counts the items forwarded to an external system since the node started.
+type ForwardingStatus struct {
 	Name     string `json:"name"`
 	Type     string `json:"type"`
 	Sent     uint64 `json:"sent"`
@@ -105,13 +105,13 @@ type NodeStatus struct {
 // ParentStatus is this node's view of the link to the parent site. Only the site's leader holds the link. On other
 // nodes Connected is false and Holder names the leader.
 type ParentStatus struct {
-	Site      string    `json:"site"`
-	Connected bool      `json:"connected"`
-	Holder    string    `json:"holder"`         // node that runs the uplink
-	Addr      string    `json:"addr,omitempty"` // address in use
-	Since     time.Time `json:"since"`          // when the current state began
-	Addrs     []string  `json:"addrs"`          // addresses it may be reached at
-	Error     string    `json:"error,omitempty"`
+	Site       string    `json:"site"`
+	Connected  bool      `json:"connected"`
+	UplinkNode string    `json:"holder"`         // node that runs the uplink
+	Addr       string    `json:"addr,omitempty"` // address in use
+	Since      time.Time `json:"since"`          // when the current state began
+	Addrs      []string  `json:"addrs"`          // addresses it may be reached at
+	Error      string    `json:"error,omitempty"`
 	// record classes that the parent is not accepting, each with the reason
 	BlockedClasses []string `json:"waits,omitempty"`
 
@@ -480,8 +480,8 @@ type SiteRoot struct {
 	SM2 string `json:"sm2" doc:"for TLCP"`
 }
 
-// Upward is the bandwidth limit for records on the link to the parent site.
-type Upward struct {
+// UplinkLimit is the bandwidth limit for records on the link to the parent site.
+type UplinkLimit struct {
 	Limit int64 `json:"limit" minimum:"0"` // bytes a second; 0: no limit
 }
 

@@ -152,7 +152,7 @@ func (c *Client) AlertIDs(ctx context.Context, f AlertFilter) (AlertIDPage, erro
 // AllAlertIDs returns the alert ids from all pages.
 func (c *Client) AllAlertIDs(ctx context.Context, f AlertFilter) ([]AlertID, error) {
 	var all []AlertID
-	f.Limit = idPageMax
+	f.Limit = alertIDPageMax
 	for {
 		p, err := c.AlertIDs(ctx, f)
 		if err != nil {
@@ -264,8 +264,8 @@ func (c *Client) Export(ctx context.Context, r ExportRequest) (Export, error) {
 }
 
 // SetUpward sets the bandwidth limit for records sent to the parent.
-func (c *Client) SetUpward(ctx context.Context, u Upward) (Upward, error) {
-	return Call[Upward](ctx, c, http.MethodPut, RouteUplinkBandwidth, nil, u)
+func (c *Client) SetUpward(ctx context.Context, u UplinkLimit) (UplinkLimit, error) {
+	return Call[UplinkLimit](ctx, c, http.MethodPut, RouteUplinkBandwidth, nil, u)
 }
 
 // Users lists the site's accounts.
@@ -450,19 +450,19 @@ func (c *Client) Download(ctx context.Context, route string, r any, w io.Writer)
 
 // DownloadWithHeader is like Download, but first passes the response header to the callback.
 func (c *Client) DownloadWithHeader(
-	ctx context.Context, route string, r any, w io.Writer, header func(http.Header),
+	ctx context.Context, route string, r any, w io.Writer, onHeader func(http.Header),
 ) error {
 	res, err := c.Send(ctx, http.MethodPost, route, nil, r)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = res.Body.Close() }()
-	header(res.Header)
+	onHeader(res.Header)
 	if _, err := io.Copy(w, res.Body); err != nil {
 		return fmt.Errorf("read the answer of %s: %w", route, err)
 	}
-	if end := res.Trailer.Get(trailerEnd); end != "" {
-		return fmt.Errorf("it ends early: %s", end)
+	if reason := res.Trailer.Get(trailerEnd); reason != "" {
+		return fmt.Errorf("it ends early: %s", reason)
 	}
 	return nil
 }

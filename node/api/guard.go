@@ -122,7 +122,7 @@ func checkJSON(text []byte) *Problem {
 	if !utf8.Valid(text) {
 		return Problemf(CodeBadRequest, "", "the body is not UTF-8")
 	}
-	w := jsonWalk{Decoder: json.NewDecoder(bytes.NewReader(text))}
+	w := jsonValidator{Decoder: json.NewDecoder(bytes.NewReader(text))}
 	w.UseNumber()
 	switch err := w.walkValue(0); {
 	case errors.Is(err, errJSONTooComplex):
@@ -136,27 +136,27 @@ func checkJSON(text []byte) *Problem {
 
 var errJSONTooComplex = errors.New("too deep, or too many values")
 
-type jsonWalk struct {
+type jsonValidator struct {
 	*json.Decoder
 	valueCount int
 }
 
 // walkValue consumes one JSON value with everything nested in it. It enforces the limits and rejects duplicate members.
-func (w *jsonWalk) walkValue(depth int) error {
-	token, err := w.Token()
+func (v *jsonValidator) walkValue(depth int) error {
+	token, err := v.Token()
 	opening, isContainer := token.(json.Delim)
-	w.valueCount++
+	v.valueCount++
 	// Stop if the body has too many values, or if this object or array would exceed the depth limit.
-	if w.valueCount > JSONValuesMax || isContainer && depth == jsonDepthMax {
+	if v.valueCount > JSONValuesMax || isContainer && depth == jsonDepthMax {
 		return errJSONTooComplex
 	}
 	if !isContainer {
 		return err
 	}
 	seen := map[json.Token]bool{}
-	for w.More() {
+	for v.More() {
 		if opening == '{' {
-			name, err := w.Token()
+			name, err := v.Token()
 			if err != nil {
 				return err
 			}
@@ -165,11 +165,11 @@ func (w *jsonWalk) walkValue(depth int) error {
 			}
 			seen[name] = true
 		}
-		if err := w.walkValue(depth + 1); err != nil {
+		if err := v.walkValue(depth + 1); err != nil {
 			return err
 		}
 	}
-	_, err = w.Token()
+	_, err = v.Token()
 	return err
 }
 
@@ -217,18 +217,18 @@ func etag(ctx huma.Context, next func(huma.Context)) {
 		next(ctx)
 		return
 	}
-	response := record(ctx.Context(), ctx, next)
-	if response.status == http.StatusOK {
-		currentTag := fmt.Sprintf(`"%.16x"`, gmcrypto.SM3(response.Bytes()))
-		response.header.Set("ETag", currentTag)
+	buffered := recordResponse(ctx.Context(), ctx, next)
+	if buffered.status == http.StatusOK {
+		currentTag := fmt.Sprintf(`"%.16x"`, gmcrypto.SM3(buffered.Bytes()))
+		buffered.header.Set("ETag", currentTag)
 		// The caller already has this response if any of its If-None-Match headers lists the tag, or if it sends "*".
 		ifNoneMatch := strings.Join(r.Header.Values("If-None-Match"), ",")
 		if ifNoneMatch == "*" || strings.Contains(ifNoneMatch, currentTag) {
-			response.status = http.StatusNotModified
-			response.Reset()
+			buffered.status = http.StatusNotModified
+			buffered.Reset()
 		}
 	}
-	response.sendTo(w)
+	buffered.sendTo(w)
 }
 
 // respondsWithJSON reports whether an operation returns one JSON value, as opposed to a stream or a file, which must

@@ -51,7 +51,7 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	}
 	body, _ := r.Body.(bufferedBody)
 	requestHash := gmcrypto.SM3(fmt.Appendln(nil, r.Method, r.URL.RequestURI()), body.content)
-	a, first := ro.attempts.begin(key, requestHash, time.Now())
+	a, first := ro.idempotencyCache.begin(key, requestHash, time.Now())
 	switch {
 	case first:
 		ro.runAttempt(a, ctx, next)
@@ -86,7 +86,7 @@ func (ro *Router) runAttempt(a *attempt, ctx huma.Context, next func(huma.Contex
 	response := newRecording()
 	// Start with an internal error, which remains the response if the handler panics.
 	Refuse(response, Problemf(CodeInternal, "this is a bug: please report it", "internal error in the node"))
-	defer func() { ro.attempts.end(a, response) }()
+	defer func() { ro.idempotencyCache.end(a, response) }()
 
 	detached, cancel := context.WithCancel(context.WithoutCancel(ctx.Context()))
 	defer cancel()
@@ -99,7 +99,7 @@ func (ro *Router) runAttempt(a *attempt, ctx huma.Context, next func(huma.Contex
 	})
 	defer stop()
 	// The ledger identifies the write by the key together with the request's hash.
-	response = record(idempotency.WithRequestKey(detached, a.key+string(a.requestHash[:])), ctx, next)
+	response = recordResponse(idempotency.WithRequestKey(detached, a.key+string(a.requestHash[:])), ctx, next)
 }
 
 // attemptCache holds the writes of the last few minutes, by idempotency key.
@@ -174,8 +174,8 @@ type recording struct {
 
 func newRecording() *recording { return &recording{header: http.Header{}, status: http.StatusOK} }
 
-// record runs the rest of the handler chain under ctx and returns the buffered response.
-func record(ctx context.Context, call huma.Context, next func(huma.Context)) *recording {
+// recordResponse runs the rest of the handler chain under ctx and returns the buffered response.
+func recordResponse(ctx context.Context, call huma.Context, next func(huma.Context)) *recording {
 	r, _ := humago.Unwrap(call)
 	response := newRecording()
 	next(humago.NewContext(call.Operation(), r.WithContext(ctx), response))

@@ -23,7 +23,7 @@ const (
 )
 
 // preferredLanguage returns the language that an Accept-Language header rates highest, of those that the program has.
-func preferredLanguage(header string) (best i18n.Language, named bool) {
+func preferredLanguage(header string) (best i18n.Language, found bool) {
 	bestWeight := 0.0
 	for item := range strings.SplitSeq(header, ",") {
 		tag, parameter, _ := strings.Cut(item, ";")
@@ -43,7 +43,7 @@ func preferredLanguage(header string) (best i18n.Language, named bool) {
 // are replayed under an Idempotency-Key.
 func Localized(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if language, named := preferredLanguage(r.Header.Get(headerLanguage)); named {
+		if language, found := preferredLanguage(r.Header.Get(headerLanguage)); found {
 			w = &localizedWriter{ResponseWriter: w, printer: i18n.Printer{Language: language}}
 		}
 		next.ServeHTTP(w, r)
@@ -56,8 +56,8 @@ type localizedWriter struct {
 	problem *Problem // the problem that is about to be written; nil for a replayed answer
 }
 
-// announceProblem passes p to the localizedWriter behind w, if there is one, before p is written.
-func announceProblem(w http.ResponseWriter, p *Problem) {
+// passProblemToWriter passes p to the localizedWriter behind w, if there is one, before p is written.
+func passProblemToWriter(w http.ResponseWriter, p *Problem) {
 	for {
 		switch writer := w.(type) {
 		case *localizedWriter:
@@ -71,11 +71,11 @@ func announceProblem(w http.ResponseWriter, p *Problem) {
 	}
 }
 
-// announceProblems is a huma transformer that announces the problems that handlers return.
-func announceProblems(ctx huma.Context, _ string, v any) (any, error) {
+// passProblemsToWriter is a huma transformer that announces the problems that handlers return.
+func passProblemsToWriter(ctx huma.Context, _ string, v any) (any, error) {
 	if p, ok := v.(*Problem); ok {
 		_, w := humago.Unwrap(ctx)
-		announceProblem(w, p)
+		passProblemToWriter(w, p)
 	}
 	return v, nil
 }

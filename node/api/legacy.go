@@ -22,10 +22,10 @@ type object = map[string]any
 
 // legacyRoute is a route of the first release, served by the current route of the same name.
 type legacyRoute struct {
-	pattern  string
-	params   bool               // whether it reads URL parameters; other routes ignore them
-	request  func(object) error // converts the request body
-	response func(object)       // converts the response, or each line of it
+	pattern         string
+	readsParams     bool               // whether it reads URL parameters; other routes ignore them
+	convertRequest  func(object) error // converts the request body
+	convertResponse func(object)       // converts the response, or each line of it
 }
 
 func legacyRoutes() []legacyRoute {
@@ -33,26 +33,26 @@ func legacyRoutes() []legacyRoute {
 		{pattern: "GET /status"},
 		{pattern: "GET /health"},
 		{pattern: "GET /metrics"},
-		{pattern: "GET /topology", response: toLegacyTopology},
+		{pattern: "GET /topology", convertResponse: toLegacyTopology},
 		{pattern: "GET /enforcement"},
-		{pattern: "GET /ledger/balance", response: toLegacyBalance},
+		{pattern: "GET /ledger/balance", convertResponse: toLegacyBalance},
 		{pattern: "GET /invites"},
 		{pattern: "POST /invites"},
 		{pattern: "GET /sites"},
 		{pattern: "POST /sites/{site}/approve"},
 		{pattern: "POST /sites/{site}/reject"},
 		{pattern: "POST /sites/{site}/revoke"},
-		{pattern: "DELETE /nodes/{node}", params: true},
+		{pattern: "DELETE /nodes/{node}", readsParams: true},
 		{pattern: "GET /policies"},
-		{pattern: "POST /policies", request: convertLegacyPolicy},
-		{pattern: "GET /policies/{kind}/{name}", params: true},
-		{pattern: "GET /policies/{kind}/{name}/status", params: true},
-		{pattern: "GET /alerts", params: true, response: toLegacyAlerts},
-		{pattern: "GET /alerts/tail", params: true, response: toLegacyAlert},
-		{pattern: "POST /query", request: convertLegacyQuery, response: toLegacyAlerts},
+		{pattern: "POST /policies", convertRequest: convertLegacyPolicy},
+		{pattern: "GET /policies/{kind}/{name}", readsParams: true},
+		{pattern: "GET /policies/{kind}/{name}/status", readsParams: true},
+		{pattern: "GET /alerts", readsParams: true, convertResponse: toLegacyAlerts},
+		{pattern: "GET /alerts/tail", readsParams: true, convertResponse: toLegacyAlert},
+		{pattern: "POST /query", convertRequest: convertLegacyQuery, convertResponse: toLegacyAlerts},
 		{pattern: "GET /replays"},
 		{pattern: "POST /replays"},
-		{pattern: "GET /replays/{id}", params: true},
+		{pattern: "GET /replays/{id}", readsParams: true},
 		{pattern: "DELETE /replays/{id}"},
 	}
 }
@@ -87,19 +87,19 @@ func withLegacyRoutes(next http.Handler) http.Handler {
 	})
 }
 
-func (l legacyRoute) serve(next http.Handler, w http.ResponseWriter, old *http.Request) {
-	r := old.Clone(old.Context())
+func (l legacyRoute) serve(next http.Handler, w http.ResponseWriter, legacyRequest *http.Request) {
+	r := legacyRequest.Clone(legacyRequest.Context())
 	r.URL.Path = Prefix + strings.TrimPrefix(r.URL.Path, LegacyPrefix)
 	r.URL.RawPath = ""
 	r.URL.RawQuery = ""
-	if old.URL.RawPath != "" {
-		r.URL.RawPath = Prefix + strings.TrimPrefix(old.URL.RawPath, LegacyPrefix)
+	if legacyRequest.URL.RawPath != "" {
+		r.URL.RawPath = Prefix + strings.TrimPrefix(legacyRequest.URL.RawPath, LegacyPrefix)
 	}
 	r.Header.Del("Accept")
 	r.Header.Del("If-None-Match")
 	var err error
-	if l.params {
-		err = convertLegacyParams(r.URL, old.URL.Query())
+	if l.readsParams {
+		err = convertLegacyParams(r.URL, legacyRequest.URL.Query())
 	}
 	if err == nil && r.Method == http.MethodPost {
 		err = l.convertBody(r)
@@ -108,7 +108,7 @@ func (l legacyRoute) serve(next http.Handler, w http.ResponseWriter, old *http.R
 		writeLegacyProblem(w, err)
 		return
 	}
-	out := &legacyWriter{ResponseWriter: w, convert: l.response}
+	out := &legacyWriter{ResponseWriter: w, convert: l.convertResponse}
 	next.ServeHTTP(out, r)
 	out.finish()
 }
@@ -174,8 +174,8 @@ func (l legacyRoute) convertBody(r *http.Request) error {
 			body[strings.ToLower(name)] = v
 		}
 	}
-	if l.request != nil {
-		if err := l.request(body); err != nil {
+	if l.convertRequest != nil {
+		if err := l.convertRequest(body); err != nil {
 			return err
 		}
 	}

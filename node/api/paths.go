@@ -50,22 +50,22 @@ const (
 	RouteLoginProvider  = Prefix + "/login/provider"
 	RouteLoginReturn    = Prefix + "/login/provider/return"
 	// A pass is a one-time credential with which a user of a site above logs in to a site below.
-	RouteLoginPass = Prefix + "/login/pass"
-	RouteMyLock    = Prefix + "/me/lock"
+	RouteLoginPass   = Prefix + "/login/pass"
+	RouteLockSession = Prefix + "/me/lock"
 	// The wake routes unlock a locked session.
-	RouteWakeChallenge = Prefix + "/me/wake/challenge"
-	RouteWakePasskey   = Prefix + "/me/wake/passkey"
+	RouteUnlockChallenge = Prefix + "/me/wake/challenge"
+	RouteUnlockPasskey   = Prefix + "/me/wake/passkey"
 	// An offer route begins the enrolment of a passkey or of another second factor.
-	RoutePasskeyOffer = Prefix + "/me/passkeys/offer"
-	RoutePasskeys     = Prefix + "/me/passkeys"
-	RouteRecovery     = Prefix + "/me/recovery"
-	RoutePasses       = Prefix + "/me/passes"
-	RouteMyAlerts     = Prefix + "/me/alerts"
-	// RouteGlimpse previews the tree of sites for a user who has arrived through a one-time login link.
-	RouteGlimpse    = Prefix + "/me/glimpse"
-	RouteLoginRules = Prefix + "/roles/rules"
-	RouteUserGroups = Prefix + "/groups"
-	RouteUserGroup  = Prefix + "/groups/{name}"
+	RoutePasskeyOffer  = Prefix + "/me/passkeys/offer"
+	RoutePasskeys      = Prefix + "/me/passkeys"
+	RouteRecoveryCodes = Prefix + "/me/recovery"
+	RoutePasses        = Prefix + "/me/passes"
+	RouteMyAlerts      = Prefix + "/me/alerts"
+	// RouteSiteTreePreview previews the tree of sites for a user who has arrived through a one-time login link.
+	RouteSiteTreePreview = Prefix + "/me/glimpse"
+	RouteLoginRules      = Prefix + "/roles/rules"
+	RouteUserGroups      = Prefix + "/groups"
+	RouteUserGroup       = Prefix + "/groups/{name}"
 	// An admission gives a user of a site above temporary access to this site.
 	RouteAdmissions = Prefix + "/admissions"
 	RouteAdmission  = Prefix + "/admissions/{id}"
@@ -76,26 +76,26 @@ const (
 	RouteAuditSummary     = Prefix + "/audit/summary"
 	RouteAuditExport      = Prefix + "/audit/export"
 
-	RouteLoginCaptcha = Prefix + "/login/picture"
-	RouteLogin        = Prefix + "/login"
-	RouteLoginCode    = Prefix + "/login/code"
-	RouteLoginLink    = Prefix + "/login/link"
-	RouteLogout       = Prefix + "/logout"
-	RouteMe           = Prefix + "/me"
-	RouteWake         = Prefix + "/me/wake"
-	RouteMyPassword   = Prefix + "/me/password"
-	RouteFactors      = Prefix + "/me/factors"
-	RouteFactorOffer  = Prefix + "/me/factors/offer"
-	RouteFactor       = Prefix + "/me/factors/{id}"
-	RouteMySessions   = Prefix + "/me/sessions"
-	RouteMySession    = Prefix + "/me/sessions/{id}"
-	RouteTokens       = Prefix + "/me/tokens"
-	RouteToken        = Prefix + "/me/tokens/{id}"
-	RouteRoles        = Prefix + "/roles"
-	RouteUsers        = Prefix + "/users"
-	RouteUser         = Prefix + "/users/{number}"
-	RouteUserReset    = Prefix + "/users/{number}/reset"
-	RouteUserLink     = Prefix + "/users/{number}/link"
+	RouteLoginCaptcha  = Prefix + "/login/picture"
+	RouteLogin         = Prefix + "/login"
+	RouteLoginCode     = Prefix + "/login/code"
+	RouteLoginLink     = Prefix + "/login/link"
+	RouteLogout        = Prefix + "/logout"
+	RouteMe            = Prefix + "/me"
+	RouteUnlockSession = Prefix + "/me/wake"
+	RouteMyPassword    = Prefix + "/me/password"
+	RouteFactors       = Prefix + "/me/factors"
+	RouteFactorOffer   = Prefix + "/me/factors/offer"
+	RouteFactor        = Prefix + "/me/factors/{id}"
+	RouteMySessions    = Prefix + "/me/sessions"
+	RouteMySession     = Prefix + "/me/sessions/{id}"
+	RouteTokens        = Prefix + "/me/tokens"
+	RouteToken         = Prefix + "/me/tokens/{id}"
+	RouteRoles         = Prefix + "/roles"
+	RouteUsers         = Prefix + "/users"
+	RouteUser          = Prefix + "/users/{number}"
+	RouteUserReset     = Prefix + "/users/{number}/reset"
+	RouteUserLink      = Prefix + "/users/{number}/link"
 	// RouteSiteRoot serves the root certificate with which browsers and log senders verify this site.
 	RouteSiteRoot     = Prefix + "/root"
 	RouteUserUnlock   = Prefix + "/users/{number}/unlock"
@@ -123,8 +123,8 @@ const (
 	cachedResponseTTL      = 10 * time.Minute // for writes repeated under an Idempotency-Key
 	cachedResponseBytesMax = 16 << 20
 	DefaultPageSize        = 100
-	idPageMax              = 50_000
-	QueryDeadline          = 5 * time.Second
+	alertIDPageMax         = 50_000
+	DefaultQueryTimeout    = 5 * time.Second
 	queryTimeoutMax        = 60 * time.Second
 	defaultInviteTTL       = 24 * time.Hour
 	maxInviteTTL           = 30 * 24 * time.Hour

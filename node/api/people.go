@@ -209,8 +209,8 @@ type TokenRequest struct {
 	Request string `json:"request,omitempty" maxLength:"4096" doc:"PKCS#10 of an SM2 key, as PEM: the answer is then a certificate instead of a token"`
 }
 
-// TokenLine describes a token in a list.
-type TokenLine struct {
+// TokenInfo describes a token in a list.
+type TokenInfo struct {
 	ID      string       `json:"id"`
 	Name    string       `json:"name"`
 	Rights  []user.Right `json:"rights"`

@@ -92,7 +92,7 @@ type SiteAnswer struct {
 // Normalize fills in the defaults of a query and rejects invalid values.
 func (r *QueryRequest) Normalize() error {
 	if r.Deadline == 0 {
-		r.Deadline = QueryDeadline
+		r.Deadline = DefaultQueryTimeout
 	}
 	if r.Deadline < 0 || r.Deadline > queryTimeoutMax {
 		return Problemf(CodeBadRequest, "", "the deadline is %v, want up to %v", r.Deadline, queryTimeoutMax)

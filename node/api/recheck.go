@@ -131,10 +131,10 @@ type checkedWriter struct {
 	check  func() *Problem
 	cancel context.CancelFunc
 
-	started bool // the status has been sent
-	// bodyChecked is set between the status and the body of an answer that is not a stream.
+	statusSent bool // the status has been sent
+	// nextWritePrechecked is set between the status and the body of an answer that is not a stream.
 	// One check covers both, because a status of 200 without its body would look like an empty result.
-	bodyChecked bool
+	nextWritePrechecked bool
 
 	mu      sync.Mutex
 	refusal *Problem // final once it is set
@@ -168,23 +168,23 @@ func (w *checkedWriter) checkPeriodically(ctx context.Context) {
 	}
 }
 
-func (w *checkedWriter) declaresTrailer() bool { return w.Header().Get("Trailer") == trailerEnd }
+func (w *checkedWriter) isStream() bool { return w.Header().Get("Trailer") == trailerEnd }
 
 // WriteHeader implements http.ResponseWriter.
 func (w *checkedWriter) WriteHeader(status int) {
-	if w.started || w.recheck() != nil {
+	if w.statusSent || w.recheck() != nil {
 		return
 	}
-	w.started = true
-	w.bodyChecked = !w.declaresTrailer()
+	w.statusSent = true
+	w.nextWritePrechecked = !w.isStream()
 	w.ResponseWriter.WriteHeader(status)
 }
 
 // Write implements http.ResponseWriter.
 func (w *checkedWriter) Write(b []byte) (int, error) {
 	w.WriteHeader(http.StatusOK)
-	if w.bodyChecked {
-		w.bodyChecked = false
+	if w.nextWritePrechecked {
+		w.nextWritePrechecked = false
 		return w.ResponseWriter.Write(b)
 	}
 	written := 0
@@ -204,10 +204,10 @@ func (w *checkedWriter) Write(b []byte) (int, error) {
 // FlushError implements flushing for http.ResponseController.
 func (w *checkedWriter) FlushError() error {
 	w.WriteHeader(http.StatusOK)
-	if !w.started {
+	if !w.statusSent {
 		return w.recheck()
 	}
-	w.bodyChecked = false
+	w.nextWritePrechecked = false
 	return http.NewResponseController(w.ResponseWriter).Flush()
 }
 
@@ -222,12 +222,12 @@ func (w *checkedWriter) finish() {
 	switch {
 	// The call was allowed to the end, so there is nothing to report.
 	case refusal == nil:
-	case !w.started:
+	case !w.statusSent:
 		for _, name := range []string{"Content-Disposition", "Content-Length", "ETag", "Trailer", trailerEnd} {
 			w.Header().Del(name)
 		}
 		Refuse(w.ResponseWriter, refusal)
-	case w.declaresTrailer():
+	case w.isStream():
 		w.Header().Set(trailerEnd, refusal.Message)
 	default:
 		w.Header().Set(http.TrailerPrefix+trailerEnd, refusal.Message)

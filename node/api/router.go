@@ -36,7 +36,7 @@ type Router struct {
 	// AdmitPlatform authenticates the third-party platforms that call the operations marked Platform.
 	AdmitPlatform func(ctx huma.Context, next func(huma.Context))
 
-	attempts attemptCache
+	idempotencyCache attemptCache
 }
 
 // Document returns the OpenAPI 3.1 document, as JSON.
@@ -48,18 +48,18 @@ func Document(routes ...func(*Router)) ([]byte, error) {
 func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Router)) *Router {
 	enableStrictCasing()
 	router := &Router{
-		Huma:     humago.New(mux, humaConfig()),
-		Mux:      mux,
-		Core:     core,
-		Log:      log,
-		attempts: attemptCache{byKey: map[string]*attempt{}},
+		Huma:             humago.New(mux, humaConfig()),
+		Mux:              mux,
+		Core:             core,
+		Log:              log,
+		idempotencyCache: attemptCache{byKey: map[string]*attempt{}},
 	}
 	router.Huma.UseMiddleware(router.auditCalls, router.authorize, router.requireRecentAuth, requireWellFormed,
 		router.checkFields,
 		router.recheckRights, etag, router.idempotent, router.limitDuration, router.requireApproval)
-	for _, group := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes},
+	for _, addRoutes := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes},
 		routes...) {
-		group(router)
+		addRoutes(router)
 	}
 	doc := router.Huma.OpenAPI()
 	schemas := doc.Components.Schemas
@@ -133,7 +133,7 @@ func humaConfig() huma.Config {
 	c.SchemasPath = ""
 	c.OpenAPIPath = ""
 	c.RejectUnknownQueryParameters = true
-	c.Transformers = []huma.Transformer{convertHumaError, announceProblems, translateAudit}
+	c.Transformers = []huma.Transformer{convertHumaError, passProblemsToWriter, translateAudit}
 	c.Components.Schemas = huma.NewMapRegistry("#/components/schemas/", schemaName)
 	c.Components.SecuritySchemes = map[string]*huma.SecurityScheme{
 		"session": {Type: "apiKey", In: "cookie", Name: Cookie},
@@ -324,13 +324,13 @@ func (ro *Router) metricsHandler() http.Handler {
 }
 
 func (ro *Router) documentHandler() http.Handler {
-	text := sync.OnceValues(ro.Huma.OpenAPI().MarshalJSON)
+	marshalDocument := sync.OnceValues(ro.Huma.OpenAPI().MarshalJSON)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if who := CallerOf(r.Context()); who == nil || who.Anonymous {
-			Refuse(w, who.Refusal(&Operation{}))
+		if caller := CallerOf(r.Context()); caller == nil || caller.Anonymous {
+			Refuse(w, caller.Refusal(&Operation{}))
 			return
 		}
-		b, err := text()
+		b, err := marshalDocument()
 		if err != nil {
 			Refuse(w, ro.Problem(r.Context(), "openapi", err))
 			return
@@ -343,7 +343,7 @@ func (ro *Router) documentHandler() http.Handler {
 // Refuse writes a problem as the response. It is for middleware and handlers outside huma.
 func Refuse(w http.ResponseWriter, p *Problem) {
 	// Pass the problem to the writer that translates responses, if there is one.
-	announceProblem(w, p)
+	passProblemToWriter(w, p)
 	b, err := p.MarshalJSON()
 	if err != nil { // cannot happen: a Problem holds only strings and a number
 		b = []byte(`{"code":"internal","detail":"the refusal has no text"}`)

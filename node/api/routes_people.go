@@ -207,7 +207,7 @@ func selfRoutes(r *Router) {
 	}
 	Handle(r, tag, Operation{
 		Method:      "POST",
-		Path:        RouteWake,
+		Path:        RouteUnlockSession,
 		ID:          "wake",
 		OwnAccount:  true,
 		AllowLocked: true,
@@ -283,11 +283,11 @@ func selfRoutes(r *Router) {
 		OwnAccount:     true,
 		NeedsSetupDone: true,
 		Summary:        "The tokens by which programs act for oneself",
-	}, func(ctx context.Context, _ *NoInput) ([]TokenLine, error) {
+	}, func(ctx context.Context, _ *NoInput) ([]TokenInfo, error) {
 		list, err := users.Tokens(CallerOf(ctx).Session.Account.Number)
-		out := []TokenLine{}
+		out := []TokenInfo{}
 		for _, x := range list {
-			out = append(out, TokenLine{
+			out = append(out, TokenInfo{
 				ID:          x.ID,
 				Name:        x.TokenName,
 				Rights:      x.TokenRights,
@@ -422,7 +422,7 @@ func passkeyRoutes(r *Router) {
 	})
 	Handle(r, "me", Operation{
 		Method:      "POST",
-		Path:        RouteWakeChallenge,
+		Path:        RouteUnlockChallenge,
 		ID:          "wake-challenge",
 		OwnAccount:  true,
 		AllowLocked: true,
@@ -432,7 +432,7 @@ func passkeyRoutes(r *Router) {
 	})
 	Handle(r, "me", Operation{
 		Method:      "POST",
-		Path:        RouteWakePasskey,
+		Path:        RouteUnlockPasskey,
 		ID:          "wake-passkey",
 		OwnAccount:  true,
 		AllowLocked: true,
@@ -477,12 +477,12 @@ func externalLoginRoutes(r *Router) {
 		Summary: "What the login page has to know",
 	}, func(context.Context, *NoInput) (LoginOptions, error) {
 		rules := users.Rules()
-		ways := LoginOptions{Site: r.Core.Site, MaxFailures: rules.Failures, LockoutMinutes: rules.LockoutMinutes}
+		options := LoginOptions{Site: r.Core.Site, MaxFailures: rules.Failures, LockoutMinutes: rules.LockoutMinutes}
 		d, err := users.Directories()
 		if d.OIDC != nil {
-			ways.Provider = d.OIDC.Title
+			options.Provider = d.OIDC.Title
 		}
-		return ways, err
+		return options, err
 	})
 	Handle(r, "login", Operation{
 		Method:  "POST",
@@ -532,7 +532,7 @@ func lockAndRecoveryRoutes(r *Router) {
 	const tag = "me"
 	Handle(r, tag, Operation{
 		Method:      "POST",
-		Path:        RouteMyLock,
+		Path:        RouteLockSession,
 		ID:          "lock",
 		OwnAccount:  true,
 		AllowLocked: true,
@@ -543,7 +543,7 @@ func lockAndRecoveryRoutes(r *Router) {
 	})
 	Handle(r, tag, Operation{
 		Method:          "POST",
-		Path:            RouteRecovery,
+		Path:            RouteRecoveryCodes,
 		ID:              "renew-recovery",
 		OwnAccount:      true,
 		NeedsSetupDone:  true,

@@ -31,11 +31,11 @@ type Config struct {
 
 // Server serves the API on the local unix socket.
 type Server struct {
-	cfg   Config
-	ln    net.Listener
-	http  *http.Server
-	stop  context.CancelCauseFunc // cancels running calls, such as those that follow a log
-	slots chan struct{}
+	cfg       Config
+	ln        net.Listener
+	http      *http.Server
+	stop      context.CancelCauseFunc // cancels running calls, such as those that follow a log
+	callSlots chan struct{}
 
 	closeOnce sync.Once
 }
@@ -65,7 +65,7 @@ func Open(cfg Config) (*Server, error) {
 		return nil, errors.Join(fmt.Errorf("protect the API socket: %w", err), ln.Close())
 	}
 	base, stop := context.WithCancelCause(context.Background())
-	s := &Server{cfg: cfg, ln: ln, stop: stop, slots: make(chan struct{}, callsMax)}
+	s := &Server{cfg: cfg, ln: ln, stop: stop, callSlots: make(chan struct{}, callsMax)}
 	s.http = &http.Server{
 		Handler:           Localized(s.guard(withLegacyRoutes(cfg.Handler))),
 		ReadHeaderTimeout: cfg.IOTimeout,
@@ -186,8 +186,8 @@ func (s *Server) guard(next http.Handler) http.Handler {
 			return
 		}
 		select {
-		case s.slots <- struct{}{}:
-			defer func() { <-s.slots }()
+		case s.callSlots <- struct{}{}:
+			defer func() { <-s.callSlots }()
 		default:
 			Refuse(w, Problemf(CodeBusy, "try again in a moment", "more than %d calls at once", callsMax))
 			return

@@ -14,7 +14,7 @@ import (
 )
 
 func TestOnlyOwnerAndRootAreServed(t *testing.T) {
-	s := &Server{cfg: Config{Owner: 1000}, slots: make(chan struct{}, 1)}
+	s := &Server{cfg: Config{Owner: 1000}, callSlots: make(chan struct{}, 1)}
 	s.cfg.Logger = slog.New(slog.DiscardHandler)
 	h := s.guard(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	try := func(who peer, want int) {
@@ -30,7 +30,7 @@ func TestOnlyOwnerAndRootAreServed(t *testing.T) {
 	try(peer{uid: 0}, 200)
 	try(peer{uid: 1001}, 403)
 	try(peer{uid: 1000, err: errors.New("unknown")}, 403)
-	s.slots <- struct{}{}
+	s.callSlots <- struct{}{}
 	try(peer{uid: 0}, 429)
 }
 

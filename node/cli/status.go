@@ -131,7 +131,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	lines = append(lines, eventLines(e, s.Events)...)
 	lines = append(lines, limitLines(e, s.Limits)...)
 	// Share lists the external targets to which the node forwards data.
-	for _, t := range s.Share {
+	for _, t := range s.Forwarding {
 		lines = append(lines,
 			"shared",
 			e.Sprintf("%s (%s): %d sent, %d refused, %d missed", t.Name, t.Type, t.Sent, t.Refused, t.Missed)+
@@ -172,9 +172,9 @@ func parentLine(e command.Env, p *api.ParentStatus, node string) string {
 	case p.Connected:
 		return e.Sprintf("%s, connected to %s for %s", p.Site, p.Addr, command.FormatAge(p.Since))
 	// Holder is the node of this site that maintains the link to the parent.
-	case p.Holder != "" && p.Holder != node:
-		return e.Sprintf("%s, link runs on node %s", p.Site, p.Holder)
-	case p.Since.IsZero() || p.Holder == "":
+	case p.UplinkNode != "" && p.UplinkNode != node:
+		return e.Sprintf("%s, link runs on node %s", p.Site, p.UplinkNode)
+	case p.Since.IsZero() || p.UplinkNode == "":
 		return e.Sprintf("%s, not connected: %s", p.Site, e.Message(p.Error))
 	}
 	return e.Sprintf("%s, not connected for %s: %s", p.Site, command.FormatAge(p.Since), e.Message(p.Error))

@@ -306,7 +306,7 @@ func TestATokenEndsWithWhatItStandsFor(t *testing.T) {
 			t.Errorf("a token of two: %d %s", code, why)
 		}
 	}
-	var list []api.TokenLine
+	var list []api.TokenInfo
 	if code, _ := d.call("GET", api.RouteTokens, nil, &list); code != 200 || len(list) != 2 {
 		t.Fatalf("%d tokens listed", len(list))
 	}

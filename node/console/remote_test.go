@@ -64,7 +64,7 @@ func TestTheCommandLineFromAnotherMachine(t *testing.T) {
 	fengsui("site list", 1, "does not have this permission", sm2, certificate, key)
 	fengsui("user list", 2, "--sm2", root, certificate, key)
 
-	var granted []api.TokenLine
+	var granted []api.TokenInfo
 	d.call("GET", api.RouteTokens, nil, &granted)
 	for _, g := range granted {
 		if g.Certificate {

@@ -75,7 +75,7 @@ func storageModule(f *facts) finding {
 func busModule(f *facts) finding {
 	return f.withModuleProblems("bus", newFinding("", "数据总线", "Data bus").
 		metIf(true, "%d 条记录流，%d 个转发目标", "streams of records: %d; forwarding targets: %d",
-			len(f.StreamBalances.Streams), len(f.Status.Share)))
+			len(f.StreamBalances.Streams), len(f.Status.Forwarding)))
 }
 
 func analysisModule(f *facts) finding {

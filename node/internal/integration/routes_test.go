@@ -53,7 +53,7 @@ func (f *fake) Backup(_ context.Context, r api.BackupRequest) (api.Backup, error
 	return api.Backup{ManifestPath: r.To + "/1.backup"}, f.err
 }
 
-func (f *fake) SetUpward(_ context.Context, u api.Upward) (api.Upward, error) {
+func (f *fake) SetUpward(_ context.Context, u api.UplinkLimit) (api.UplinkLimit, error) {
 	f.last = u
 	return u, f.err
 }
@@ -303,7 +303,7 @@ func TestEveryRouteAnswersItsClientCall(t *testing.T) {
 	ok("query", q.ID, "q", err)
 	ok("query defaults", f.last, api.QueryRequest{
 		Expr:     "event.severity:高危",
-		Deadline: api.QueryDeadline,
+		Deadline: api.DefaultQueryTimeout,
 		Limit:    api.DefaultPageSize,
 	}, nil)
 	r, err := c.StartReplay(ctx, api.ReplayRequest{Path: "/x.pcap"})

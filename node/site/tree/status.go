@@ -26,7 +26,7 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 	out := &api.ParentStatus{
 		Site:           p.Site.String(),
 		Connected:      st.Connected,
-		Holder:         leader,
+		UplinkNode:     leader,
 		Addr:           st.Addr,
 		Since:          st.Since,
 		Addrs:          p.Addrs,
@@ -82,13 +82,13 @@ func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
 	revokedByParent := revoked != nil && revoked.By.String() == p.Site
 	connectedButNotAccepted := err == nil && p.Addr != ""
 	switch {
-	case p.Holder == "":
+	case p.UplinkNode == "":
 		p.Error = "this site has no leader, and only the leader holds the link"
 		if t.lacksQuorum() {
 			p.Advice = &api.Wording{ZH: "启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover", EN: api.QuorumAdvice}
 		}
 	// Only the leader, which holds the link, knows the cause.
-	case p.Holder != t.Config.Node:
+	case p.UplinkNode != t.Config.Node:
 	case errors.Is(err, link.ErrRevoked) || revokedByParent || heartbeatRefused:
 		p.Error = "it refuses this site's key, which was revoked or has been replaced, as after restoring an older backup"
 		p.Advice = &api.Wording{
@@ -118,7 +118,7 @@ func (t *Tree) checkParent(context.Context) (telemetry.State, string) {
 	case p.Advice != nil:
 		return telemetry.Degraded, "no line to " + p.Site + ": " + p.Error + "; " + p.Advice.EN
 	case !t.Cluster.IsLeader():
-		return telemetry.OK, "held by " + p.Holder
+		return telemetry.OK, "held by " + p.UplinkNode
 	case !p.Connected:
 		return telemetry.Degraded, "no line to " + p.Site
 	}

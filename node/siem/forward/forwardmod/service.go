@@ -142,11 +142,11 @@ func (m *Module) runTargets(ctx context.Context) error {
 }
 
 // ShareStatus returns the counters and the current error of each forwarding target.
-func (m *Module) ShareStatus() []api.ShareStatus {
-	list := []api.ShareStatus{}
+func (m *Module) ShareStatus() []api.ForwardingStatus {
+	list := []api.ForwardingStatus{}
 	for i, t := range m.targets {
 		c, st := &m.Config.Share[i], t.Stats()
-		s := api.ShareStatus{
+		s := api.ForwardingStatus{
 			Name:     c.Name,
 			Type:     c.Type,
 			Sent:     st.Sent,
@@ -166,22 +166,22 @@ func (m *Module) ShareStatus() []api.ShareStatus {
 func (m *Module) registerMetrics() {
 	for _, f := range []struct {
 		name, help string
-		read       func(api.ShareStatus) uint64
+		read       func(api.ForwardingStatus) uint64
 	}{
 		{
 			"fengsui_share_sent_total",
 			"Alerts and events that a target has.",
-			func(s api.ShareStatus) uint64 { return s.Sent },
+			func(s api.ForwardingStatus) uint64 { return s.Sent },
 		},
 		{
 			"fengsui_share_refused_total",
 			"Alerts and events that a target refused for good.",
-			func(s api.ShareStatus) uint64 { return s.Refused },
+			func(s api.ForwardingStatus) uint64 { return s.Refused },
 		},
 		{
 			"fengsui_share_missed_total",
 			"Events that were gone before a target was there to take them.",
-			func(s api.ShareStatus) uint64 { return s.Missed },
+			func(s api.ForwardingStatus) uint64 { return s.Missed },
 		},
 	} {
 		m.AddFamily(telemetry.Family{

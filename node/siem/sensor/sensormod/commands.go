@@ -94,7 +94,7 @@ func uplinkLimitCommand() command.Command {
 				return err
 			}
 			// Upward holds the upload limit in bytes per second. Zero means no limit.
-			var u api.Upward
+			var u api.UplinkLimit
 			if f.Args[0] != "off" {
 				mbits, err := strconv.ParseFloat(f.Args[0], 64)
 				if err != nil || mbits <= 0 || mbits > 1e6 {

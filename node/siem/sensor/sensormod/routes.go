@@ -138,7 +138,7 @@ func ReplayRoutes(
 }
 
 // upwardRoutes declares the route that sets the bandwidth limit for uploads to the parent site.
-func upwardRoutes(r *api.Router, setUpward func(context.Context, api.Upward) (api.Upward, error)) {
+func upwardRoutes(r *api.Router, setUpward func(context.Context, api.UplinkLimit) (api.UplinkLimit, error)) {
 	api.Handle(r, "node", api.Operation{
 		Method:  "PUT",
 		Path:    api.RouteUplinkBandwidth,
@@ -146,7 +146,7 @@ func upwardRoutes(r *api.Router, setUpward func(context.Context, api.Upward) (ap
 		Audited: true,
 		Need:    user.RightSystem,
 		Summary: "Change what records may use of the line upward",
-	}, func(ctx context.Context, in *api.Body[api.Upward]) (api.Upward, error) {
+	}, func(ctx context.Context, in *api.Body[api.UplinkLimit]) (api.UplinkLimit, error) {
 		return setUpward(ctx, in.Body)
 	})
 }

@@ -48,7 +48,7 @@ func (m *Module) Raise(a *alert.Alert) {
 }
 
 // SetUpward changes the bandwidth limit for records on the link to the parent, until the node restarts.
-func (m *Module) SetUpward(_ context.Context, u api.Upward) (api.Upward, error) {
+func (m *Module) SetUpward(_ context.Context, u api.UplinkLimit) (api.UplinkLimit, error) {
 	m.Governor.Bucket().Set(u.Limit)
 	m.Log.Info("the uplink bandwidth limit for records was changed", "bytes a second", u.Limit)
 	return u, nil

@@ -119,7 +119,7 @@ func setupOverviewRoutes(
 ) {
 	api.Handle(r, "me", api.Operation{
 		Method:     "GET",
-		Path:       api.RouteGlimpse,
+		Path:       api.RouteSiteTreePreview,
 		ID:         "glimpse",
 		OwnAccount: true,
 		Summary:    "The tree at work, for who came by a link and will have the right to look",
