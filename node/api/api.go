@@ -30,22 +30,23 @@ type Status struct {
 	Restarts      []Restart `json:"restarts,omitempty"`  // services that panicked and were restarted
 	ReadOnly      string    `json:"read_only,omitempty"` // why the ledger accepts no commands, and since when
 	// why the site's keys are not yet in their intended state
-	KeyProblem   string             `json:"keys,omitempty"`
-	Revoked      string             `json:"revoked,omitempty"` // which site no longer admits this node, and since when
-	ClockProblem string             `json:"clock,omitempty"`   // why deletion by age is paused
-	Cluster      ClusterStatus      `json:"cluster"`
-	Parent       *ParentStatus      `json:"parent,omitempty"` // nil at the root of the tree
-	Capture      []CaptureStatus    `json:"capture"`
-	Inputs       []InputStatus      `json:"inputs"` // log inputs
-	Detection    Detection          `json:"detection"`
-	Pipeline     PipelineStatus     `json:"pipeline"`
-	Certificate  Certificate        `json:"certificate"`
-	Roots        []Root             `json:"roots"` // currently trusted, newest first
-	Load         LoadStatus         `json:"load"`
-	Evidence     *EvidenceStatus    `json:"evidence,omitempty"` // nil when no packets are kept
-	History      HistoryStatus      `json:"history"`
-	Events       EventsStatus       `json:"events"`
-	Forwarding   []ForwardingStatus `json:"share"`
+	KeyProblem   string          `json:"keys,omitempty"`
+	Revoked      string          `json:"revoked,omitempty"` // which site no longer admits this node, and since when
+	ClockProblem string          `json:"clock,omitempty"`   // why deletion by age is paused
+	Cluster      ClusterStatus   `json:"cluster"`
+	Parent       *ParentStatus   `json:"parent,omitempty"` // nil at the root of the tree
+	Capture      []CaptureStatus `json:"capture"`
+	Inputs       []InputStatus   `json:"inputs"` // log inputs
+	Detection    Detection       `json:"detection"`
+	Pipeline     PipelineStatus  `json:"pipeline"`
+	Certificate  Certificate     `json:"certificate"`
+	Roots        []Root          `json:"roots"` // currently trusted, newest first
+	Load         LoadStatus      `json:"load"`
+	// Evidence describes the packets that are kept as evidence for alerts.
+	Evidence   *EvidenceStatus    `json:"evidence,omitempty"` // nil when no packets are kept
+	History    HistoryStatus      `json:"history"`
+	Events     EventsStatus       `json:"events"`
+	Forwarding []ForwardingStatus `json:"share"`
 	// Damage lists the damaged files in the data directory, including those that were restored within the last week.
 	Damage []FileLoss    `json:"damage,omitempty"`
 	Limits []LimitStatus `json:"limits,omitempty"`
@@ -73,7 +74,7 @@ type LoadStatus struct {
 	MemoryLimit       float64 `json:"memory_limit,omitempty"` // 0: none
 	UploadedBytes     uint64  `json:"upward_bytes"`           // bytes of records sent to the parent
 	UploadWaitSeconds float64 `json:"upward_waited_seconds"`  // time that those records waited to be sent
-	ShedPayloadBytes  uint64  `json:"shed_payload_bytes"`     // not inspected: beyond the inspection depth
+	ShedPayloadBytes  uint64  `json:"shed_payload_bytes"`     // payload bytes that were not inspected because they lay beyond the inspection depth
 	ShedFlows         uint64  `json:"shed_flows"`             // flows dropped from inspection
 	ShedFlowBytes     uint64  `json:"shed_flow_bytes"`        // bytes of those flows
 	TrafficMemory     int64   `json:"traffic_memory_bytes"`   // memory held for the traffic under inspection
@@ -103,7 +104,7 @@ type NodeStatus struct {
 }
 
 // ParentStatus is this node's view of the link to the parent site. Only the site's leader holds the link. On other
-// nodes Connected is false and Holder names the leader.
+// nodes Connected is false and UplinkNode names the leader.
 type ParentStatus struct {
 	Site       string    `json:"site"`
 	Connected  bool      `json:"connected"`
@@ -144,8 +145,9 @@ type Detection struct {
 	Documents  []AppliedDocument `json:"documents"`
 	Scenarios  int               `json:"scenarios"`
 	Web        bool              `json:"web"` // the web attack detector runs
-	// Builtin is the state of built-in detection. "offered" means that the site was upgraded and nobody has decided
-	// yet. The counts above include the built-in rules.
+	// Builtin is the state of the built-in detection rules, which the counts above include. "offered" means that the
+	// site was upgraded from an earlier release, and nobody has decided yet whether to use these rules. They do not run
+	// in that state.
 	Builtin string `json:"builtin" enum:"on,off,offered" doc:"built-in detection; its rules are among those counted"`
 }
 
@@ -184,7 +186,7 @@ type Certificate struct {
 type Root struct {
 	Fingerprint string    `json:"fingerprint"`
 	Since       time.Time `json:"since"`
-	Until       time.Time `json:"until"` // for a replaced root: the end of the final year in which it is trusted
+	Until       time.Time `json:"until"` // when trust in this root ends; a replaced root is trusted for one more year
 }
 
 // Health is the answer of RouteHealth. Status is the worst of the checks: ok, degraded, failing.
@@ -204,11 +206,12 @@ type HealthCheck struct {
 
 // InviteRequest asks for a one-time enrolment token.
 type InviteRequest struct {
-	Purpose string `json:"purpose" enum:"site,node"` // site: a child site. node: an additional node of this site
-	Site    string `json:"site,omitempty"`           // purpose site: the code the child will have
-	// purpose site: display name. purpose node: node name, "" lets the node choose
+	Purpose string `json:"purpose" enum:"site,node"` // "site" invites a child site, and "node" an additional node of this site
+	Site    string `json:"site,omitempty"`           // for a site: the site code that the child will have
+	// Name is the display name of an invited site, or the name of an invited node. If it is empty, a node chooses its
+	// own name.
 	Name    string        `json:"name,omitempty"`
-	Approve bool          `json:"approve,omitempty"` // purpose site: enrol without a further decision
+	Approve bool          `json:"approve,omitempty"` // for a site: admit it without waiting for an operator's approval
 	TTL     time.Duration `json:"ttl_ns,omitempty"`  // 0 = 24 h; at most 30 days
 }
 
@@ -230,7 +233,7 @@ type Site struct {
 	Reason    string    `json:"reason,omitempty"`
 	Requested time.Time `json:"requested"`
 	Decided   time.Time `json:"decided"`
-	// of the key to be certified; compare it out of band before approving
+	// Fingerprint identifies the key that is to be certified. Compare it out of band before approving the site.
 	Fingerprint string    `json:"fingerprint"`
 	Link        string    `json:"link"`             // online, offline, never
 	Holder      string    `json:"holder,omitempty"` // the node that holds the link
@@ -254,10 +257,11 @@ type NodeRemoval struct {
 type PolicyRequest struct {
 	Kind string `json:"kind" minLength:"1"` // ruleset, indicators, blocklist
 	Name string `json:"name" minLength:"1"`
-	// site codes, each meaning that site and all below it; empty = the whole subtree
+	// Targets lists site codes, each of which selects that site and all sites below it. If it is empty, the policy
+	// applies to this site's whole subtree.
 	Targets []string `json:"targets,omitempty"`
 	Body    []byte   `json:"body,omitempty"` // base64 in JSON; at most BodyBytesMax
-	// confirms a body without entries, which disables the policy's previous content
+	// Empty confirms that the body is meant to have no entries. Such a version disables the policy's previous content.
 	Empty bool `json:"empty,omitempty"`
 
 	// Shrink confirms that the new version may have half of the previous entries or fewer, or apply to fewer sites.
@@ -269,9 +273,12 @@ type PolicyRequest struct {
 	// Force signs and issues the policy even if this node would refuse it, or if it exceeds the cost limit.
 	Force bool `json:"force,omitempty"`
 
+	// Files may be given instead of Body. These files and archives are combined into one body.
 	Files       []PolicyFile `json:"files,omitempty" maxItems:"2000" doc:"instead of a body: files and archives, which become one"`
 	SkipRefused bool         `json:"skip_refused,omitempty" doc:"leave out the signatures and Sigma rules that the engine refuses"`
 
+	// Columns applies if a block list, calendar or list of websites is given as a table. It maps each column heading to
+	// a field. A column that maps to "" is ignored.
 	Columns table.Mapping `json:"columns,omitempty" doc:"of a block list, calendar or list of websites that is a table: heading to field; an empty field leaves the column out"`
 }
 
@@ -287,7 +294,7 @@ type Policy struct {
 	Digest  string         `json:"digest"`           // SM3 of the body, hex
 	Body    []byte         `json:"body,omitempty"`   // only in RoutePolicy
 	States  map[string]int `json:"states,omitempty"` // nodes by state, over the subtree
-	Sites   map[string]int `json:"sites,omitempty"`  // in lists: the number of target sites in each PolicySite state
+	Sites   map[string]int `json:"sites,omitempty"`  // only in lists of policies: the number of target sites in each PolicySite state
 
 	Terms     PolicyTerms `json:"terms"`
 	Withdrawn bool        `json:"withdrawn,omitempty"`
@@ -296,6 +303,8 @@ type Policy struct {
 	// set if the answering site stays on one version instead of applying newer ones
 	Hold *PolicyAction `json:"hold,omitempty"`
 
+	// Skipped reports the rules that were left out. Like ImportReport and Table, it is set only in the response to the
+	// request that issued the policy.
 	Skipped *SkippedRules `json:"skipped,omitempty" doc:"only in the answer to issuing"`
 	// ImportReport reports how the files were imported.
 	ImportReport *PolicyImportReport `json:"account,omitempty" doc:"only in the answer to issuing, if the files were converted"`
@@ -362,7 +371,8 @@ type Alert struct {
 	Indicator string `json:"indicator,omitempty"`
 	Rule      string `json:"rule,omitempty"`   // rule id, for detectors that do not number their rules
 	Entity    string `json:"entity,omitempty"` // the subject, if it is not an address: host:pc1, user:root
-	// event.sequence of the underlying events, stored at the sensor
+	// Events holds the sequence numbers (the field event.sequence) of the events that caused the alert. The events
+	// themselves are stored at the sensor.
 	Events   []uint64            `json:"events,omitempty"`
 	Line     string              `json:"line,omitempty"` // text of the last of those events
 	Count    uint64              `json:"count"`          // packets or transactions aggregated into the alert
@@ -448,8 +458,9 @@ type Replay struct {
 	Committed uint64    `json:"committed"` // alert records the ledger has accepted
 	Truncated bool      `json:"cut_off"`   // the file ends inside a packet; everything before was read
 
-	First time.Time   `json:"first_packet,omitzero" doc:"time of the first packet, once the replay has ended"`
-	Last  time.Time   `json:"last_packet,omitzero"`
+	First time.Time `json:"first_packet,omitzero" doc:"time of the first packet, once the replay has ended"`
+	Last  time.Time `json:"last_packet,omitzero"`
+	// Hints lists the reasons why the replay may have missed attacks. It is set once the replay has ended.
 	Hints []BlindSpot `json:"hints,omitempty" doc:"what may have hidden attacks, once the replay has ended"`
 }
 

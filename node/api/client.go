@@ -30,7 +30,8 @@ type Client struct {
 	http   *http.Client
 }
 
-// NewClient returns a client for the API socket at path (see SocketName). Nothing is dialled before the first call.
+// NewClient returns a client for the API socket with the given path (see SocketName). Nothing is dialled before the
+// first call.
 func NewClient(socket string) *Client {
 	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
 		var d net.Dialer
@@ -202,6 +203,7 @@ func (c *Client) TailAlerts(ctx context.Context, r TailRequest, ready func(), fn
 	if err := lines.Err(); err != nil {
 		return Problemf(CodeInterrupted, "tail again from the last position", "alert tail broke: %v", err)
 	}
+	// The node uses this HTTP trailer to say why it ended a stream early.
 	if reason := res.Trailer.Get(trailerEnd); reason != "" {
 		return Problemf(CodeInterrupted, "", "the node ended the alert tail: %v", reason)
 	}
@@ -223,7 +225,7 @@ func (c *Client) Replays(ctx context.Context) ([]Replay, error) {
 	return Get[[]Replay](ctx, c, RouteReplays, nil)
 }
 
-// Replay returns one job; with wait it answers when the job has ended.
+// Replay returns one replay job. If wait is true, it returns only when the job has ended.
 func (c *Client) Replay(ctx context.Context, id string, wait bool) (Replay, error) {
 	v := url.Values{}
 	if wait {
@@ -395,8 +397,8 @@ func (c *Client) Send(ctx context.Context, method, path string, v url.Values, in
 			return nil, fmt.Errorf("build request of %s: %w", path, err)
 		}
 		req.Header, req.URL.RawQuery = header, v.Encode()
-		// waitForRetry reports whether err is worth a retry and, if so, first sleeps for the back-off delay. Otherwise
-		// the result is final.
+		// waitForRetry reports whether the call failed in a way that is worth a retry. If so, it first sleeps for the
+		// back-off delay.
 		res, err := c.roundTrip(req)
 		if retry := c.waitForRetry(ctx, retries, &backoff, err); !retry {
 			return res, err

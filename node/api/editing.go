@@ -10,7 +10,13 @@ import (
 // of its sites. Such a version is refused unless the request confirms the loss.
 const CodeShrinks Code = "shrinks"
 
-// PolicySite is one target site's state for the newest version of a policy.
+// PolicySite is one target site's state for the newest version of a policy. A policy is a signed, versioned document,
+// such as a rule set or a block list, that a site issues to itself and the sites below.
+//
+// The State "applied" means that every running node of the site has applied the version. "waiting" means that the
+// roll-out has not reached the site, and "held" that a user has pinned the site to an earlier version. "ended" means
+// that the policy is no longer in force there. "unknown" means that the site cannot report its state. Health is the
+// site's general condition, as shown in the topology.
 type PolicySite struct {
 	Site  string `json:"site"`
 	State string `json:"state" enum:"issued,received,waiting,applied,refused,held,ended,unknown" doc:"applied: by every node of it that runs"`
@@ -28,7 +34,8 @@ type PolicySite struct {
 }
 
 // PolicyChanges is the difference between two versions of a policy, or between a version and a draft that has not been
-// issued. From is 0 if there is no earlier version, and To is 0 for a draft.
+// issued. From is 0 if there is no earlier version, and To is 0 for a draft. Title is the comment in the policy's first
+// line. Changes lists at most the first 500 changed lines.
 type PolicyChanges struct {
 	From  uint64 `json:"from" doc:"0: from nothing"`
 	To    uint64 `json:"to" doc:"0: to a draft"`
@@ -67,9 +74,9 @@ type PolicyChange struct {
 	Old  string `json:"old,omitempty"`
 	New  string `json:"new,omitempty"`
 
-	// HeldBy and HeldAt are set only for a draft of a list, such as a block list. HeldBy names the lists that contain
-	// this entry whether or not the draft has this line. HeldAt names the sites at which those lists contain it. An
-	// empty HeldAt means all of the draft's target sites.
+	// HeldBy and HeldAt are set only for a draft of a list, such as a block list. They show where this change makes no
+	// difference, because another list has the same entry. HeldBy names those other lists, as ISSUER/NAME. HeldAt names
+	// the sites at which they have the entry. An empty HeldAt means all of the draft's target sites.
 	HeldBy []string `json:"held_by,omitempty" doc:"of a draft of a list: the lists, as ISSUER/NAME, that hold the entry whether or not this line is there"`
 	HeldAt []string `json:"held_at,omitempty" doc:"the sites where they do; absent: all that the draft is meant for"`
 }
@@ -82,7 +89,8 @@ type Coverage struct {
 	Entries    []CoveredEntry `json:"entries" doc:"the 100 with the most assets"`
 }
 
-// CoveredEntry is an address or network to be blocked, with the assets and networks that it affects.
+// CoveredEntry is an address or network to be blocked, with the assets and networks that it affects. Networks lists at
+// most 10 networks that contain the entry or are contained in it.
 type CoveredEntry struct {
 	Entry      string           `json:"entry"`
 	Line       int              `json:"line,omitempty"`
@@ -99,7 +107,9 @@ type CoveredAsset struct {
 	Unit    string `json:"unit,omitempty"`
 }
 
-// CoveredNetwork is a network that belongs, or may belong, to the site.
+// CoveredNetwork is a network that a block list would affect. Kind is "home" for a home network of this site, and
+// "unit" for the registered network of an organization. It is "private" for a private address range about which nothing
+// else is known, and which may be in use at another site.
 type CoveredNetwork struct {
 	Kind    string `json:"kind" enum:"home,unit,private" doc:"private: nothing more is known of it"`
 	Network string `json:"network"`
@@ -108,7 +118,8 @@ type CoveredNetwork struct {
 }
 
 // RollbackRequest reissues the content and targets of an earlier version of one of this site's policies as its next
-// version.
+// version. To is the earlier version. If To is 0, the last version that differs from the newest is used. If Replaces is
+// set, the request is refused unless Replaces is still the newest version.
 type RollbackRequest struct {
 	To       uint64 `json:"to,omitempty" doc:"absent: the last version that differs from the newest"`
 	Replaces uint64 `json:"replaces,omitempty" doc:"refuse unless this is the newest version"`
@@ -133,7 +144,8 @@ type RuleList struct {
 	Rules []TrafficRule `json:"rules" doc:"the first 200"`
 }
 
-// TrafficRule is one rule of a rule set.
+// TrafficRule is one rule of a rule set. Issuer, Name and Version identify the rule set. Group is the file that the
+// rule came from.
 type TrafficRule struct {
 	Issuer  string `json:"issuer"`
 	Name    string `json:"name"`
@@ -164,6 +176,8 @@ type RuleDraft struct {
 }
 
 // RuleEdit adds or replaces a rule in one of this site's rule sets, and issues the result as the set's next version.
+// SID is the rule to replace, or 0 to add a new rule. If Replaces is set, the edit is refused unless Replaces is still
+// the set's newest version.
 type RuleEdit struct {
 	RuleDraft
 	// Name is the rule set, which is created if it does not exist.
@@ -197,7 +211,7 @@ type Trial struct {
 	Checks  uint64        `json:"checks" doc:"times the prefilter brought the rule up"`
 	Matches uint64        `json:"matches"`
 	Time    time.Duration `json:"time_ns" doc:"spent judging it"`
-	// Cut is set if a limit truncated the test or the list of hits.
+	// Cut is set if a limit ended the test early or shortened the list of hits.
 	Cut  bool       `json:"cut" doc:"a bound was reached: not everything was tried or listed"`
 	Hits []TrialHit `json:"hits"`
 	// If nothing matched, Miss describes the condition that failed in the closest attempt.

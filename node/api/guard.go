@@ -71,8 +71,8 @@ func checkParamsAndHeaders(r *http.Request, o *huma.Operation) *Problem {
 	return nil
 }
 
-// isTimeOutOfRange reports whether text is a time that does not fit in Unix nanoseconds, the form in which the ledger
-// compares times.
+// isTimeOutOfRange reports whether text is a time that does not fit in Unix nanoseconds, the form in which stored times
+// are compared.
 func isTimeOutOfRange(text string) bool {
 	t, err := time.Parse(time.RFC3339, text)
 	return err == nil && !time.Unix(0, t.UnixNano()).Equal(t)
@@ -115,9 +115,11 @@ func readBody(w http.ResponseWriter, r *http.Request, o *huma.Operation) *Proble
 // while encoding/json decodes the other. The setting is process-wide.
 var enableStrictCasing = sync.OnceFunc(func() { huma.ValidateStrictCasing = true })
 
-// checkJSON limits the size of the tree that a decoder would build from text, in which a two-byte value takes dozens of
-// bytes. It also rejects duplicate members: only the last would be validated against the schema, but all would be
-// merged into the request.
+// checkJSON limits the depth of a JSON text and its number of values. The size of the text is not enough, because a
+// value of two bytes takes dozens once it is decoded.
+//
+// checkJSON also rejects duplicate members. Only the last of them would be validated against the schema, but all would
+// be merged into the request.
 func checkJSON(text []byte) *Problem {
 	if !utf8.Valid(text) {
 		return Problemf(CodeBadRequest, "", "the body is not UTF-8")
@@ -169,6 +171,7 @@ func (v *jsonValidator) walkValue(depth int) error {
 			return err
 		}
 	}
+	// Consume the closing bracket or brace.
 	_, err = v.Token()
 	return err
 }
@@ -204,7 +207,8 @@ func isWithinDir(dir, path string) bool {
 	if err != nil {
 		return false
 	}
-	defer func() { _ = root.Close() }() // only read from
+	defer func() { _ = root.Close() }() // the directory was only read, so a Close error does not matter
+	// os.Root fails with a different error if the path escapes dir.
 	_, err = root.Stat(rel)
 	return err == nil || errors.Is(err, os.ErrNotExist)
 }
@@ -217,6 +221,7 @@ func etag(ctx huma.Context, next func(huma.Context)) {
 		next(ctx)
 		return
 	}
+	// record runs the handler, and holds its response in memory.
 	buffered := recordResponse(ctx.Context(), ctx, next)
 	if buffered.status == http.StatusOK {
 		currentTag := fmt.Sprintf(`"%.16x"`, gmcrypto.SM3(buffered.Bytes()))
@@ -291,7 +296,7 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 	// An API token has only the rights listed for it, and cannot manage its owner's account.
 	case c.Session.TokenName != "" && (o.OwnAccount || !slices.Contains(c.Session.TokenRights, o.Need)):
 		return Problemf(CodeNotAllowed, "", "the token %q does not have this permission", c.Session.TokenName)
-	// The operation is open to every logged-in user, even before the account is fully set up.
+	// The operation requires no right, and is allowed even before the account is fully set up.
 	case o.Need == "" && !o.NeedsSetupDone:
 		return nil
 	// The account still has mandatory setup steps.

@@ -36,7 +36,7 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	case !acceptsIdempotencyKey(ctx.Operation()):
 		next(ctx)
 		return
-	case key == "": // the node itself may repeat the write after a leader change, so it needs a key
+	case key == "": // the node may retry internally after a leader change, so generate a key
 		next(huma.WithContext(ctx, idempotency.WithRequestKey(ctx.Context(), rand.Text())))
 		return
 	case len(key) > idempotencyKeyBytesMax:
@@ -49,6 +49,7 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	if session := CallerOf(ctx.Context()).Session; session != nil {
 		key = session.ID + " " + key
 	}
+	// A request body has already been read into memory. If there is none, the content is empty.
 	body, _ := r.Body.(bufferedBody)
 	requestHash := gmcrypto.SM3(fmt.Appendln(nil, r.Method, r.URL.RequestURI()), body.content)
 	a, first := ro.idempotencyCache.begin(key, requestHash, time.Now())
@@ -71,8 +72,9 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	}
 }
 
-// acceptsIdempotencyKey reports whether an operation accepts a key: it must be a write by an authenticated caller.
-// Calls of third-party platforms can be repeated without one.
+// acceptsIdempotencyKey reports whether an operation accepts a key. It must be a write by an authenticated caller, with
+// a buffered request body and a JSON response. Operations for third-party platforms (Platform) are excluded, because
+// their calls can be repeated without a key.
 func acceptsIdempotencyKey(o *huma.Operation) bool {
 	op, _ := o.Metadata[MetaOperation].(*Operation)
 	return o.Method != http.MethodGet && op != nil && !op.Public && !op.ReadOnly && !op.StreamsBody &&
@@ -90,8 +92,8 @@ func (ro *Router) runAttempt(a *attempt, ctx huma.Context, next func(huma.Contex
 
 	detached, cancel := context.WithCancel(context.WithoutCancel(ctx.Context()))
 	defer cancel()
-	// There are two exceptions: a long-running call ends when its caller disconnects, and every call ends when the
-	// server shuts down.
+	// The write is detached from the request's context, and is cancelled in only two cases. A long-running call ends
+	// when its caller disconnects, and every call ends when the server shuts down.
 	stop := context.AfterFunc(ctx.Context(), func() {
 		if OperationOf(ctx).LongRunning || errors.Is(context.Cause(ctx.Context()), http.ErrServerClosed) {
 			cancel()

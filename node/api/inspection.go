@@ -46,11 +46,13 @@ type Finding struct {
 
 // Diagnosis describes the condition of a node and of the machines of its site.
 type Diagnosis struct {
-	Findings     []Finding `json:"findings"`
-	Nodes        []Vitals  `json:"nodes" doc:"those that answered, this one first"`
-	Storage      []Stored  `json:"storage"`
-	Certificates []Expiry  `json:"certificates"`
-	Backups      []Backup  `json:"backups" doc:"the last made by this node, the newest first"`
+	Findings []Finding `json:"findings"`
+	// Nodes has the reports of the site's nodes that responded, starting with this node.
+	Nodes        []Vitals `json:"nodes" doc:"those that answered, this one first"`
+	Storage      []Stored `json:"storage"`
+	Certificates []Expiry `json:"certificates"`
+	// Backups lists the latest backups that this node has made, newest first.
+	Backups []Backup `json:"backups" doc:"the last made by this node, the newest first"`
 
 	// Modules has one finding for each of the seven functional modules that the standard T/DSAG 003 defines:
 	// collection, storage, bus, analysis, display, threat intelligence and management.
@@ -74,9 +76,12 @@ type Vitals struct {
 	// LastBackup is the time of the node's latest backup.
 	LastBackup time.Time `json:"backup,omitzero" doc:"the last that it made"`
 
-	ClockTrusted  bool          `json:"clock_trusted,omitempty" doc:"it has seen no unconfirmed jump of its clock; older releases do not say"`
-	Captures      []CaptureLink `json:"captures,omitempty" doc:"its first 32 interfaces; older releases tell none"`
-	EvidenceFiles uint64        `json:"evidence_files,omitempty" doc:"captures of alerts that it keeps"`
+	// ClockTrusted is set unless the node's clock has made an unconfirmed jump. Older releases never set it.
+	ClockTrusted bool `json:"clock_trusted,omitempty" doc:"it has seen no unconfirmed jump of its clock; older releases do not say"`
+	// Captures describes the node's first 32 capture interfaces. Older releases leave it empty.
+	Captures []CaptureLink `json:"captures,omitempty" doc:"its first 32 interfaces; older releases tell none"`
+	// EvidenceFiles is the number of packet captures that the node keeps as evidence for alerts.
+	EvidenceFiles uint64 `json:"evidence_files,omitempty" doc:"captures of alerts that it keeps"`
 }
 
 // States of a capture link.
@@ -152,10 +157,11 @@ type ComplianceFile struct {
 
 // Feeds lists the sources of this node's packets and logs.
 type Feeds struct {
-	Zones           []string      `json:"zones"`
-	Step            time.Duration `json:"step_ns" doc:"between samples"`
-	Feeds           []Feed        `json:"feeds"`
-	UnlistedSenders int           `json:"more" doc:"senders not listed: those that sent least"`
+	Zones []string      `json:"zones"`
+	Step  time.Duration `json:"step_ns" doc:"between samples"`
+	Feeds []Feed        `json:"feeds"`
+	// UnlistedSenders counts the senders with the lowest volume, which are left out of Feeds.
+	UnlistedSenders int `json:"more" doc:"senders not listed: those that sent least"`
 }
 
 // Feed is a capture source, one sender of a log input, or an input that has no senders yet.
@@ -167,12 +173,14 @@ type Feed struct {
 	Input string `json:"input,omitempty"`
 	Zone  string `json:"zone,omitempty" doc:"of a sender, by its address"`
 	// State is "well" for a healthy feed, "losing" if it has lost data in the last minute, and "silent" if nothing has
-	// arrived for too long.
-	State   string       `json:"state" enum:"well,losing,silent,failed,waiting,done"`
-	Error   string       `json:"error,omitempty"`
-	Last    time.Time    `json:"last,omitzero" doc:"when something came"`
-	Rate    float64      `json:"rate" doc:"packets or lines a second, over the last minute"`
-	Total   FeedSample   `json:"total"`
+	// arrived for too long. It is "waiting" until the node has started or a capture interface is back, and "done" once
+	// the source has finished normally.
+	State string     `json:"state" enum:"well,losing,silent,failed,waiting,done"`
+	Error string     `json:"error,omitempty"`
+	Last  time.Time  `json:"last,omitzero" doc:"when something came"`
+	Rate  float64    `json:"rate" doc:"packets or lines a second, over the last minute"`
+	Total FeedSample `json:"total"`
+	// Samples is the history of the counts. It is filled in only for the feed that the request names.
 	Samples []FeedSample `json:"samples,omitempty" doc:"only of the feed asked for"`
 	// Malformed lists the kinds of invalid input, without samples of their content.
 	Malformed []Malformed `json:"malformed,omitempty" doc:"without what was sent"`

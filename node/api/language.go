@@ -22,7 +22,8 @@ const (
 	translationBytesMax = 128 << 10
 )
 
-// preferredLanguage returns the language that an Accept-Language header rates highest, of those that the program has.
+// preferredLanguage returns the supported language that an Accept-Language header rates highest. found is false if the
+// header accepts no supported language.
 func preferredLanguage(header string) (best i18n.Language, found bool) {
 	bestWeight := 0.0
 	for item := range strings.SplitSeq(header, ",") {
@@ -38,9 +39,9 @@ func preferredLanguage(header string) (best i18n.Language, found bool) {
 	return best, bestWeight > 0
 }
 
-// Localized adds the message's id, its parameters and its translation to the problems of next, for callers that send
-// Accept-Language. It works on the finished answer, so it also covers refusals made before the router and answers that
-// are replayed under an Idempotency-Key.
+// Localized adds the message's id, its parameters and its translation to the problems (error responses) that next
+// writes, for callers that send Accept-Language. It works on the finished response. It therefore also covers requests
+// that are refused before they reach the router, and stored responses that are replayed for a repeated Idempotency-Key.
 func Localized(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if language, found := preferredLanguage(r.Header.Get(headerLanguage)); found {
@@ -56,7 +57,8 @@ type localizedWriter struct {
 	problem *Problem // the problem that is about to be written; nil for a replayed answer
 }
 
-// passProblemToWriter passes p to the localizedWriter behind w, if there is one, before p is written.
+// passProblemToWriter passes p to the localizedWriter behind w, if there is one, before p is written. The writer needs
+// p's format string and arguments, which the encoded problem lacks.
 func passProblemToWriter(w http.ResponseWriter, p *Problem) {
 	for {
 		switch writer := w.(type) {
@@ -71,7 +73,7 @@ func passProblemToWriter(w http.ResponseWriter, p *Problem) {
 	}
 }
 
-// passProblemsToWriter is a huma transformer that announces the problems that handlers return.
+// passProblemsToWriter is a huma transformer that calls passProblemToWriter for each problem that a handler returns.
 func passProblemsToWriter(ctx huma.Context, _ string, v any) (any, error) {
 	if p, ok := v.(*Problem); ok {
 		_, w := humago.Unwrap(ctx)
@@ -103,7 +105,7 @@ func (w *localizedWriter) Write(b []byte) (int, error) {
 	}
 	if w.printer.Language == i18n.Chinese {
 		d.DetailZH = w.printer.Message(d.Detail)
-		if d.Code != CodeDenied { // the hint of CodeDenied names a login step, for programs
+		if d.Code != CodeDenied { // its hint names the failed login step for programs, and is not translated
 			d.HintZH = w.printer.Message(d.Hint)
 		}
 	}
@@ -148,10 +150,11 @@ func languageRoutes(r *Router) {
 		Body     Messages
 	}
 	Handle(r, "node", Operation{
-		Method:      "POST",
-		Path:        RouteTranslations,
-		ID:          "translate",
-		ReadOnly:    true,
+		Method:   "POST",
+		Path:     RouteTranslations,
+		ID:       "translate",
+		ReadOnly: true,
+		// The route is also available while the caller's session is locked.
 		AllowLocked: true,
 		BodyMax:     translationBytesMax,
 		Summary:     "Translate messages of the node; unknown ones come back unchanged",

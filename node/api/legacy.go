@@ -95,6 +95,7 @@ func (l legacyRoute) serve(next http.Handler, w http.ResponseWriter, legacyReque
 	if legacyRequest.URL.RawPath != "" {
 		r.URL.RawPath = Prefix + strings.TrimPrefix(legacyRequest.URL.RawPath, LegacyPrefix)
 	}
+	// Remove the headers with which a caller could get another format, or no body, from the current route.
 	r.Header.Del("Accept")
 	r.Header.Del("If-None-Match")
 	var err error
@@ -122,6 +123,7 @@ func convertLegacyParams(u *url.URL, q url.Values) error {
 			q.Del(name)
 		}
 	}
+	// The first release listed only the IDs of alerts if form=ids was given. That now has a route of its own.
 	if u.Path == RouteAlerts && q.Has("form") {
 		if form := q.Get("form"); form != "ids" {
 			return Problemf(CodeBadRequest, "", "form is %q, want ids or nothing", form)
@@ -197,6 +199,8 @@ func convertLegacyPolicy(body object) error {
 	return nil
 }
 
+// convertLegacyQuery converts the expression of a query. A missing expression counts as an empty one. A value that is
+// not a string is passed on unchanged.
 func convertLegacyQuery(body object) (err error) {
 	if source, ok := body["expr"].(string); ok || body["expr"] == nil {
 		body["expr"], err = convertLegacyExpr(source)

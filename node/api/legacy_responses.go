@@ -19,7 +19,8 @@ const (
 	alarmEpoch = 1 << 31
 )
 
-// legacyWriter converts a successful response line by line, and an error response as a whole.
+// legacyWriter converts a successful response line by line, and an error response as a whole. convert modifies the
+// decoded JSON object of one line. If it is nil, a successful response passes through unchanged.
 type legacyWriter struct {
 	http.ResponseWriter
 	convert func(object)

@@ -2,7 +2,8 @@ package api
 
 import "time"
 
-// Routes of version 1. A {…} in a path is a placeholder for a value.
+// Routes of version 1 of the API. A {…} in a path is a placeholder for a value. Sites form a tree, so "above" and
+// "below" refer to a site's ancestors and descendants. The ledger is a site's replicated state.
 const (
 	RouteStatus      = Prefix + "/status"
 	RouteHealth      = Prefix + "/health"
@@ -37,7 +38,8 @@ const (
 	RouteBalance  = Prefix + "/ledger/balance"
 	RouteBackups  = Prefix + "/backups"
 	RouteReceipts = Prefix + "/ledger/receipts"
-	// RouteResume lets a disputed stream of records continue.
+	// RouteResume lets a disputed stream of records continue after an operator has reviewed it. A stream is disputed,
+	// and halts, when its hash here differs from the hash that the producing site has signed.
 	RouteResume          = Prefix + "/ledger/resume"
 	RouteExports         = Prefix + "/ledger/exports"
 	RouteAudit           = Prefix + "/audit"
@@ -52,7 +54,7 @@ const (
 	// A pass is a one-time credential with which a user of a site above logs in to a site below.
 	RouteLoginPass   = Prefix + "/login/pass"
 	RouteLockSession = Prefix + "/me/lock"
-	// The wake routes unlock a locked session.
+	// The routes under /me/wake unlock a locked session.
 	RouteUnlockChallenge = Prefix + "/me/wake/challenge"
 	RouteUnlockPasskey   = Prefix + "/me/wake/passkey"
 	// An offer route begins the enrolment of a passkey or of another second factor.
@@ -103,24 +105,26 @@ const (
 )
 
 const (
-	BodyBytesMax           = 48 << 20 // a request body: a rule set of 32 MiB as base64 fits
-	responseBytesMax       = 256 << 20
-	lineBytesMax           = 1 << 20   // one line of the live alert stream
-	headerBytesMax         = 256 << 10 // a paging cursor grows with the number of sites
-	callsMax               = 128       // concurrent calls, including live alert streams
-	callTimeout            = 90 * time.Second
-	BodyTimeout            = 30 * time.Second // for a request body to arrive
-	ioTimeout              = 30 * time.Second
-	idleTimeout            = 60 * time.Second
-	shutdownTimeout        = 3 * time.Second
-	DefaultBodyBytesMax    = 1 << 20  // for a call that sets no other limit
-	publicBodyBytesMax     = 64 << 10 // default limit for a call that needs no login
-	publicBodyTimeout      = 5 * time.Second
+	BodyBytesMax     = 48 << 20 // largest request body of any call; fits a rule set of 32 MiB in base64
+	responseBytesMax = 256 << 20
+	lineBytesMax     = 1 << 20   // one line of the live alert stream
+	headerBytesMax   = 256 << 10 // request headers; large because a paging cursor grows with the number of sites
+	callsMax         = 128       // concurrent calls, including live alert streams
+	callTimeout      = 90 * time.Second
+	BodyTimeout      = 30 * time.Second // for a request body to arrive
+	// ioTimeout is the default time that a caller has to send a request, or to read each piece of the response.
+	ioTimeout           = 30 * time.Second
+	idleTimeout         = 60 * time.Second
+	shutdownTimeout     = 3 * time.Second
+	DefaultBodyBytesMax = 1 << 20  // request body of a call that sets no limit of its own
+	publicBodyBytesMax  = 64 << 10 // default for the request body of a call that needs no login
+	publicBodyTimeout   = 5 * time.Second
+	// jsonDepthMax and JSONValuesMax limit the nesting and the number of values in a JSON request body.
 	jsonDepthMax           = 32
 	JSONValuesMax          = 250_000
 	detailBytesMax         = 2000 // the detail text of an error response, which may quote the request
 	idempotencyKeyBytesMax = 128
-	cachedResponseTTL      = 10 * time.Minute // for writes repeated under an Idempotency-Key
+	cachedResponseTTL      = 10 * time.Minute // how long a response is kept for a write that is repeated with its Idempotency-Key
 	cachedResponseBytesMax = 16 << 20
 	DefaultPageSize        = 100
 	alertIDPageMax         = 50_000

@@ -16,7 +16,8 @@ type Captcha struct {
 	PNG []byte `json:"png"`
 }
 
-// Login is the first step of a login: name, password and CAPTCHA.
+// Login is the first step of a login: name, password and CAPTCHA. CaptchaID is the ID of the Captcha, and CaptchaAnswer
+// is the text that its image shows.
 type Login struct {
 	Name          string `json:"name" maxLength:"64"`
 	Password      string `json:"password" maxLength:"256"`
@@ -35,7 +36,7 @@ type LoginLink struct {
 	Link string `json:"link"`
 }
 
-// LoginStep describes the next step of a login.
+// LoginStep describes the next step of a login. If a second factor is needed, the client sends Ticket back with it.
 type LoginStep struct {
 	Next          string    `json:"next" enum:"code,in"` // code: answer with a second factor. in: logged in
 	Ticket        string    `json:"ticket,omitempty"`
@@ -139,7 +140,8 @@ type SetupOverviewSite struct {
 	Online bool   `json:"online"`
 }
 
-// Me describes the calling user.
+// Me describes the calling user and the current session. Number identifies the account, and Unit is the user's
+// organisation. The session ends at Until. Rules holds the site's rules for passwords and logins.
 type Me struct {
 	Number            uint32       `json:"number"`
 	Name              string       `json:"name"`
@@ -147,7 +149,7 @@ type Me struct {
 	Unit              string       `json:"unit,omitempty"`
 	Roles             []user.Role  `json:"roles"`
 	Rights            []user.Right `json:"rights"`
-	Todo              []string     `json:"todo"`   // setup steps required before anything else: password, factor
+	Todo              []string     `json:"todo"`   // setup steps that the user must complete first: "password", "factor" (a second factor)
 	Locked            bool         `json:"locked"` // the session is locked until a second factor is given
 	IdleMinutes       int          `json:"idle_minutes"`
 	Until             time.Time    `json:"until"`
@@ -156,7 +158,7 @@ type Me struct {
 	LastLogin         time.Time    `json:"last_login"`
 	LastLoginFrom     string       `json:"last_from,omitempty"`
 	Site              string       `json:"site"`
-	Source            string       `json:"source,omitempty"` // external source of the account: ldap, oidc, above
+	Source            string       `json:"source,omitempty"` // who authenticates the account: ldap, oidc, or above (a site above); "" for a local password
 	ByLink            bool         `json:"by_link"`          // logged in by a LoginLink, so no old password is needed
 	Rules             user.Rules   `json:"rules"`
 }
@@ -190,7 +192,8 @@ type RecoveryCodes struct {
 	Codes []string `json:"codes"`
 }
 
-// Session is one login session of a user.
+// Session is one login session of a user. From is the client's address, and Factors names the authentication factors
+// that were used. Current marks the session that made the request.
 type Session struct {
 	ID      string    `json:"id"`
 	Began   time.Time `json:"began"`
@@ -200,7 +203,8 @@ type Session struct {
 	Current bool      `json:"this"`
 }
 
-// TokenRequest requests an API token with which a program acts on the caller's behalf.
+// TokenRequest requests an API token with which a program acts on the caller's behalf. The token is valid for Days
+// days. If Request holds a certificate signing request, the response has a certificate instead of a token.
 type TokenRequest struct {
 	Name   string       `json:"name" minLength:"1" maxLength:"64"`
 	Rights []user.Right `json:"rights" minItems:"1"`
@@ -209,7 +213,7 @@ type TokenRequest struct {
 	Request string `json:"request,omitempty" maxLength:"4096" doc:"PKCS#10 of an SM2 key, as PEM: the answer is then a certificate instead of a token"`
 }
 
-// TokenInfo describes a token in a list.
+// TokenInfo describes a token in a list. Certificate is true if the credential is a certificate instead of a token.
 type TokenInfo struct {
 	ID      string       `json:"id"`
 	Name    string       `json:"name"`
@@ -227,7 +231,8 @@ type Token struct {
 	Certificate string `json:"certificate,omitempty" doc:"PEM; the token is then empty"`
 }
 
-// User is an account as administrators see it.
+// User is an account as administrators see it. Number identifies the account, and Revision identifies its current
+// version. Until is the time at which the account expires, or zero for never.
 type User struct {
 	Number              uint32      `json:"number"`
 	Revision            uint32      `json:"revision"`
@@ -238,7 +243,7 @@ type User struct {
 	Roles               []user.Role `json:"roles"`
 	DirectRoles         []user.Role `json:"own_roles"` // roles assigned directly, not through a group
 	Groups              []string    `json:"groups"`
-	Source              string      `json:"source,omitempty"` // external source of the account: ldap, oidc, above
+	Source              string      `json:"source,omitempty"` // who authenticates the account: ldap, oidc, or above (a site above); "" for a local password
 	LockedForInactivity bool        `json:"unused"`           // locked because it has not been used for too long
 	Created             time.Time   `json:"made"`
 	Until               time.Time   `json:"until,omitzero"`
@@ -263,14 +268,15 @@ type NewUser struct {
 	Roles    []user.Role `json:"roles,omitempty"`
 	Groups   []string    `json:"groups,omitempty" maxItems:"32"`
 	Until    time.Time   `json:"until,omitzero"`
-	// SoleOfficer creates the account of a site that has only one officer. The account gets the roles of system
-	// administrator, security administrator, duty officer and analyst.
+	// SoleOfficer creates the account for a site that is run by one person. The account gets the roles of system
+	// administrator, security administrator, duty officer and analyst. The flag is accepted only on the node's local
+	// socket.
 	SoleOfficer bool `json:"sole,omitempty" doc:"the site's only officer: system and security administrator, duty officer and analyst. At the local socket only"`
 }
 
 // UserChange lists changes to an account. Omitted fields stay unchanged.
 type UserChange struct {
-	// Revision, if set, must be the account's current revision.
+	// Revision, if set, is the revision that the caller has seen. The change is refused if the account has a newer one.
 	Revision uint32      `json:"revision,omitempty" doc:"the one that was looked at; refused when there is a newer one"`
 	FullName *string     `json:"full,omitempty" maxLength:"128"`
 	Unit     *string     `json:"unit,omitempty" maxLength:"256"`
@@ -282,7 +288,8 @@ type UserChange struct {
 	DisabledReason *string `json:"stopped,omitempty" maxLength:"200" doc:"why; empty: the account goes on"`
 }
 
-// FirstPassword is shown once, and has to be changed at the first login.
+// FirstPassword is an account with its initial password. The password is shown once, and must be changed at the first
+// login.
 type FirstPassword struct {
 	User     User   `json:"user"`
 	Password string `json:"password"`
@@ -338,7 +345,7 @@ func (c *Client) RemoveGroup(ctx context.Context, name string) error {
 	return err
 }
 
-// Admissions lists the grants that let users of the sites above log in at this site.
+// Admissions lists this site's admissions. An admission is a grant that lets users of a site above log in at this site.
 func (c *Client) Admissions(ctx context.Context) ([]user.Admission, error) {
 	return Get[[]user.Admission](ctx, c, RouteAdmissions, nil)
 }

@@ -24,16 +24,19 @@ const (
 func (ro *Router) recheckRights(ctx huma.Context, next func(huma.Context)) {
 	o := OperationOf(ctx)
 	who := CallerOf(ctx.Context())
-	// Routes that need no right include those that end or renew the caller's own session.
+	// o.Need is the right that the route requires. Routes that need no right are not checked again, because some of
+	// them end or renew the caller's own session.
 	if o.Need == "" || !ro.canRecheck(who) {
 		next(ctx)
 		return
 	}
+	// This copy of the caller records every further right that the handler relies on, so that check covers those too.
 	tracked := *who
 	tracked.usedRights = &rightSet{}
 	check := func() *Problem { return ro.currentRefusal(&tracked, o) }
 
-	// A request body may have taken many seconds to arrive.
+	// If the request has a body, check once more before the handler runs, because the body may have taken many seconds
+	// to arrive.
 	r, w := humago.Unwrap(ctx)
 	if r.ContentLength != 0 {
 		if p := check(); p != nil {
@@ -50,8 +53,8 @@ func (ro *Router) recheckRights(ctx huma.Context, next func(huma.Context)) {
 	ServeWhileAllowed(huma.WithContext(ctx, WithCaller(ctx.Context(), &tracked)), check, next)
 }
 
-// canRecheck reports whether the caller has shown a credential that can be looked up again.
-// The local operator has none, nor has an approved request that the node carries out.
+// canRecheck reports whether the caller has presented a credential that can be looked up again. The local operator has
+// no such credential. Neither has a call that the node makes itself after a second person has approved it.
 func (ro *Router) canRecheck(who *Caller) bool {
 	if ro.Core.Users == nil || who == nil || who.Session == nil {
 		return false
@@ -59,15 +62,16 @@ func (ro *Router) canRecheck(who *Caller) bool {
 	return who.Secret != "" || who.Certificate != nil
 }
 
-// currentRefusal looks the caller's session up again, and returns why a running call may not go on, or nil.
-// It uses no cache, so a change that this node has applied always counts.
+// currentRefusal looks the caller's session up again, and returns why a running call may not continue, or nil. It uses
+// no cache, so a change that this node has applied always counts.
 func (ro *Router) currentRefusal(who *Caller, o *Operation) *Problem {
 	// The argument false keeps the lookup from counting as user activity, so an idle session still locks.
 	session, err := who.SessionIn(ro.Core.Users, false)
 	if err != nil {
 		return (&Caller{Anonymous: true}).Refusal(o)
 	}
-	// A locked session keeps its open streams, so that alerts still sound in the duty room.
+	// Ignore the lock of an idle session. A locked console keeps its open streams, so that it still sounds alerts for
+	// the staff on duty.
 	session.Locked = false
 	current := &Caller{Session: session}
 	if p := current.Refusal(o); p != nil {
@@ -132,8 +136,8 @@ type checkedWriter struct {
 	cancel context.CancelFunc
 
 	statusSent bool // the status has been sent
-	// nextWritePrechecked is set between the status and the body of an answer that is not a stream.
-	// One check covers both, because a status of 200 without its body would look like an empty result.
+	// nextWritePrechecked lets the first Write of a response that is not a stream skip the check. The check before the
+	// status covers that Write too, because a status of 200 without its body would look like an empty result.
 	nextWritePrechecked bool
 
 	mu      sync.Mutex
@@ -168,6 +172,7 @@ func (w *checkedWriter) checkPeriodically(ctx context.Context) {
 	}
 }
 
+// isStream reports whether the response is a stream. Only streams declare the trailer that reports an early end.
 func (w *checkedWriter) isStream() bool { return w.Header().Get("Trailer") == trailerEnd }
 
 // WriteHeader implements http.ResponseWriter.
@@ -223,6 +228,7 @@ func (w *checkedWriter) finish() {
 	// The call was allowed to the end, so there is nothing to report.
 	case refusal == nil:
 	case !w.statusSent:
+		// Nothing has been sent yet. Remove the headers of the intended response, and send the refusal instead.
 		for _, name := range []string{"Content-Disposition", "Content-Length", "ETag", "Trailer", trailerEnd} {
 			w.Header().Del(name)
 		}
@@ -230,6 +236,7 @@ func (w *checkedWriter) finish() {
 	case w.isStream():
 		w.Header().Set(trailerEnd, refusal.Message)
 	default:
+		// The prefix lets net/http send a trailer that was not declared in advance.
 		w.Header().Set(http.TrailerPrefix+trailerEnd, refusal.Message)
 	}
 }

@@ -18,8 +18,8 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Request is an approval request: an API call that is held back until an approver has agreed to it. The route summaries
-// call the approver the "second person".
+// Request is an approval request: an API call that is held back until an approver has agreed to it. An approver is a
+// user with the right user.RightRoles. The route summaries call the approver the "second person".
 type Request struct {
 	Number      uint32         `json:"number"`
 	Operation   string         `json:"operation"` // its operation id in the OpenAPI document
@@ -175,6 +175,7 @@ func requestRoutes(router *Router) {
 		NeedsSetupDone: true,
 		Summary:        "Calls that take a second person: one's own, and all for who decides or audits",
 	}, func(ctx context.Context, _ *NoInput) ([]Request, error) {
+		// List the caller's own requests. Approvers and auditors see all requests.
 		all, err := router.Core.Requests.Requests()
 		out := []Request{}
 		for _, r := range all {
@@ -184,6 +185,7 @@ func requestRoutes(router *Router) {
 		}
 		return out, err
 	})
+	// The next route returns one approval request, including the call that is held back.
 	type pathNumber struct {
 		Number uint32 `path:"number"`
 	}
@@ -200,8 +202,8 @@ func requestRoutes(router *Router) {
 		Number uint32 `path:"number"`
 		Body   Remark
 	}
-	// Register one route for each state transition. "explain" only adds the requester's reason, so the request keeps
-	// waiting.
+	// Register one route for each state transition. An approver may agree to a request or decline it. The requester may
+	// explain or withdraw it. "explain" only adds the requester's reason, so the request keeps waiting.
 	for _, transition := range []struct {
 		verb string
 		to   approval.State
@@ -242,8 +244,8 @@ func requestRoutes(router *Router) {
 			if err == nil {
 				err = router.Core.Requests.Transition(ctx, in.Number, transition.to, in.Body.Text)
 			}
-			// The node makes the approved call now. The exceptions are calls whose response is meant only for the
-			// requester, or whose body was not stored in full. The requester has to repeat those.
+			// The node makes the approved call now, unless the requester has to repeat it. That is the case if the
+			// response is meant only for the requester, or if the call's body was not stored in full.
 			if err == nil && transition.to == approval.Agreed && r.Call.Automatic() {
 				err = router.executeApproved(ctx, &r)
 			}

@@ -24,6 +24,7 @@ type PolicyTerms struct {
 // RolloutPlan issues a version in waves: first to the canary sites, then to each of the percentages of sites in Shares,
 // then to all sites.
 type RolloutPlan struct {
+	// Canaries lists site codes or labels. A site code stands for that site only, without the sites below it.
 	Canaries []string `json:"canaries,omitempty" maxItems:"1024" doc:"site codes, each meaning that site alone, or labels"`
 	Shares   []int    `json:"shares,omitempty" maxItems:"6" doc:"per cent of all sites, ascending"`
 	// ObservationPeriod is how long each wave must stay healthy before the next begins.
@@ -53,6 +54,7 @@ type Rollout struct {
 
 // RolloutWave is one wave. PolicySite.Wave assigns sites to it.
 type RolloutWave struct {
+	// Share is the percentage of all sites that have the version once this wave is open. It is 0 for the canary wave.
 	Share  int       `json:"share" doc:"per cent of all sites reached with it; 0: canaries"`
 	Opened time.Time `json:"opened,omitzero"`
 	Passed time.Time `json:"passed,omitzero"`
@@ -76,18 +78,21 @@ type PolicyCheckRequest struct {
 
 // PolicyCheck is the predicted effect of a policy. CostMax is the highest SiteCheck.Cost that a node allows.
 type PolicyCheck struct {
-	Changes PolicyChanges  `json:"changes"`
-	CostMax uint64         `json:"cost_max"`
-	Sites   []SiteCheck    `json:"sites"`
-	Table   *table.Summary `json:"table,omitempty" doc:"of a draft that is a table"`
+	Changes PolicyChanges `json:"changes"`
+	CostMax uint64        `json:"cost_max"`
+	Sites   []SiteCheck   `json:"sites"`
+	// Table summarizes the draft policy, if it was submitted as a table.
+	Table *table.Summary `json:"table,omitempty" doc:"of a draft that is a table"`
 }
 
 // SiteCheck is the predicted effect of a policy at one site.
 type SiteCheck struct {
-	Site   string `json:"site"`
+	Site string `json:"site"`
+	// State is the site's predicted response. "holds" means that a user has pinned the site to an earlier version.
 	State  string `json:"state" enum:"accepts,refuses,holds,unknown"`
 	Reason string `json:"reason,omitempty"`
-	Wave   int    `json:"wave,omitempty" doc:"from 1"`
+	// Wave is the roll-out wave that includes the site, counted from 1.
+	Wave int `json:"wave,omitempty" doc:"from 1"`
 	// Cost is the number of evaluation steps per packet, over all of the site's rule sets.
 	Cost   uint64  `json:"cost,omitempty" doc:"steps a packet, of all its rule sets together"`
 	DryRun *DryRun `json:"dry_run,omitempty"`
@@ -96,11 +101,13 @@ type SiteCheck struct {
 // DryRun counts the alerts in a sample of traffic, before repeats are aggregated. For a block list it counts the
 // dropped packets. Before is the count under the current policies, and After the count with the draft.
 type DryRun struct {
-	Packets uint64      `json:"packets"`
-	Before  uint64      `json:"before" doc:"by what is in force"`
-	After   uint64      `json:"after"`
-	PerDay  *uint64     `json:"per_day,omitempty" doc:"after, scaled to all traffic and a day; absent when the sample covers less than a minute"`
-	Hits    []DryRunHit `json:"hits,omitempty" doc:"the rules or entries whose counts change most"`
+	Packets uint64 `json:"packets"`
+	Before  uint64 `json:"before" doc:"by what is in force"`
+	After   uint64 `json:"after"`
+	// PerDay extrapolates After from the sample to one day of all traffic. It is nil if the sample covers less than a
+	// minute.
+	PerDay *uint64     `json:"per_day,omitempty" doc:"after, scaled to all traffic and a day; absent when the sample covers less than a minute"`
+	Hits   []DryRunHit `json:"hits,omitempty" doc:"the rules or entries whose counts change most"`
 }
 
 // DryRunHit is one rule or entry in a dry run.
@@ -112,6 +119,7 @@ type DryRunHit struct {
 
 // PolicyDrift is the difference between the issued policies and those that nodes report as running.
 type PolicyDrift struct {
+	// Nodes is the number of nodes that answered.
 	Nodes    int            `json:"nodes" doc:"that answered"`
 	Findings []DriftFinding `json:"findings"`
 }
@@ -134,6 +142,7 @@ type DriftFinding struct {
 // For a hold, Version is the version to keep, by default the one in force, and Why is shown to the policy's issuer. For
 // other actions, Version is the expected newest version, and the action is refused if it is not the newest.
 type PolicyAction struct {
+	// Issuer selects the policy for a hold or a release, if several sites have issued a policy of that name.
 	Issuer  string `json:"issuer,omitempty" doc:"hold, release: needed where several sites issued one of that name"`
 	Version uint64 `json:"version,omitempty" doc:"hold: the one to stay on, absent: the one in force; otherwise: refuse unless this is the newest"`
 	Why     string `json:"why,omitempty" maxLength:"300" doc:"hold: the issuer reads it"`

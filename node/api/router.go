@@ -25,7 +25,8 @@ import (
 // Prefix is the path prefix of every route of version 1.
 const Prefix = "/api/v1"
 
-// Router describes and serves the API for all listeners.
+// Router describes and serves the API for all listeners. It uses the huma library, which generates the OpenAPI
+// document. Every error response is a Problem (RFC 9457).
 type Router struct {
 	Huma huma.API
 	Core Core
@@ -63,7 +64,7 @@ func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*R
 	}
 	doc := router.Huma.OpenAPI()
 	schemas := doc.Components.Schemas
-	// errors use this package's format, not huma's
+	// Errors use this package's format, so replace huma's error schemas.
 	*schemas.Map()["ErrorModel"] = *huma.SchemaFromType(schemas, reflect.TypeFor[problemDocument]())
 	delete(schemas.Map(), "ErrorDetail")
 	for _, schema := range doc.Components.Schemas.Map() {
@@ -158,11 +159,13 @@ type Operation struct {
 	AllowLocked    bool // allowed while the session is locked
 	// requires authentication within the last few minutes; an older session is locked first
 	NeedsRecentAuth bool
-	// the call waits for a second person's approval if the site's rules require that for this class
+	// Approval is the class of this action. The call waits for a second person's approval if the site's rules require
+	// one for that class.
 	Approval user.ApprovalClass
 	// once approved, the requester must repeat the call, because the response is for that person only
 	RequesterRepeats bool
-	// is audited explicitly, because it commits no command to the ledger (the replicated state)
+	// Audited makes the router write an audit entry for the call. That is needed if the call commits no command to the
+	// ledger (the replicated state), because only commands are audited otherwise.
 	Audited     bool
 	Summary     string
 	Description string // longer description, for API users
@@ -227,7 +230,8 @@ type NoInput struct{}
 // Body is the input of a call that takes one JSON value.
 type Body[T any] struct{ Body T }
 
-// Handle registers an operation that responds with one value.
+// Handle registers an operation that responds with one value. declared is an [Endpoint] whose types match those of f,
+// or a plain [Operation]. tag is the operation's group in the OpenAPI document.
 func Handle[I, O any, D Declaration[I, O]](
 	r *Router, tag string, declared D, f func(ctx context.Context, in *I) (O, error),
 ) {
@@ -241,7 +245,8 @@ func Handle[I, O any, D Declaration[I, O]](
 	})
 }
 
-// Problem converts any error into a problem that the caller can act on.
+// Problem converts any error into a Problem that the caller can act on. The second argument of Problemf is a hint about
+// what to do next.
 func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem {
 	var p *Problem
 	var refusal *ledger.Refusal
@@ -326,6 +331,7 @@ func (ro *Router) metricsHandler() http.Handler {
 func (ro *Router) documentHandler() http.Handler {
 	marshalDocument := sync.OnceValues(ro.Huma.OpenAPI().MarshalJSON)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		// Any logged-in user may read the document. Refusal returns the matching problem, and accepts a nil caller.
 		if caller := CallerOf(r.Context()); caller == nil || caller.Anonymous {
 			Refuse(w, caller.Refusal(&Operation{}))
 			return
@@ -394,7 +400,10 @@ type PathName struct {
 }
 
 // Core holds the dependencies of the router's own routes and middleware: login, accounts, approvals and the node's
-// status. An error that is a *Problem is sent unchanged. Any other becomes CodeInternal and is logged.
+// status. Requests holds the calls that await approval, and Recorder writes audit entries. SM2 is the site's
+// certificate authority for TLCP.
+//
+// If a dependency returns a *Problem, it is sent unchanged. An unrecognized error becomes CodeInternal and is logged.
 type Core struct {
 	Node            Node
 	Site            string // display name

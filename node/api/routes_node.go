@@ -8,6 +8,8 @@ import (
 	"fengsui/node/config"
 )
 
+// nodeRoutes registers the endpoints that reload the node's configuration, and that return its status, its health
+// checks with their worst result, and the site's root certificates.
 func nodeRoutes(r *Router) {
 	const tag = "node"
 	reloadRoutes(r, tag)
@@ -36,6 +38,8 @@ func nodeRoutes(r *Router) {
 		Public:  true,
 		Summary: "The root by which browsers and senders of logs believe this site",
 	}, func(context.Context, *NoInput) (SiteRoot, error) {
+		// Browsers and log senders install a root certificate in order to trust this site. There is one for TLS, and
+		// one with an SM2 key for TLCP, the Chinese counterpart of TLS.
 		pem, err := r.Core.Root()
 		if err != nil {
 			return SiteRoot{}, err
@@ -45,7 +49,8 @@ func nodeRoutes(r *Router) {
 	})
 }
 
-// InputStatus reports the state and counters of one log input.
+// InputStatus reports the state and counters of one log input, such as a syslog listener. Lines, Shed, Cut, Unparsed
+// and Malformed count log lines.
 type InputStatus struct {
 	Name        string         `json:"name"`
 	Type        string         `json:"type"`
@@ -56,7 +61,7 @@ type InputStatus struct {
 	Bytes       uint64         `json:"bytes"`
 	Shed        uint64         `json:"shed"`      // dropped for lack of capacity
 	Cut         uint64         `json:"cut"`       // truncated because they were longer than 64 KiB
-	Unparsed    uint64         `json:"unread"`    // not recognized by any mapping pack
+	Unparsed    uint64         `json:"unread"`    // not recognized by any mapping pack (the parsing rules for one log format)
 	Malformed   uint64         `json:"malformed"` // not valid as a log
 	SenderCount int            `json:"senders_count"`
 	Senders     []SenderStatus `json:"senders"` // the busiest senders, at most 100
@@ -67,7 +72,7 @@ type InputStatus struct {
 	ClockOffsets []SenderClockOffset `json:"clock_offsets,omitempty"`
 
 	UnreadableCount int `json:"unreadable_files_count,omitempty"`
-	// at most 100 of the files that cannot be read now
+	// UnreadableFiles lists at most 100 of the files that cannot be read now.
 	UnreadableFiles []UnreadableFile `json:"unreadable_files,omitempty"`
 }
 
@@ -96,7 +101,7 @@ type SenderStatus struct {
 	Malformed []Malformed `json:"malformed,omitempty"`
 }
 
-// Malformed is one kind of input that could not be read.
+// Malformed counts the logs from one sender that could not be parsed for the same reason, which Kind names.
 type Malformed struct {
 	Kind   string    `json:"kind"`
 	Count  uint64    `json:"count"`

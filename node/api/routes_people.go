@@ -38,7 +38,9 @@ func sessionCookie(token string) http.Cookie {
 	return c
 }
 
-// handleSessionChange registers an operation that begins, renews or ends a session.
+// handleSessionChange registers an operation that begins, renews or ends a session. f returns the session's new token,
+// which is stored in the cookie, or "" to delete the cookie. caller.Secret is the token with which the request was
+// made, and caller.From is the client's address.
 func handleSessionChange[I, O any](
 	r *Router,
 	o Operation,
@@ -62,7 +64,8 @@ func handleSessionChange[I, O any](
 	})
 }
 
-// accountProblem converts an error from a login or an account change into a problem.
+// accountProblem converts an error from a login or an account change into a problem, which is the API's form of an
+// error: a code, a hint and a message.
 func accountProblem(err error) error {
 	var denied *user.DeniedError
 	var weak *user.WeakPasswordError
@@ -99,16 +102,19 @@ func accountProblem(err error) error {
 	return err
 }
 
+// loginRoutes registers the routes for logging in and out. A login with a password that also needs a second factor
+// returns a ticket, with which the client continues the login.
 func loginRoutes(r *Router) {
 	passkeyRoutes(r)
 	certificateRoutes(r)
 	externalLoginRoutes(r)
 	users := r.Core.Users
 	Handle(r, "login", Operation{
-		Method:  "GET",
-		Path:    RouteLoginCaptcha,
-		ID:      "login-picture",
-		Public:  true,
+		Method: "GET",
+		Path:   RouteLoginCaptcha,
+		ID:     "login-picture",
+		Public: true,
+		// Returns a CAPTCHA image.
 		Summary: "Letters to be read before logging in",
 	}, func(ctx context.Context, _ *NoInput) (Captcha, error) {
 		id, png, err := users.NewCaptcha(CallerOf(ctx).From)
@@ -139,10 +145,11 @@ func loginRoutes(r *Router) {
 		return result.Token, nextLoginStep(result), err
 	})
 	handleSessionChange(r, Operation{
-		Method:  "POST",
-		Path:    RouteLoginLink,
-		ID:      "login-link",
-		Public:  true,
+		Method: "POST",
+		Path:   RouteLoginLink,
+		ID:     "login-link",
+		Public: true,
+		// Logs in to a new account with a single-use link.
 		Summary: "Open a new account by a link that is good once",
 	}, func(ctx context.Context, in *Body[LoginLink], caller *Caller) (string, LoginStep, error) {
 		result, err := users.LoginWithLink(ctx, in.Body.Link, caller.From)
@@ -203,6 +210,8 @@ func selfRoutes(r *Router) {
 		return r.me(CallerOf(ctx).Session), nil
 	})
 	type proof struct {
+		// Proof is the password or a one-time code. A user from a site above presents a new pass instead (see
+		// externalLoginRoutes).
 		Proof string `json:"proof" maxLength:"16384" doc:"the password, a one-time code, or a visitor's new pass"`
 	}
 	Handle(r, tag, Operation{
@@ -211,7 +220,8 @@ func selfRoutes(r *Router) {
 		ID:          "wake",
 		OwnAccount:  true,
 		AllowLocked: true,
-		Summary:     "Go on with a session that was quiet for too long",
+		// Unlocks a session that was locked for inactivity.
+		Summary: "Go on with a session that was quiet for too long",
 	}, func(ctx context.Context, in *Body[proof]) (struct{}, error) {
 		caller := CallerOf(ctx)
 		return struct{}{}, accountProblem(users.UnlockSession(ctx, caller.Secret, in.Body.Proof, caller.From))
@@ -221,7 +231,8 @@ func selfRoutes(r *Router) {
 		Path:       RouteFactorOffer,
 		ID:         "offer-factor",
 		OwnAccount: true,
-		Summary:    "Draw the secret of a second factor",
+		// Generates the secret for a new second factor, without storing it yet.
+		Summary: "Draw the secret of a second factor",
 	}, func(ctx context.Context, in *Body[FactorOffer]) (FactorOffer, error) {
 		o, err := users.OfferFactor(CallerOf(ctx).Session, in.Body.Kind)
 		return FactorOffer{Kind: o.Kind, URL: o.URL, Secret: o.Secret}, accountProblem(err)
@@ -232,7 +243,8 @@ func selfRoutes(r *Router) {
 		ID:              "bind-factor",
 		NeedsRecentAuth: true,
 		OwnAccount:      true,
-		Summary:         "Bind a second factor with its first code",
+		// Adds the second factor to the account, once the user has entered a valid code from it.
+		Summary: "Bind a second factor with its first code",
 	}, func(ctx context.Context, in *Body[FactorOffer]) (RecoveryCodes, error) {
 		codes, err := users.BindFactor(ctx, CallerOf(ctx).Session,
 			user.Offer{Kind: in.Body.Kind, Secret: in.Body.Secret},
@@ -251,7 +263,8 @@ func selfRoutes(r *Router) {
 		ID:              "unbind-factor",
 		NeedsRecentAuth: true,
 		OwnAccount:      true,
-		Summary:         "Take a second factor away",
+		// Removes a second factor from the account.
+		Summary: "Take a second factor away",
 	}, func(ctx context.Context, in *pathID) (struct{}, error) {
 		return struct{}{}, accountProblem(users.UnbindFactor(ctx, CallerOf(ctx).Session, in.ID))
 	})
@@ -260,15 +273,17 @@ func selfRoutes(r *Router) {
 		Path:       RouteMySessions,
 		ID:         "my-sessions",
 		OwnAccount: true,
-		Summary:    "Where one is logged in",
+		// Lists the caller's sessions.
+		Summary: "Where one is logged in",
 	}, func(ctx context.Context, _ *NoInput) ([]Session, error) {
 		caller := CallerOf(ctx).Session
 		list, err := users.Sessions(caller.Account.Number)
 		return sessionsOf(list, caller.ID), accountProblem(err)
 	})
 	Handle(r, tag, Operation{
-		Method:          "DELETE",
-		Path:            RouteMySession,
+		Method: "DELETE",
+		Path:   RouteMySession,
+		// Ends one of the caller's sessions.
 		ID:              "end-my-session",
 		NeedsRecentAuth: true,
 		OwnAccount:      true,
@@ -282,7 +297,8 @@ func selfRoutes(r *Router) {
 		ID:             "my-tokens",
 		OwnAccount:     true,
 		NeedsSetupDone: true,
-		Summary:        "The tokens by which programs act for oneself",
+		// Lists the caller's API tokens.
+		Summary: "The tokens by which programs act for oneself",
 	}, func(ctx context.Context, _ *NoInput) ([]TokenInfo, error) {
 		list, err := users.Tokens(CallerOf(ctx).Session.Account.Number)
 		out := []TokenInfo{}
@@ -299,8 +315,9 @@ func selfRoutes(r *Router) {
 		return out, accountProblem(err)
 	})
 	Handle(r, tag, Operation{
-		Method:         "DELETE",
-		Path:           RouteToken,
+		Method: "DELETE",
+		Path:   RouteToken,
+		// Revokes one of the caller's API tokens.
 		ID:             "end-token",
 		OwnAccount:     true,
 		NeedsSetupDone: true,
@@ -315,8 +332,10 @@ func selfRoutes(r *Router) {
 		NeedsRecentAuth: true,
 		OwnAccount:      true,
 		NeedsSetupDone:  true,
-		Summary:         "Let a program act for oneself, within some rights, for a time",
+		// Creates an API token with the given rights and lifetime.
+		Summary: "Let a program act for oneself, within some rights, for a time",
 	}, func(ctx context.Context, in *Body[TokenRequest]) (Token, error) {
+		// Request is a certificate request. If there is one, issue a client certificate instead of a token.
 		if in.Body.Request != "" {
 			return r.issueClientCertificate(ctx, in.Body)
 		}
@@ -329,8 +348,9 @@ func selfRoutes(r *Router) {
 // me describes the user of a session. Todo lists the setup steps, such as choosing a password, that the user must
 // complete first.
 //
-// In the account, Seen and From are the time and address of the last login. Recovery counts the unused recovery codes,
-// and Fresh means that the password must be changed first.
+// In the account, Seen and From are the time and address of the last login, and Recovery counts the unused recovery
+// codes. Fresh means that the user must still choose a password. ByLink is set if such a user has logged in with a
+// single-use link.
 func (ro *Router) me(session *user.Session) Me {
 	a, rules := &session.Account, ro.Core.Users.Rules()
 	out := Me{
@@ -401,10 +421,11 @@ func passkeyRoutes(r *Router) {
 		return Challenge(c), accountProblem(err)
 	}
 	Handle(r, "login", Operation{
-		Method:  "POST",
-		Path:    RouteLoginChallenge,
-		ID:      "login-challenge",
-		Public:  true,
+		Method: "POST",
+		Path:   RouteLoginChallenge,
+		ID:     "login-challenge",
+		Public: true,
+		// Returns a WebAuthn challenge for the login that the ticket identifies.
 		Summary: "Log in: something for a passkey to sign",
 	}, func(_ context.Context, in *ticketInput) (Challenge, error) {
 		return challengeResponse(users.ChallengeTicket(in.Body.Ticket, in.Origin))
@@ -426,7 +447,8 @@ func passkeyRoutes(r *Router) {
 		ID:          "wake-challenge",
 		OwnAccount:  true,
 		AllowLocked: true,
-		Summary:     "Something for a passkey to sign, to open a locked session",
+		// Returns a WebAuthn challenge for unlocking the session.
+		Summary: "Something for a passkey to sign, to open a locked session",
 	}, func(ctx context.Context, in *originInput) (Challenge, error) {
 		return challengeResponse(users.ChallengeSession(CallerOf(ctx).Session, in.Origin))
 	})
@@ -448,7 +470,8 @@ func passkeyRoutes(r *Router) {
 		ID:              "offer-passkey",
 		OwnAccount:      true,
 		NeedsRecentAuth: true,
-		Summary:         "Ask a device for a new passkey",
+		// Returns a WebAuthn challenge for registering a new passkey.
+		Summary: "Ask a device for a new passkey",
 	}, func(ctx context.Context, in *originInput) (Challenge, error) {
 		return challengeResponse(users.OfferPasskey(CallerOf(ctx).Session, in.Origin))
 	})
@@ -457,7 +480,8 @@ func passkeyRoutes(r *Router) {
 		Path:       RoutePasskeys,
 		ID:         "bind-passkey",
 		OwnAccount: true,
-		Summary:    "Bind the passkey that it has made",
+		// Adds the passkey that the device has created to the account.
+		Summary: "Bind the passkey that it has made",
 	}, func(ctx context.Context, in *Body[PasskeyAnswer]) (RecoveryCodes, error) {
 		codes, err := users.BindPasskey(ctx, CallerOf(ctx).Session, in.Body.Challenge, in.Body.Name,
 			[]byte(in.Body.Credential))
@@ -470,10 +494,11 @@ func passkeyRoutes(r *Router) {
 func externalLoginRoutes(r *Router) {
 	users := r.Core.Users
 	Handle(r, "login", Operation{
-		Method:  "GET",
-		Path:    RouteLoginOptions,
-		ID:      "login-ways",
-		Public:  true,
+		Method: "GET",
+		Path:   RouteLoginOptions,
+		ID:     "login-ways",
+		Public: true,
+		// Returns the site, the lockout settings and the name of the OpenID provider, if there is one.
 		Summary: "What the login page has to know",
 	}, func(context.Context, *NoInput) (LoginOptions, error) {
 		rules := users.Rules()
@@ -485,20 +510,22 @@ func externalLoginRoutes(r *Router) {
 		return options, err
 	})
 	Handle(r, "login", Operation{
-		Method:  "POST",
-		Path:    RouteLoginProvider,
-		ID:      "login-provider",
-		Public:  true,
+		Method: "POST",
+		Path:   RouteLoginProvider,
+		ID:     "login-provider",
+		Public: true,
+		// Begins an OpenID Connect login, and returns the provider's URL to which the browser must go.
 		Summary: "Log in: where the OpenID provider waits",
 	}, func(ctx context.Context, _ *NoInput) (Ticket, error) {
 		url, ticket, err := users.BeginOIDC(ctx, CallerOf(ctx).From)
 		return Ticket{Ticket: ticket, URL: url}, accountProblem(err)
 	})
 	handleSessionChange(r, Operation{
-		Method:  "POST",
-		Path:    RouteLoginReturn,
-		ID:      "login-return",
-		Public:  true,
+		Method: "POST",
+		Path:   RouteLoginReturn,
+		ID:     "login-return",
+		Public: true,
+		// Completes an OpenID Connect login with the code that the provider has returned.
 		Summary: "Log in: back from the OpenID provider",
 	}, func(ctx context.Context, in *Body[ProviderReturn], caller *Caller) (string, LoginStep, error) {
 		result, err := users.FinishOIDC(ctx, in.Body.Ticket, in.Body.State, in.Body.Code, caller.From)
@@ -521,7 +548,8 @@ func externalLoginRoutes(r *Router) {
 		OwnAccount:      true,
 		NeedsSetupDone:  true,
 		NeedsRecentAuth: true,
-		Summary:         "A pass for a site below: good once, for five minutes",
+		// Issues a pass with which the caller can log in once at a site below, within five minutes.
+		Summary: "A pass for a site below: good once, for five minutes",
 	}, func(ctx context.Context, in *Body[PassRequest]) (Pass, error) {
 		pass, err := users.IssuePass(ctx, CallerOf(ctx).Session, in.Body.Site)
 		return Pass{pass}, accountProblem(err)

@@ -12,9 +12,15 @@ import (
 // Days returns n days as a duration.
 func Days(n int) time.Duration { return time.Duration(n) * 24 * time.Hour }
 
-// userRoutes registers the routes that manage accounts and access. An operation with Approval waits for a second
-// person's approval if the site's rules require that. With RequesterRepeats, the response is meant only for the
-// requester, who repeats the call after the approval to obtain it.
+// userRoutes registers the routes that manage accounts and access.
+//
+// Need is the right that a caller must have. RightUsers allows adding, changing and disabling accounts. RightRoles
+// allows setting the login rules and approving requests. The node's operator calls through the local socket and has no
+// session.
+//
+// An operation with Approval waits for a second person's approval if the site's rules require that. If it also has
+// RequesterRepeats, its response is meant only for the requester. The requester then repeats the call after the
+// approval to obtain that response.
 func userRoutes(r *Router) {
 	accessRoutes(r)
 	requestRoutes(r)
@@ -113,7 +119,8 @@ func userRoutes(r *Router) {
 			return FirstPassword{}, accountProblem(err)
 		}
 		a, err := users.Account(in.Number)
-		// A caller without a session is the node's operator.
+		// A caller without a session is the node's operator. A reset by the operator raises an alert, because it could
+		// be the takeover of an account.
 		if CallerOf(ctx).Session == nil {
 			r.Core.OnOperatorReset(&a)
 		}
@@ -343,7 +350,8 @@ func buildUserChange(users *user.Service, number uint32, u *UserChange) (user.Ch
 	return c, nil
 }
 
-// userOf converts an account to its API form, which has more descriptive names for the same fields.
+// userOf converts an account to its API form. The API has more descriptive names for several fields. For example, Fresh
+// becomes MustChangePassword.
 func userOf(a *user.Account) User {
 	return User{
 		Number:              a.Number,

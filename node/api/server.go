@@ -173,8 +173,8 @@ func (w timedWriter) Write(p []byte) (int, error) {
 // Unwrap lets http.ResponseController reach the connection.
 func (w timedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// guard admits only the owner and root, limits concurrent calls and body sizes, and converts a handler's panic into a
-// problem.
+// guard admits only the owner and root, and limits concurrent calls and body sizes. It converts a handler's panic into
+// an error response (a Problem).
 func (s *Server) guard(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		who, ok := r.Context().Value(peerKey{}).(peer)

@@ -12,7 +12,9 @@ type TopologySite struct {
 	Site string `json:"site"`
 	Name string `json:"name"`
 	// Parent is the site to which this site's uplink is connected.
-	Parent     string            `json:"parent,omitempty" doc:"where it holds its line"`
+	Parent string `json:"parent,omitempty" doc:"where it holds its line"`
+	// Link is the state of the site's uplink: "online", "offline", or "never" if it has never connected. It is
+	// "unknown" if a site on the way to it is not online, and "self" for the answering site.
 	Link       string            `json:"link" doc:"online, offline, never; unknown behind a site that is not online; self for the answering site"`
 	Since      time.Time         `json:"since"`
 	Nodes      []TopologyNode    `json:"nodes"`
@@ -21,8 +23,8 @@ type TopologySite struct {
 	ThirdParty bool              `json:"foreign,omitempty"` // a third-party platform
 	Version    string            `json:"version,omitempty"` // version of its program
 	TooOld     bool              `json:"too_old,omitempty" doc:"its release cannot deliver records: upgrade it"`
-	// Alerts counts all of the site's alerts. It is the sum of Counts["alert"] and Counts["alarm"], the class of the
-	// two most severe levels.
+	// Alerts counts all of the site's alerts. It is the sum of Counts["alarm"], which counts alerts of the two most
+	// severe levels, and Counts["alert"], which counts the others.
 	Alerts uint64 `json:"alerts" doc:"all its alerts: counts.alert and counts.alarm, which has those of the two worst levels"`
 
 	Health SiteHealth `json:"health"`
@@ -41,7 +43,8 @@ type TopologySite struct {
 	TopologyVersion uint64 `json:"chart,omitempty" doc:"version of the chart that it goes by"`
 	// Place is the site's entry in the topology document.
 	Place *topology.Place `json:"place,omitempty" doc:"what was ordered about it"`
-	// Role is the relation of Parent to this site. It is set only with Place.
+	// Role says in which capacity the site named by Parent serves as this site's uplink: as its assigned parent, as the
+	// next parent to which it is moving, as a backup, or as a direct target. Role is set only if Place is.
 	Role topology.Role `json:"role,omitempty" doc:"with a place, what the site at which it holds its line is to it: parent, next, backup or direct"`
 	// MoveError is the reason why the site has not moved to its newly assigned parent.
 	MoveError string `json:"trouble,omitempty" doc:"why it has not gone to its next parent"`
