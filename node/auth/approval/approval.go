@@ -64,16 +64,16 @@ type Service struct {
 // for the call, unless one is already waiting.
 func (svc *Service) ClaimOrRequest(
 	ctx context.Context, requester uint32, c Call,
-) (number uint32, agreed bool, err error) {
+) (number uint32, approved bool, err error) {
 	c.Bytes = len(c.Body)
 	c.Digest = fmt.Sprintf("%x", gmcrypto.SM3(c.Body))
-	digest := svc.Sealer.BlindIndex("call", []byte(c.Method+" "+c.Target+" "+c.Digest))
+	callIndex := svc.Sealer.BlindIndex("call", []byte(c.Method+" "+c.Target+" "+c.Digest))
 	all, err := svc.loadRequests()
 	if err != nil {
 		return 0, false, err
 	}
 	for _, r := range all {
-		if r.Requester != requester || !bytes.Equal(r.Digest, digest) {
+		if r.Requester != requester || !bytes.Equal(r.Digest, callIndex) {
 			continue
 		}
 		switch r.stateAt(time.Now()) {
@@ -96,7 +96,7 @@ func (svc *Service) ClaimOrRequest(
 	number, err = svc.propose(ctx, step{
 		Operation: c.Operation,
 		To:        Waiting,
-		Digest:    digest,
+		Digest:    callIndex,
 		Call:      svc.Sealer.Seal(nil, plain, []byte(sealContext)),
 	})
 	return number, false, err
@@ -152,8 +152,8 @@ func (svc *Service) Requests() ([]Request, error) {
 			State:         r.stateAt(time.Now()),
 			Requester:     r.Requester,
 			Decider:       r.Decider,
-			Asked:         r.Asked,
-			Decided:       r.Decided,
+			Asked:         r.RequestedAt,
+			Decided:       r.DecidedAt,
 			Expires:       r.Expires,
 			Justification: decrypt(r.Justification),
 			Remark:        decrypt(r.Remark),

@@ -57,8 +57,8 @@ type storedRequest struct {
 	State         State     `json:"state"`
 	Requester     uint32    `json:"asker"`
 	Decider       uint32    `json:"decider,omitempty"` // 0: the node's operator, or not decided yet
-	Asked         time.Time `json:"asked"`
-	Decided       time.Time `json:"decided,omitzero"`
+	RequestedAt   time.Time `json:"asked"`
+	DecidedAt     time.Time `json:"decided,omitzero"`
 	Expires       time.Time `json:"until"`
 	Justification []byte    `json:"why,omitempty"`    // the requester's justification, encrypted
 	Remark        []byte    `json:"remark,omitempty"` // why it was declined or failed, encrypted
@@ -150,13 +150,13 @@ func createRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stor
 			b.Delete(key(prefixCall, all[oldestClosed].Number)))
 	}
 	r := &storedRequest{
-		Number:    last + 1,
-		Operation: s.Operation,
-		Digest:    s.Digest,
-		State:     Waiting,
-		Requester: person,
-		Asked:     at,
-		Expires:   at.Add(requestTTL),
+		Number:      last + 1,
+		Operation:   s.Operation,
+		Digest:      s.Digest,
+		State:       Waiting,
+		Requester:   person,
+		RequestedAt: at,
+		Expires:     at.Add(requestTTL),
 	}
 	return r, errors.Join(err, b.Put(key(prefixCall, r.Number), s.Call))
 }
@@ -187,7 +187,7 @@ func advanceRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*sto
 		return nil, errors.New("nobody is their own second person")
 	case isDecision:
 		r.Decider = person
-		r.Decided = at
+		r.DecidedAt = at
 		r.Expires = at.Add(requestTTL)
 		r.Remark = s.Comment
 	case person != r.Requester:
