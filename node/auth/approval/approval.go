@@ -35,7 +35,8 @@ type Call struct {
 	Bytes     int    `json:"bytes"`  // of the whole body
 	Digest    string `json:"digest"` // SM3 of the whole body, hex
 	From      string `json:"from"`   // the requester's address
-	// the response is only for the requester, who must repeat the call after approval
+	// RequesterRepeats is set if only the requester may see the response. The requester must then repeat the call after
+	// it is approved.
 	RequesterRepeats bool `json:"fetch"`
 }
 
@@ -49,11 +50,13 @@ type Request struct {
 	State                   State
 	Requester, Decider      uint32 // account numbers; 0: the node's operator, or not decided yet
 	Asked, Decided, Expires time.Time
-	// Justification is the requester's. Remark says why the request was declined or the call failed.
+	// Justification is the reason that the requester gives. Remark says why the request was declined or the call
+	// failed.
 	Justification, Remark string
 }
 
-// Service manages a site's approval requests. Each step is taken in the name of the context's actor.
+// Service manages a site's approval requests. Each change of a request's state is called a step, and is committed as a
+// command to the site's replicated ledger. A step is attributed to the user that the context carries.
 type Service struct {
 	Ledger      *ledger.Handle
 	Sealer      *gmcrypto.Sealer
@@ -67,6 +70,8 @@ func (svc *Service) ClaimOrRequest(
 ) (number uint32, approved bool, err error) {
 	c.Bytes = len(c.Body)
 	c.Digest = fmt.Sprintf("%x", gmcrypto.SM3(c.Body))
+	// Calls are stored encrypted. The blind index, a keyed hash, allows the same call to be recognized without
+	// decrypting it.
 	callIndex := svc.Sealer.BlindIndex("call", []byte(c.Method+" "+c.Target+" "+c.Digest))
 	all, err := svc.loadRequests()
 	if err != nil {
@@ -102,8 +107,9 @@ func (svc *Service) ClaimOrRequest(
 	return number, false, err
 }
 
-// truncateBody shortens a long body without dropping any field: only the document in the field "body" is cut. Padding
-// therefore cannot hide a field from the approver.
+// truncateBody shortens a long JSON request body without dropping any field. It cuts only the value of the JSON field
+// named "body", which holds an uploaded document. A requester therefore cannot hide a field from the approver by
+// padding the request.
 func truncateBody(body []byte) ([]byte, error) {
 	if len(body) <= BodyBytesMax {
 		return body, nil
@@ -188,6 +194,7 @@ func (svc *Service) Call(number uint32) (c Call, err error) {
 	return c, err
 }
 
+// propose commits a step to the ledger, waits until this node has applied it, and returns the request's number.
 func (svc *Service) propose(ctx context.Context, s step) (uint32, error) {
 	v, err := svc.Ledger.ProposeJSON(ctx, KindStep, s)
 	if err != nil {

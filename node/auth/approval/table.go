@@ -74,14 +74,15 @@ func (s *storedRequest) stateAt(now time.Time) State {
 
 func (s State) isOpen() bool { return s == Waiting || s == Agreed }
 
-// step is the body of a KindStep command. The command's actor is the person who takes the step.
+// step is the body of a KindStep command. It creates a request, or moves one to the state To. The command's actor is
+// the person who takes the step.
 type step struct {
 	Number    uint32 `json:"number,omitempty"` // 0: a new request
 	Operation string `json:"operation"`
 	To        State  `json:"to"`
 	Digest    []byte `json:"digest,omitempty"`
-	Call      []byte `json:"call,omitempty"`  // encrypted
-	Comment   []byte `json:"words,omitempty"` // comment, encrypted
+	Call      []byte `json:"call,omitempty"`  // the API call that awaits approval, encrypted; only for a new request
+	Comment   []byte `json:"words,omitempty"` // the justification, or the remark on a decision or failure; encrypted
 }
 
 // Table is the ledger table of requests. All its state is in the bucket.
@@ -97,7 +98,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, fmt.Errorf("command kind %d, version %d, is no step of a request: upgrade this node", c.Kind,
 			c.Version)
 	}
-	// person is the actor's account number, or 0 for the node's operator.
+	// person is the actor's account number. It is 0 for the node's operator, who acts without an account.
 	var person uint32
 	if c.Actor.Type == ledger.ActorUser {
 		person = c.Actor.Number
@@ -145,6 +146,7 @@ func createRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stor
 			maxStoredRequests)
 	}
 	var err error
+	// The table is full, so evict the oldest closed request.
 	if len(all) >= maxStoredRequests {
 		err = errors.Join(b.Delete(key(prefixRequest, all[oldestClosed].Number)),
 			b.Delete(key(prefixCall, all[oldestClosed].Number)))
