@@ -25,8 +25,8 @@ type repeatable[T any] interface {
 type aggregator[T repeatable[T]] struct {
 	write func(ctx context.Context, action T) error // writes an entry in the name of ctx's actor
 
-	mu   sync.Mutex
-	seen map[actionKey[T]]*trackedAction[T]
+	mu      sync.Mutex
+	actions map[actionKey[T]]*trackedAction[T]
 }
 
 type actionKey[T comparable] struct {
@@ -46,7 +46,7 @@ type trackedAction[T any] struct {
 func (a *aggregator[T]) isFullFor(actor string, action T, limit int) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return len(a.seen) >= limit && a.seen[actionKey[T]{actor, action}] == nil
+	return len(a.actions) >= limit && a.actions[actionKey[T]{actor, action}] == nil
 }
 
 // record notes an action. The entry for a new action is written before record returns, or later if that write fails. A
@@ -54,25 +54,25 @@ func (a *aggregator[T]) isFullFor(actor string, action T, limit int) bool {
 func (a *aggregator[T]) record(ctx context.Context, actor string, action T) {
 	key := actionKey[T]{actor, action}
 	a.mu.Lock()
-	if r := a.seen[key]; r != nil && time.Since(r.began) < aggregationWindow {
-		r.repeats++
+	if current := a.actions[key]; current != nil && time.Since(current.began) < aggregationWindow {
+		current.repeats++
 		a.mu.Unlock()
 		return
 	}
-	old := a.seen[key]
-	if a.seen == nil {
-		a.seen = map[actionKey[T]]*trackedAction[T]{}
+	expired := a.actions[key]
+	if a.actions == nil {
+		a.actions = map[actionKey[T]]*trackedAction[T]{}
 	}
 	r := &trackedAction[T]{ctx: context.WithoutCancel(ctx), action: action, began: time.Now(), firstUnwritten: true}
-	a.seen[key] = r
+	a.actions[key] = r
 	var evicted *trackedAction[T]
-	if len(a.seen) > maxTrackedActions {
+	if len(a.actions) > maxTrackedActions {
 		evicted = a.removeOldestLocked()
 	}
 	a.mu.Unlock()
-	for _, done := range []*trackedAction[T]{old, evicted} {
-		if done != nil {
-			a.flush(done)
+	for _, finished := range []*trackedAction[T]{expired, evicted} {
+		if finished != nil {
+			a.flush(finished)
 		}
 	}
 	a.flush(r)
@@ -80,38 +80,38 @@ func (a *aggregator[T]) record(ctx context.Context, actor string, action T) {
 
 // removeOldestLocked removes and returns the action that began first.
 func (a *aggregator[T]) removeOldestLocked() *trackedAction[T] {
-	var key actionKey[T]
-	for k, r := range a.seen {
-		if a.seen[key] == nil || r.began.Before(a.seen[key].began) {
-			key = k
+	var oldestKey actionKey[T]
+	for k, candidate := range a.actions {
+		if a.actions[oldestKey] == nil || candidate.began.Before(a.actions[oldestKey].began) {
+			oldestKey = k
 		}
 	}
-	r := a.seen[key]
-	delete(a.seen, key)
+	r := a.actions[oldestKey]
+	delete(a.actions, oldestKey)
 	return r
 }
 
 // flush writes the unwritten first entry or repeat count of an action. It returns false if the write fails.
-func (a *aggregator[T]) flush(action *trackedAction[T]) bool {
+func (a *aggregator[T]) flush(tracked *trackedAction[T]) bool {
 	a.mu.Lock()
-	repeats := action.repeats
-	firstUnwritten := action.firstUnwritten
-	action.repeats = 0
-	action.firstUnwritten = false
+	repeats := tracked.repeats
+	firstUnwritten := tracked.firstUnwritten
+	tracked.repeats = 0
+	tracked.firstUnwritten = false
 	a.mu.Unlock()
 	if !firstUnwritten && repeats == 0 {
 		return true
 	}
-	ctx, cancel := context.WithTimeout(action.ctx, writeTimeout)
+	ctx, cancel := context.WithTimeout(tracked.ctx, writeTimeout)
 	defer cancel()
-	if a.write(ctx, action.action.withRepeats(repeats)) == nil {
+	if a.write(ctx, tracked.action.withRepeats(repeats)) == nil {
 		return true
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	// The write failed, so restore the unwritten state for a later attempt.
-	action.repeats = action.repeats + repeats
-	action.firstUnwritten = action.firstUnwritten || firstUnwritten
+	tracked.repeats = tracked.repeats + repeats
+	tracked.firstUnwritten = tracked.firstUnwritten || firstUnwritten
 	return false
 }
 
@@ -135,19 +135,19 @@ func (a *aggregator[T]) run(ctx context.Context) {
 func (a *aggregator[T]) sweep(age time.Duration) {
 	a.mu.Lock()
 	due := map[actionKey[T]]*trackedAction[T]{}
-	for key, r := range a.seen {
-		if r.firstUnwritten || time.Since(r.began) >= age {
-			due[key] = r
+	for key, tracked := range a.actions {
+		if tracked.firstUnwritten || time.Since(tracked.began) >= age {
+			due[key] = tracked
 		}
 	}
 	a.mu.Unlock()
-	for key, r := range due {
-		if !a.flush(r) {
+	for key, tracked := range due {
+		if !a.flush(tracked) {
 			return
 		}
 		a.mu.Lock()
-		if a.seen[key] == r && time.Since(r.began) >= age {
-			delete(a.seen, key)
+		if a.actions[key] == tracked && time.Since(tracked.began) >= age {
+			delete(a.actions, key)
 		}
 		a.mu.Unlock()
 	}

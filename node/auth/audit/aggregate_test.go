@@ -63,8 +63,8 @@ func TestRepeatedSearchesAreOneLine(t *testing.T) {
 			ask("li", fmt.Sprint(i))
 		}
 		mu.Lock()
-		if len(lines) != maxTrackedActions+10 || len(b.seen) > maxTrackedActions {
-			t.Errorf("%d lines, %d remembered", len(lines), len(b.seen))
+		if len(lines) != maxTrackedActions+10 || len(b.actions) > maxTrackedActions {
+			t.Errorf("%d lines, %d remembered", len(lines), len(b.actions))
 		}
 		lines = nil
 		mu.Unlock()

@@ -105,10 +105,10 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 	switch {
 	// This range of kinds belongs to package register.
 	case c.Kind >= 100 && c.Kind < 200:
-		var out *wire.Outcome
-		l.Object, l.Action, out = register.DescribeCommand(c.Kind, c.Body, result.Value)
-		code = out.GetCode()
-		l.Text = out.GetText()
+		var outcome *wire.Outcome
+		l.Object, l.Action, outcome = register.DescribeCommand(c.Kind, c.Body, result.Value)
+		code = outcome.GetCode()
+		l.Text = outcome.GetText()
 	case c.Kind == journal.KindHalt || c.Kind == journal.KindResume:
 		l.Object, l.Action = journal.About(c.Kind, c.Body)
 	// Package acts stores the actions taken on cases. The Lasting variant is for actions that never expire.

@@ -70,15 +70,15 @@ type actorKey struct{}
 
 type actor struct {
 	ledger.Actor
-	label  string
-	sealed []byte
+	label       string
+	sealedLabel []byte
 }
 
 // WithActor returns a context that names the actor for the commands and audit entries made in it.
 func (r *Recorder) WithActor(ctx context.Context, a ledger.Actor, label string) context.Context {
 	sealed := r.cfg.Seal(label)
 	return context.WithValue(ledger.WithActor(ctx, a, sealed), actorKey{},
-		actor{Actor: a, label: label, sealed: sealed})
+		actor{Actor: a, label: label, sealedLabel: sealed})
 }
 
 func actorOf(ctx context.Context) actor {
@@ -160,7 +160,7 @@ func (r *Recorder) write(ctx context.Context, kind uint16, encode func() ([]byte
 		ID:     r.cfg.NewID(),
 		At:     time.Now().UTC(),
 		Actor:  a.Actor,
-		Detail: a.sealed,
+		Detail: a.sealedLabel,
 		Body:   body,
 	}
 	if wait && r.cfg.ReadOnly() == nil {
@@ -168,7 +168,7 @@ func (r *Recorder) write(ctx context.Context, kind uint16, encode func() ([]byte
 			return nil
 		}
 	}
-	line, err := json.Marshal(lineOf(&c, ledger.Result{}, Subject{}))
+	entry, err := json.Marshal(lineOf(&c, ledger.Result{}, Subject{}))
 	if err != nil {
 		return err
 	}
@@ -176,7 +176,7 @@ func (r *Recorder) write(ctx context.Context, kind uint16, encode func() ([]byte
 		ID:    c.ID,
 		At:    c.At.UnixNano(),
 		Type:  Type,
-		Parts: []journal.Part{{Tag: journal.TagEvent, Data: line}},
+		Parts: []journal.Part{{Tag: journal.TagEvent, Data: entry}},
 	}
 	if c.Detail != nil {
 		record.Parts = append(record.Parts, journal.Part{Tag: journal.TagParties, Data: c.Detail})
