@@ -59,6 +59,8 @@ func (a *aggregator[T]) record(ctx context.Context, actor string, action T) {
 		a.mu.Unlock()
 		return
 	}
+	// If the action is still tracked, its aggregation window has passed. It is replaced, and its repeats are flushed
+	// below.
 	expired := a.actions[key]
 	if a.actions == nil {
 		a.actions = map[actionKey[T]]*trackedAction[T]{}
@@ -82,6 +84,7 @@ func (a *aggregator[T]) record(ctx context.Context, actor string, action T) {
 func (a *aggregator[T]) removeOldestLocked() *trackedAction[T] {
 	var oldestKey actionKey[T]
 	for k, candidate := range a.actions {
+		// The first condition holds until a first candidate has been chosen.
 		if a.actions[oldestKey] == nil || candidate.began.Before(a.actions[oldestKey].began) {
 			oldestKey = k
 		}

@@ -49,7 +49,7 @@ func Decode(b []byte) (l Line, err error) {
 func (l Line) Refused() bool { return l.Code != 0 || l.Text != "" }
 
 // isAlwaysAudited reports whether commands of this kind get an audit entry even if no person issued them. Other
-// automatic commands get no entry. They are accounted for by the reconciliation of record counts instead.
+// automatic commands get no entry. They are accounted for by comparing record counts instead.
 func isAlwaysAudited(kind uint16, subjects map[uint16]Subject) bool {
 	switch kind {
 	case register.KindInvite, register.KindDecide, register.KindWithdraw, register.KindKeys, register.KindRenew,
@@ -61,8 +61,8 @@ func isAlwaysAudited(kind uint16, subjects map[uint16]Subject) bool {
 	return subjects[kind].Always || kind == KindEvent || slices.Contains(user.Kinds(), kind)
 }
 
-// Subject configures the auditing of one kind of command. Higher layers supply it for their own commands, because this
-// package cannot import them.
+// Subject configures the auditing of one kind of command. Packages that depend on this one supply a Subject for each of
+// their own commands, because this package cannot import them.
 type Subject struct {
 	Always bool // the commands get an entry regardless of their actor
 	// Describe returns the object and the action of a command, for its audit entry.
@@ -103,7 +103,7 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 	}
 	code := wire.CodeOK
 	switch {
-	// This range of kinds belongs to package register.
+	// Kinds 100 to 199 belong to package register, which manages the enrolment of sites and nodes.
 	case c.Kind >= 100 && c.Kind < 200:
 		var outcome *wire.Outcome
 		l.Object, l.Action, outcome = register.DescribeCommand(c.Kind, c.Body, result.Value)
@@ -111,7 +111,8 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 		l.Text = outcome.GetText()
 	case c.Kind == journal.KindHalt || c.Kind == journal.KindResume:
 		l.Object, l.Action = journal.About(c.Kind, c.Body)
-	// Package acts stores the actions taken on cases. The Lasting variant is for actions that never expire.
+	// Package acts stores the actions that people take on cases, such as tickets and incidents. The Lasting variant is
+	// for actions that never expire.
 	case c.Kind == acts.KindAppend:
 		l.Object, l.Action = acts.About(c.Body)
 	case c.Kind == acts.KindAppendLasting:
@@ -130,9 +131,10 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 		l.Object, l.Action = docstore.Describe(c.Body)
 	case c.Kind == KindEvent:
 		var e Event
-		_ = json.Unmarshal(c.Body, &e) // the table has already refused a malformed body
+		_ = json.Unmarshal(c.Body, &e) // the state machine has already refused a malformed body
 		l.Object = e.Object
 		l.Action = e.Action
+		// Refused is the reason for a refusal, or empty.
 		l.Text = e.Refused
 	case c.Kind == approval.KindStep:
 		l.Object, l.Action = approval.DescribeCommand(c.Body, result.Value)

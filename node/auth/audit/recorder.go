@@ -19,7 +19,8 @@ import (
 // others share one entry with a count.
 const maxFailedLoginEntries = 128
 
-// Config connects a Recorder to the ledger.
+// Config connects a Recorder to the ledger, the site's replicated state. Every change to the ledger is a command, and
+// produces an audit entry when it is applied.
 type Config struct {
 	Ledger   *ledger.Handle
 	ReadOnly func() *ledger.ReadOnly   // returns why the ledger accepts no commands, or nil
@@ -31,7 +32,7 @@ type Config struct {
 }
 
 // Recorder audits actions that change nothing and therefore have no command of their own: searches, failed logins and
-// refused calls. Without a quorum, its entries wait in the node's spool, with their original time.
+// refused calls. Without a quorum, its entries wait in the node's spool, a local queue, and keep their original time.
 type Recorder struct {
 	cfg          Config
 	searches     aggregator[Search]
@@ -99,13 +100,14 @@ func SplitActor(label string) (name, from string) {
 // WithUserActor is like WithActor, for a logged-in user.
 func (r *Recorder) WithUserActor(ctx context.Context, s *user.Session) context.Context {
 	a := ledger.Actor{Type: ledger.ActorUser, Number: s.Account.Number}
+	// Bit i of Roles stands for the i-th built-in role.
 	for i, role := range user.Roles() {
 		if slices.Contains(s.Account.Roles, role) {
 			a.Roles |= 1 << i
 		}
 	}
 	label := strings.TrimSpace(s.Account.Name + " " + s.Account.FullName)
-	for _, role := range s.Account.SiteRoles() { // the entry has bits only for built-in roles
+	for _, role := range s.Account.SiteRoles() { // roles that the site has defined have no bit, so they are named in the label
 		label += " [" + string(role) + "]"
 	}
 	if s.TokenName != "" {
@@ -168,6 +170,7 @@ func (r *Recorder) write(ctx context.Context, kind uint16, encode func() ([]byte
 			return nil
 		}
 	}
+	// Build the audit entry that the command would have produced, without a result or a subject.
 	entry, err := json.Marshal(lineOf(&c, ledger.Result{}, Subject{}))
 	if err != nil {
 		return err
@@ -178,6 +181,7 @@ func (r *Recorder) write(ctx context.Context, kind uint16, encode func() ([]byte
 		Type:  Type,
 		Parts: []journal.Part{{Tag: journal.TagEvent, Data: entry}},
 	}
+	// The encrypted actor's label goes into a separate part, the one for addresses and accounts.
 	if c.Detail != nil {
 		record.Parts = append(record.Parts, journal.Part{Tag: journal.TagParties, Data: c.Detail})
 	}
