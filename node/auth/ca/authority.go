@@ -101,11 +101,11 @@ func (a *Authority) Expires() (time.Time, error) {
 
 // Root returns the site's root certificate, which users install once, as PEM.
 func (a *Authority) Root() ([]byte, error) {
-	root, _, err := a.root(time.Now())
+	rootCert, _, err := a.parsedRoot(time.Now())
 	if err != nil {
 		return nil, err
 	}
-	return toPEM(root), nil
+	return toPEM(rootCert), nil
 }
 
 // certificate returns the current TLS certificate, issuing a new one if needed.
@@ -123,26 +123,26 @@ func (a *Authority) certificate(now time.Time) (*tls.Certificate, error) {
 			return a.leaf, nil
 		}
 	}
-	root, key, err := a.root(now)
+	rootCert, key, err := a.parsedRoot(now)
 	if err != nil {
 		return nil, err
 	}
-	a.leaf, err = a.issueLeaf(root, key, now)
+	a.leaf, err = a.issueLeaf(rootCert, key, now)
 	return a.leaf, err
 }
 
-// root returns the site's P-256 root and its key.
-func (a *Authority) root(now time.Time) (*x509.Certificate, *ecdsa.PrivateKey, error) {
+// parsedRoot returns the site's P-256 root and its key.
+func (a *Authority) parsedRoot(now time.Time) (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	der, keyDER, err := a.ensureRoot(KindRoot, rootKeyAAD, now, a.generateRoot)
 	if err != nil {
 		return nil, nil, err
 	}
-	root, err := x509.ParseCertificate(der)
+	rootCert, err := x509.ParseCertificate(der)
 	if err != nil {
 		return nil, nil, err
 	}
 	key, err := x509.ParseECPrivateKey(keyDER)
-	return root, key, err
+	return rootCert, key, err
 }
 
 func (a *Authority) generateRoot(now time.Time) (der, keyDER []byte, err error) {
@@ -177,23 +177,23 @@ func (a *Authority) ensureRoot(
 		// future.
 		now = a.cfg.Clock.Now()
 	}
-	r, err := a.storedRoot(kind)
-	expiresSoon := err == nil && !r.isFresh(now)
+	stored, err := a.storedRoot(kind)
+	expiresSoon := err == nil && !stored.isFresh(now)
 	if errors.Is(err, errNoRoot) || expiresSoon {
 		// A failed replacement is ignored if there is an old root, which remains valid for a while.
-		if err := a.replaceRoot(kind, aad, now, generate); err != nil && r == nil {
+		if err := a.replaceRoot(kind, aad, now, generate); err != nil && stored == nil {
 			return nil, nil, err
 		}
-		r, err = a.storedRoot(kind)
+		stored, err = a.storedRoot(kind)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	key, err = a.cfg.Sealer.Open(nil, r.Key, []byte(aad))
+	key, err = a.cfg.Sealer.Open(nil, stored.Key, []byte(aad))
 	if err != nil {
 		return nil, nil, fmt.Errorf("decrypt the key of the site's root for browsers: %w", err)
 	}
-	return r.Certificate, key, nil
+	return stored.Certificate, key, nil
 }
 
 // rootCommitTimeout limits the wait for a new root to be committed.
@@ -232,7 +232,7 @@ func certTemplate(name string, now time.Time, validity time.Duration) *x509.Cert
 
 // issueLeaf generates a key for this node and certifies it for all the node's names and addresses.
 func (a *Authority) issueLeaf(
-	root *x509.Certificate, rootKey *ecdsa.PrivateKey, now time.Time,
+	rootCert *x509.Certificate, rootKey *ecdsa.PrivateKey, now time.Time,
 ) (*tls.Certificate, error) {
 	leafKey, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -242,12 +242,12 @@ func (a *Authority) issueLeaf(
 	t.KeyUsage = x509.KeyUsageDigitalSignature
 	t.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
 	t.DNSNames, t.IPAddresses = hostNamesAndAddrs(a.cfg.Names)
-	der, err := x509.CreateCertificate(rand.Reader, t, root, leafKey.Public(), rootKey)
+	der, err := x509.CreateCertificate(rand.Reader, t, rootCert, leafKey.Public(), rootKey)
 	if err != nil {
 		return nil, fmt.Errorf("make a certificate for browsers: %w", err)
 	}
 	leaf, err := x509.ParseCertificate(der)
-	return &tls.Certificate{Certificate: [][]byte{der, root.Raw}, PrivateKey: leafKey, Leaf: leaf}, err
+	return &tls.Certificate{Certificate: [][]byte{der, rootCert.Raw}, PrivateKey: leafKey, Leaf: leaf}, err
 }
 
 // hostNamesAndAddrs returns the names and addresses under which this machine is reached, including those in extra.
@@ -263,11 +263,11 @@ func hostNamesAndAddrs(extra []string) (names []string, addrs []net.IP) {
 			names = append(names, n)
 		}
 	}
-	list, err := net.InterfaceAddrs()
+	interfaceAddrs, err := net.InterfaceAddrs()
 	if err != nil {
-		list = []net.Addr{&net.IPNet{IP: net.IPv4(127, 0, 0, 1)}}
+		interfaceAddrs = []net.Addr{&net.IPNet{IP: net.IPv4(127, 0, 0, 1)}}
 	}
-	for _, a := range list {
+	for _, a := range interfaceAddrs {
 		if n, ok := a.(*net.IPNet); ok {
 			addrs = append(addrs, n.IP)
 		}

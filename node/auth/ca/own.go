@@ -45,22 +45,22 @@ func (o OwnCertificates) loadTLS() (*tls.Certificate, error) {
 }
 
 // loadPKCS12 converts the file to PEM, so that crypto/tls checks that the key belongs to the certificate.
-func (o OwnCertificates) loadPKCS12() (none tls.Certificate, err error) {
+func (o OwnCertificates) loadPKCS12() (emptyCert tls.Certificate, err error) {
 	passphrase, err := o.passphrase()
 	if err != nil {
-		return none, err
+		return emptyCert, err
 	}
 	file, err := os.ReadFile(o.Certificate)
 	if err != nil {
-		return none, err
+		return emptyCert, err
 	}
 	key, leaf, issuers, err := pkcs12.DecodeChain(file, string(passphrase))
 	if err != nil {
-		return none, fmt.Errorf("%w; its password belongs into console.passphrase_file", err)
+		return emptyCert, fmt.Errorf("%w; its password belongs into console.passphrase_file", err)
 	}
 	der, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
-		return none, err
+		return emptyCert, err
 	}
 	chain := toPEM(leaf)
 	for _, c := range issuers {
