@@ -25,7 +25,8 @@ import (
 
 var errNoRoot = errors.New("the site has no root for browsers yet")
 
-// rootKeyAAD is the additional authenticated data with which the root's key is encrypted in the ledger.
+// rootKeyAAD is the additional authenticated data with which the key of the root certificate is encrypted in the
+// ledger, the site's replicated store.
 const rootKeyAAD = "fengsui browser root v1"
 
 // Config configures an Authority.
@@ -35,11 +36,13 @@ type Config struct {
 	Site   string   // display name
 	Names  []string // host names and addresses besides those of this machine
 
-	// waits until this node has applied all committed commands; nil if no wait is needed
+	// WaitApplied waits until this node has applied all committed ledger commands. It is nil if no wait is needed.
 	WaitApplied func(ctx context.Context)
 
-	// Own names the organisation's own certificate files, which are used instead of certificates issued by the site.
-	Own   OwnCertificates
+	// Own names the files of certificates that the operator supplies. If set, they are used instead of certificates
+	// issued by the site.
+	Own OwnCertificates
+	// Clock detects jumps of the system clock. It may be nil.
 	Clock *clockguard.Guard
 }
 
@@ -131,7 +134,7 @@ func (a *Authority) certificate(now time.Time) (*tls.Certificate, error) {
 	return a.leaf, err
 }
 
-// parsedRoot returns the site's P-256 root and its key.
+// parsedRoot returns the site's P-256 root certificate and its key.
 func (a *Authority) parsedRoot(now time.Time) (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	der, keyDER, err := a.ensureRoot(KindRoot, rootKeyAAD, now, a.generateRoot)
 	if err != nil {
@@ -167,20 +170,23 @@ func (a *Authority) generateRoot(now time.Time) (der, keyDER []byte, err error) 
 // rootGenerator creates a root certificate and its key.
 type rootGenerator func(now time.Time) (der, key []byte, err error)
 
-// ensureRoot returns the site's root of the given kind and its key. It generates a root if there is none or the stored
-// one expires soon.
+// ensureRoot returns the site's root certificate and its key. kind selects the P-256 root or the SM2 root, and aad is
+// the additional authenticated data that the key is encrypted with. ensureRoot generates a root if there is none or the
+// stored one expires soon.
 func (a *Authority) ensureRoot(
 	kind uint16, aad string, now time.Time, generate rootGenerator,
 ) (der, key []byte, err error) {
 	if !a.cfg.Clock.Trusted() {
-		// Users have installed the root, so a jump of the clock must not replace it, nor create one that begins in the
+		// The system clock appears to be wrong, so use the guard's time, which ignores a jump ahead. Such a jump must
+		// not replace the root that users have installed. Nor must it create a root whose validity begins in the
 		// future.
 		now = a.cfg.Clock.Now()
 	}
 	stored, err := a.storedRoot(kind)
 	expiresSoon := err == nil && !stored.isFresh(now)
 	if errors.Is(err, errNoRoot) || expiresSoon {
-		// A failed replacement is ignored if there is an old root, which remains valid for a while.
+		// If there is an old root (stored is not nil), a failed replacement is ignored, because the old root remains
+		// valid for a while.
 		if err := a.replaceRoot(kind, aad, now, generate); err != nil && stored == nil {
 			return nil, nil, err
 		}

@@ -32,6 +32,7 @@ func (o OwnCertificates) passphrase() ([]byte, error) {
 	return o.Passphrase()
 }
 
+// loadTLS loads the TLS certificate from two PEM files if a key file is named, and otherwise from one PKCS#12 file.
 func (o OwnCertificates) loadTLS() (*tls.Certificate, error) {
 	load := o.loadPKCS12
 	if o.Key != "" {
@@ -44,7 +45,8 @@ func (o OwnCertificates) loadTLS() (*tls.Certificate, error) {
 	return &c, nil
 }
 
-// loadPKCS12 converts the file to PEM, so that crypto/tls checks that the key belongs to the certificate.
+// loadPKCS12 loads the certificate chain and its key from a PKCS#12 file. It re-encodes them as PEM for
+// tls.X509KeyPair, which checks that the key belongs to the certificate.
 func (o OwnCertificates) loadPKCS12() (emptyCert tls.Certificate, err error) {
 	passphrase, err := o.passphrase()
 	if err != nil {
