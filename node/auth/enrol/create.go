@@ -51,11 +51,11 @@ func (c *Config) setDefaults() {
 // ones.
 func Create(cfg Config) error {
 	cfg.setDefaults()
-	s, release, alreadySetUp, err := prepareDir(&cfg)
+	s, unlockDir, alreadySetUp, err := prepareDir(&cfg)
 	if err != nil {
 		return err
 	}
-	defer release()
+	defer unlockDir()
 	if alreadySetUp {
 		return s.ensureRecoveryKey(&cfg)
 	}

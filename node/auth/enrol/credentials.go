@@ -128,11 +128,11 @@ func (c *Credentials) checkConsistency(keys []*gmcrypto.PrivateKey) error {
 
 // Starts returns how often the node has started, according to its own disk. The site records this count too, so a lower
 // count here reveals that the node runs from an old copy of its disk.
-func (c *Credentials) Starts() (uint64, error) { return c.store.starts() }
+func (c *Credentials) Starts() (uint64, error) { return c.store.startCount() }
 
 // CountStart increments the start count and returns the new value.
 func (c *Credentials) CountStart() (uint64, error) {
-	n, err := c.store.starts()
+	n, err := c.store.startCount()
 	if err != nil {
 		return 0, err
 	}

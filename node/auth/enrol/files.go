@@ -131,28 +131,28 @@ func (s store) nodeKey(passphrase []byte) (*gmcrypto.PrivateKey, error) {
 }
 
 // dataKeys loads the site's data keys, or creates and saves the first one.
-func (s store) dataKeys(node *gmcrypto.PrivateKey) ([][]byte, error) {
+func (s store) dataKeys(nodeKey *gmcrypto.PrivateKey) ([][]byte, error) {
 	b, err := s.read(dataKeyFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		key, err := randomBytes(gmcrypto.DataKeySize)
 		if err != nil {
 			return nil, err
 		}
-		return [][]byte{key}, s.writeDataKeys(node, [][]byte{key})
+		return [][]byte{key}, s.writeDataKeys(nodeKey, [][]byte{key})
 	}
 	if err != nil {
 		return nil, err
 	}
-	ring, err := node.Decrypt(b)
-	if err != nil || len(ring) == 0 || len(ring)%gmcrypto.DataKeySize != 0 {
+	joinedKeys, err := nodeKey.Decrypt(b)
+	if err != nil || len(joinedKeys) == 0 || len(joinedKeys)%gmcrypto.DataKeySize != 0 {
 		return nil, fmt.Errorf("open %s with the node's key: %w", s.path(dataKeyFile),
 			errors.Join(err, gmcrypto.ErrDecrypt))
 	}
-	return slices.Collect(slices.Chunk(ring, gmcrypto.DataKeySize)), nil
+	return slices.Collect(slices.Chunk(joinedKeys, gmcrypto.DataKeySize)), nil
 }
 
-func (s store) writeDataKeys(node *gmcrypto.PrivateKey, keys [][]byte) error {
-	sealed, err := node.Public().Encrypt(bytes.Join(keys, nil))
+func (s store) writeDataKeys(nodeKey *gmcrypto.PrivateKey, keys [][]byte) error {
+	sealed, err := nodeKey.Public().Encrypt(bytes.Join(keys, nil))
 	if err != nil {
 		return fmt.Errorf("encrypt the data keys: %w", err)
 	}
@@ -215,8 +215,8 @@ func sealSiteKeys(site identity.Site, sealer *gmcrypto.Sealer, keys ...*gmcrypto
 	return sealer.Seal(nil, b, []byte(siteKeySealAAD+site.String())), nil
 }
 
-// starts reads the node's start count.
-func (s store) starts() (uint64, error) {
+// startCount reads the node's start count.
+func (s store) startCount() (uint64, error) {
 	b, err := s.read(startsFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return 0, nil

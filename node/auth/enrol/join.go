@@ -39,7 +39,7 @@ func Join(ctx context.Context, cfg Config, token string, via []string) error {
 	if len(via) > 0 {
 		t.Addresses = slices.Clone(via)
 	}
-	s, release, alreadyEnrolled, err := prepareDir(&cfg)
+	files, release, alreadyEnrolled, err := prepareDir(&cfg)
 	// A running node holds the directory's lock. That is fine only if it was enrolled with this token.
 	_, inUse := errors.AsType[*durable.InUseError](err)
 	if inUse && (store{cfg.Dir}).has(nodeCrtFile) {
@@ -58,18 +58,18 @@ func Join(ctx context.Context, cfg Config, token string, via []string) error {
 		if err := joinExistingSite(ctx, &cfg, t); err != nil {
 			return err
 		}
-		return s.ensureRecoveryKey(&cfg)
+		return files.ensureRecoveryKey(&cfg)
 	}
 	if t.GetPurpose() == wire.PurposeNode {
-		return joinAsNode(ctx, &cfg, s, t)
+		return joinAsNode(ctx, &cfg, files, t)
 	}
-	return joinAsChildSite(ctx, &cfg, s, t)
+	return joinAsChildSite(ctx, &cfg, files, t)
 }
 
 // joinAsChildSite sets up the first node of a child site.
-func joinAsChildSite(ctx context.Context, cfg *Config, s store, t *wire.Token) error {
+func joinAsChildSite(ctx context.Context, cfg *Config, files store, t *wire.Token) error {
 	cfg.Progress(fmt.Sprintf("making the keys of %s/%s in %s", cfg.Site, cfg.Node, cfg.Dir))
-	nodeKey, siteKey, _, err := loadOrCreateKeys(s, cfg)
+	nodeKey, siteKey, _, err := loadOrCreateKeys(files, cfg)
 	if err != nil {
 		return err
 	}
@@ -90,25 +90,25 @@ func joinAsChildSite(ctx context.Context, cfg *Config, s store, t *wire.Token) e
 	if err != nil {
 		return err
 	}
-	if err := s.write(trustFile, identity.MarshalPEM([]*identity.Certificate{root})); err != nil {
+	if err := files.write(trustFile, identity.MarshalPEM([]*identity.Certificate{root})); err != nil {
 		return err
 	}
 	addrs := enrolled.Addresses
 	if len(addrs) == 0 {
 		addrs = t.GetAddresses()
 	}
-	if err := s.writeMember(Member{
+	if err := files.writeMember(Member{
 		Site: cfg.Site, Name: cfg.Name, Node: cfg.Node, First: true, Invite: inviteID(t),
 		Parent: &ParentSite{Site: enrolled.Site, Addrs: addrs, RootFingerprint: root.Fingerprint().String()},
 	}); err != nil {
 		return err
 	}
-	if err := s.ensureRecoveryKey(cfg); err != nil {
+	if err := files.ensureRecoveryKey(cfg); err != nil {
 		return err
 	}
 	// The node's certificate is written last, because its presence marks the setup as complete. The root, which ends
 	// the chain, is left out because it is in the trust file.
-	if err := s.write(nodeCrtFile, identity.MarshalPEM(chain[:len(chain)-1])); err != nil {
+	if err := files.write(nodeCrtFile, identity.MarshalPEM(chain[:len(chain)-1])); err != nil {
 		return err
 	}
 	cfg.Progress(fmt.Sprintf("%s is enrolled below %s", cfg.Site, enrolled.Site))
@@ -116,9 +116,9 @@ func joinAsChildSite(ctx context.Context, cfg *Config, s store, t *wire.Token) e
 }
 
 // joinAsNode sets up an additional node of a site.
-func joinAsNode(ctx context.Context, cfg *Config, s store, t *wire.Token) error {
+func joinAsNode(ctx context.Context, cfg *Config, files store, t *wire.Token) error {
 	cfg.Progress(fmt.Sprintf("making the key of %s/%s in %s", cfg.Site, cfg.Node, cfg.Dir))
-	nodeKey, err := s.nodeKey(cfg.Passphrase)
+	nodeKey, err := files.nodeKey(cfg.Passphrase)
 	if err != nil {
 		return err
 	}
@@ -130,36 +130,36 @@ func joinAsNode(ctx context.Context, cfg *Config, s store, t *wire.Token) error 
 	if err != nil {
 		return err
 	}
-	sec, err := openSecrets(nodeKey, enrolled.Secrets, cfg.Site)
+	secrets, err := openSecrets(nodeKey, enrolled.Secrets, cfg.Site)
 	if err != nil {
 		return err
 	}
 	// The chain is the node's certificate followed by the site's, which must match the site key received.
-	if len(enrolled.Chain) < 2 || !enrolled.Chain[1].PublicKey().Equal(sec.SiteKey.Public()) {
+	if len(enrolled.Chain) < 2 || !enrolled.Chain[1].PublicKey().Equal(secrets.SiteKey.Public()) {
 		return fmt.Errorf("the secrets received do not belong to the certificate of site %s", cfg.Site)
 	}
-	if err := s.writeSecrets(nodeKey, &sec); err != nil {
+	if err := files.writeSecrets(nodeKey, &secrets); err != nil {
 		return err
 	}
 	root := enrolled.Chain[len(enrolled.Chain)-1]
-	if err := s.write(trustFile, identity.MarshalPEM([]*identity.Certificate{root})); err != nil {
+	if err := files.write(trustFile, identity.MarshalPEM([]*identity.Certificate{root})); err != nil {
 		return err
 	}
 	addrs := enrolled.Addresses
 	if len(addrs) == 0 {
 		addrs = t.GetAddresses()
 	}
-	if err := s.writeMember(Member{
+	if err := files.writeMember(Member{
 		Site:     cfg.Site,
-		Name:     sec.Name,
+		Name:     secrets.Name,
 		Node:     cfg.Node,
 		Peers:    addrs,
-		NodeKeys: sec.NodeKeys,
+		NodeKeys: secrets.NodeKeys,
 		Invite:   inviteID(t),
 	}); err != nil {
 		return err
 	}
-	if err := s.write(nodeCrtFile, identity.MarshalPEM(enrolled.Chain[:len(enrolled.Chain)-1])); err != nil {
+	if err := files.write(nodeCrtFile, identity.MarshalPEM(enrolled.Chain[:len(enrolled.Chain)-1])); err != nil {
 		return err
 	}
 	cfg.Progress(fmt.Sprintf("%s/%s is enrolled", cfg.Site, cfg.Node))
@@ -230,9 +230,9 @@ func requestEnrolment(
 					errs = append(errs, err)
 					continue
 				}
-				s, err := transport.OpenStream(ctx, target, link.KindEnrol)
+				stream, err := transport.OpenStream(ctx, target, link.KindEnrol)
 				if err == nil {
-					return s, nil
+					return stream, nil
 				}
 				errs = append(errs, err)
 			}

@@ -19,8 +19,8 @@ import (
 
 // Files that exist only while an existing site joins a parent.
 const (
-	joinKeyFile = "join.key.sealed" // a new site key, saved before it is sent to the parent
-	switchFile  = "join.json"       // the new contents of all changing files, so that they change atomically
+	joinKeyFile       = "join.key.sealed" // a new site key, saved before it is sent to the parent
+	pendingSwitchFile = "join.json"       // the new contents of all changing files, so that they change atomically
 )
 
 const joinKeySealAAD = "fengsui join key v1"
@@ -97,18 +97,18 @@ func (c *Credentials) joinKey() (*gmcrypto.PrivateKey, error) {
 	return key, c.store.writeOwned(joinKeyFile, c.Sealer.Seal(nil, pem, []byte(joinKeySealAAD)))
 }
 
-// switchFiles is the content of switchFile.
-type switchFiles struct {
+// pendingSwitch is the content of pendingSwitchFile.
+type pendingSwitch struct {
 	SiteKey []byte `json:"site_key"` // encrypted
 	Trust   []byte `json:"trust"`
 	Node    []byte `json:"node"`
 	Member  []byte `json:"member"`
 }
 
-// switchTo writes the credentials that the parent has certified to disk. It first saves them all in switchFile, so that
+// switchTo writes the credentials that the parent has certified to disk. It first saves them all in pendingSwitchFile, so that
 // an interrupted switch can be finished. c keeps the old credentials in memory.
 func (c *Credentials) switchTo(
-	key *gmcrypto.PrivateKey, enrolled *register.Enrolled, t *wire.Token, now time.Time,
+	key *gmcrypto.PrivateKey, enrolled *register.Enrolled, token *wire.Token, now time.Time,
 ) error {
 	var joined Joined
 	if c.Member.Joined != nil {
@@ -133,53 +133,53 @@ func (c *Credentials) switchTo(
 		// This fails if the old CA has expired, and then no agent would accept the certificate anyway.
 		validFrom := now.Add(-backdating)
 		validity := identity.Overlap // as long as a replaced root stays trusted
-		crt, err := identity.IssueNode(oldKey, oldChain[0], c.Member.Node, c.NodeKey.Public(), validFrom, validity)
+		legacyCert, err := identity.IssueNode(oldKey, oldChain[0], c.Member.Node, c.NodeKey.Public(), validFrom, validity)
 		if err == nil {
-			joined.Chain = string(identity.MarshalPEM(append([]*identity.Certificate{crt}, oldChain...)))
+			joined.Chain = string(identity.MarshalPEM(append([]*identity.Certificate{legacyCert}, oldChain...)))
 		}
 	}
 	chain, err := issueNode(key, enrolled.Chain, c.Member.Node, c.NodeKey.Public(), now)
 	if err != nil {
 		return err
 	}
-	m := c.Member
-	m.Joined, m.Invite = &joined, inviteID(t)
-	m.Parent = &ParentSite{Site: enrolled.Site, Addrs: enrolled.Addresses, RootFingerprint: root.Fingerprint().String()}
+	member := c.Member
+	member.Joined, member.Invite = &joined, inviteID(token)
+	member.Parent = &ParentSite{Site: enrolled.Site, Addrs: enrolled.Addresses, RootFingerprint: root.Fingerprint().String()}
 	if len(enrolled.Addresses) == 0 {
-		m.Parent.Addrs = t.GetAddresses()
+		member.Parent.Addrs = token.GetAddresses()
 	}
-	files := switchFiles{Trust: identity.MarshalPEM(roots), Node: identity.MarshalPEM(chain[:len(chain)-1])}
-	files.SiteKey, err = sealSiteKeys(m.Site, c.Sealer, key)
+	files := pendingSwitch{Trust: identity.MarshalPEM(roots), Node: identity.MarshalPEM(chain[:len(chain)-1])}
+	files.SiteKey, err = sealSiteKeys(member.Site, c.Sealer, key)
 	if err != nil {
 		return err
 	}
-	files.Member, err = json.MarshalIndent(m, "", "  ")
+	files.Member, err = json.MarshalIndent(member, "", "  ")
 	if err != nil {
 		return fmt.Errorf("write %s: %w", memberFile, err)
 	}
 	all, err := json.Marshal(files)
 	if err != nil {
-		return fmt.Errorf("write %s: %w", switchFile, err)
+		return fmt.Errorf("write %s: %w", pendingSwitchFile, err)
 	}
-	if err := c.store.writeOwned(switchFile, all); err != nil {
+	if err := c.store.writeOwned(pendingSwitchFile, all); err != nil {
 		return err
 	}
 	return c.store.finishSwitch()
 }
 
-// finishSwitch writes out the files recorded in switchFile, if it exists, and removes it.
+// finishSwitch writes out the files recorded in pendingSwitchFile, if it exists, and removes it.
 func (s store) finishSwitch() error {
-	b, err := s.read(switchFile)
+	b, err := s.read(pendingSwitchFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	var f switchFiles
+	var f pendingSwitch
 	if json.Unmarshal(b, &f) != nil || min(len(f.SiteKey), len(f.Trust), len(f.Node), len(f.Member)) == 0 {
 		return fmt.Errorf("%s is damaged: remove it, and run `fengsui node init` with the same token again",
-			s.path(switchFile))
+			s.path(pendingSwitchFile))
 	}
 	for name, content := range map[string][]byte{
 		siteKeyFile: f.SiteKey,
@@ -194,7 +194,7 @@ func (s store) finishSwitch() error {
 	if err := s.remove(joinKeyFile); err != nil {
 		return err
 	}
-	return s.remove(switchFile)
+	return s.remove(pendingSwitchFile)
 }
 
 func (s store) remove(name string) error {

@@ -67,8 +67,8 @@ func joinExistingSite(ctx context.Context, cfg *Config, t *wire.Token) error {
 	// Determine the current parent. A join writes the new parent to member.json (c.Member) and sets Joined there, but
 	// the ledger records that parent only later. So use the parent from member.json if the ledger has none or an
 	// outdated one. If there is a topology document, the ledger's parent is kept even if it differs.
-	parentOutdated := site.Parent != nil && c.Member.Joined != nil && site.Parent.Site != c.Member.Parent.Site
-	if site.Parent == nil || (parentOutdated && !site.HasTopologyDocument) {
+	ledgerParentDiffers := site.Parent != nil && c.Member.Joined != nil && site.Parent.Site != c.Member.Parent.Site
+	if site.Parent == nil || (ledgerParentDiffers && !site.HasTopologyDocument) {
 		site.Parent = c.Member.Parent // the ledger does not record it yet
 	}
 	// A topology document is valid only in its own tree. A top site that joins a parent enters another tree, so it must
@@ -150,7 +150,7 @@ func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, par
 		return err
 	}
 	defer func() { _ = transport.Close() }() // The error is ignored, because no data was sent.
-	state := "cannot be asked now"
+	parentAnswer := "cannot be asked now"
 	for _, addr := range parent.Addrs {
 		cfg.Progress(fmt.Sprintf("asking the present parent %s at %s", parent.Site, addr))
 		ctx, cancel := context.WithTimeout(ctx, parentProbeTimeout)
@@ -160,12 +160,12 @@ func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, par
 			return nil
 		}
 		if err == nil {
-			state = "still has it as a child"
+			parentAnswer = "still has it as a child"
 			break
 		}
 	}
 	return fmt.Errorf("%s is enrolled below %s, which %s: move it at the topmost site (fengsui topology move), or run `fengsui site revoke %s` at %s and then this command again",
-		cfg.Site, parent.Site, state, cfg.Site, parent.Site)
+		cfg.Site, parent.Site, parentAnswer, cfg.Site, parent.Site)
 }
 
 // certifyExistingSite requests a site certificate from the new parent, and returns it with the key that it certifies.
@@ -174,7 +174,7 @@ func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, par
 func (c *Credentials) certifyExistingSite(
 	ctx context.Context, cfg *Config, t *wire.Token, site *ExistingSite,
 ) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
-	try := func(key *gmcrypto.PrivateKey) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
+	enrolWithKey := func(key *gmcrypto.PrivateKey) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
 		request, err := identity.NewRequest(key, cfg.Site, "")
 		if err != nil {
 			return nil, nil, fmt.Errorf("ask for a site certificate: %w", err)
@@ -188,7 +188,7 @@ func (c *Credentials) certifyExistingSite(
 	// if an interrupted run has already saved one in joinKeyFile. Otherwise the current key is tried first.
 	startWithNewKey := singleNode && (site.NeedsNewKey || c.store.has(joinKeyFile))
 	if !startWithNewKey {
-		key, enrolled, err := try(c.SiteKey())
+		key, enrolled, err := enrolWithKey(c.SiteKey())
 		if wire.CodeOf(err) != wire.CodeRevoked {
 			return key, enrolled, err
 		}
@@ -200,10 +200,10 @@ func (c *Credentials) certifyExistingSite(
 	if err != nil {
 		return nil, nil, err
 	}
-	key, newEnrolment, err := try(newKey)
+	key, newEnrolment, err := enrolWithKey(newKey)
 	switch wire.CodeOf(err) {
 	case wire.CodeNameTaken: // The parent may still have the current key on record, so fall back to that key.
-		return try(c.SiteKey())
+		return enrolWithKey(c.SiteKey())
 	case wire.CodeRevoked: // Delete the revoked new key, so that the next run generates another.
 		err = errors.Join(err, c.store.remove(joinKeyFile))
 	}

@@ -133,7 +133,7 @@ func (c *Credentials) Recoverable() (*Recoverable, error) {
 // Open decrypts the secrets with the recovery key. It returns the site's public key, which verifies its records, and
 // the Sealer that decrypts them.
 func (r *Recoverable) Open(key *gmcrypto.PrivateKey) (*gmcrypto.PublicKey, *gmcrypto.Sealer, error) {
-	sec, err := openSecrets(key, r.Secrets, r.Site)
+	secrets, err := openSecrets(key, r.Secrets, r.Site)
 	if errors.Is(err, gmcrypto.ErrDecrypt) {
 		return nil, nil, fmt.Errorf(
 			"this recovery key does not open the backup of %s: it belongs to another site, or was replaced since",
@@ -142,8 +142,8 @@ func (r *Recoverable) Open(key *gmcrypto.PrivateKey) (*gmcrypto.PublicKey, *gmcr
 	if err != nil {
 		return nil, nil, err
 	}
-	sealer, err := gmcrypto.NewSealer(sec.DataKeys...)
-	return sec.SiteKey.Public(), sealer, err
+	sealer, err := gmcrypto.NewSealer(secrets.DataKeys...)
+	return secrets.SiteKey.Public(), sealer, err
 }
 
 // Restore sets up the first node of a site that is being restored from a backup. If run again, it creates any missing
@@ -153,7 +153,7 @@ func Restore(cfg Config, r *Recoverable, key *gmcrypto.PrivateKey) error {
 	if r.Site != cfg.Site {
 		return fmt.Errorf("this is a backup of %s, not of %s", r.Site, cfg.Site)
 	}
-	sec, err := openSecrets(key, r.Secrets, r.Site)
+	secrets, err := openSecrets(key, r.Secrets, r.Site)
 	if err != nil {
 		return err
 	}
@@ -161,23 +161,23 @@ func Restore(cfg Config, r *Recoverable, key *gmcrypto.PrivateKey) error {
 	if err != nil {
 		return fmt.Errorf("read the certificates of %s: %w", r.Site, err)
 	}
-	if !chain[0].PublicKey().Equal(sec.SiteKey.Public()) {
+	if !chain[0].PublicKey().Equal(secrets.SiteKey.Public()) {
 		return fmt.Errorf("the certificates and the secrets of %s do not belong together", r.Site)
 	}
-	s, release, done, err := prepareDir(&cfg)
+	s, release, alreadySetUp, err := prepareDir(&cfg)
 	if err != nil {
 		return err
 	}
 	defer release()
 	// The directory already holds this node.
-	if done {
+	if alreadySetUp {
 		return nil
 	}
-	node, err := s.nodeKey(cfg.Passphrase)
+	nodeKey, err := s.nodeKey(cfg.Passphrase)
 	if err != nil {
 		return err
 	}
-	if err := s.writeSecrets(node, &sec); err != nil {
+	if err := s.writeSecrets(nodeKey, &secrets); err != nil {
 		return err
 	}
 	root := chain[len(chain)-1]
@@ -187,10 +187,10 @@ func Restore(cfg Config, r *Recoverable, key *gmcrypto.PrivateKey) error {
 	if err := s.writeMember(Member{Site: cfg.Site, Name: r.Name, Node: cfg.Node, First: true}); err != nil {
 		return err
 	}
-	crt, err := issueNode(sec.SiteKey, chain, cfg.Node, node.Public(), cfg.Now())
+	nodeChain, err := issueNode(secrets.SiteKey, chain, cfg.Node, nodeKey.Public(), cfg.Now())
 	if err != nil {
 		return err
 	}
 	// The last certificate of the chain is the root, which is already in the trust file.
-	return s.write(nodeCrtFile, identity.MarshalPEM(crt[:len(crt)-1]))
+	return s.write(nodeCrtFile, identity.MarshalPEM(nodeChain[:len(nodeChain)-1]))
 }

@@ -65,7 +65,7 @@ func (s Secrets) Seal(node *gmcrypto.PublicKey) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode the site's key: %w", err)
 	}
-	f := wireSecrets{
+	encoded := wireSecrets{
 		Format:   memberFormat,
 		Site:     s.Site,
 		Name:     s.Name,
@@ -74,9 +74,9 @@ func (s Secrets) Seal(node *gmcrypto.PublicKey) ([]byte, error) {
 		NodeKeys: s.NodeKeys,
 	}
 	if s.Recovery != nil {
-		f.Recovery = s.Recovery.Bytes()
+		encoded.Recovery = s.Recovery.Bytes()
 	}
-	b, err := json.Marshal(f)
+	b, err := json.Marshal(encoded)
 	if err != nil {
 		return nil, fmt.Errorf("encode the site's secrets: %w", err)
 	}
@@ -89,37 +89,37 @@ func openSecrets(node *gmcrypto.PrivateKey, sealed []byte, site identity.Site) (
 	if err != nil {
 		return Secrets{}, fmt.Errorf("open the site's secrets: %w", err)
 	}
-	var f wireSecrets
-	if err := json.Unmarshal(b, &f); err != nil {
+	var decoded wireSecrets
+	if err := json.Unmarshal(b, &decoded); err != nil {
 		// the JSON error could quote the secrets
 		return Secrets{}, errors.New("the site's secrets have an unknown form")
 	}
-	if f.Format != memberFormat || f.Site != site || len(f.DataKeys) == 0 || len(f.DataKeys) > gmcrypto.SealKeysMax {
+	if decoded.Format != memberFormat || decoded.Site != site || len(decoded.DataKeys) == 0 || len(decoded.DataKeys) > gmcrypto.SealKeysMax {
 		return Secrets{}, fmt.Errorf("the secrets received are not those of site %s", site)
 	}
-	s := Secrets{Site: f.Site, Name: f.Name, DataKeys: f.DataKeys, NodeKeys: f.NodeKeys}
-	s.SiteKey, err = gmcrypto.ParseKey(f.SiteKey, nil)
-	if err == nil && len(f.Recovery) > 0 {
-		s.Recovery, err = gmcrypto.ParsePublicKey(f.Recovery)
+	s := Secrets{Site: decoded.Site, Name: decoded.Name, DataKeys: decoded.DataKeys, NodeKeys: decoded.NodeKeys}
+	s.SiteKey, err = gmcrypto.ParseKey(decoded.SiteKey, nil)
+	if err == nil && len(decoded.Recovery) > 0 {
+		s.Recovery, err = gmcrypto.ParsePublicKey(decoded.Recovery)
 	}
 	return s, err
 }
 
 // writeSecrets saves the site's secrets that a node has received.
-func (s store) writeSecrets(node *gmcrypto.PrivateKey, sec *Secrets) error {
-	sealer, err := gmcrypto.NewSealer(sec.DataKeys...)
+func (s store) writeSecrets(node *gmcrypto.PrivateKey, secrets *Secrets) error {
+	sealer, err := gmcrypto.NewSealer(secrets.DataKeys...)
 	if err != nil {
 		return err
 	}
-	if err := s.writeDataKeys(node, sec.DataKeys); err != nil {
+	if err := s.writeDataKeys(node, secrets.DataKeys); err != nil {
 		return err
 	}
-	if sec.Recovery != nil {
-		if err := s.write(recoveryFile, sec.Recovery.Bytes()); err != nil {
+	if secrets.Recovery != nil {
+		if err := s.write(recoveryFile, secrets.Recovery.Bytes()); err != nil {
 			return err
 		}
 	}
-	return s.writeSiteKeys(sec.Site, sealer, sec.SiteKey)
+	return s.writeSiteKeys(secrets.Site, sealer, secrets.SiteKey)
 }
 
 // AdoptSecrets switches this node to the site's rotated secrets, which sealed holds in encrypted form. New data keys
@@ -130,47 +130,47 @@ func (s store) writeSecrets(node *gmcrypto.PrivateKey, sec *Secrets) error {
 func (c *Credentials) AdoptSecrets(
 	sealed []byte, chain []*identity.Certificate, now time.Time,
 ) (siteKey *gmcrypto.PrivateKey, renewed bool, err error) {
-	s, err := openSecrets(c.NodeKey, sealed, c.Member.Site)
+	secrets, err := openSecrets(c.NodeKey, sealed, c.Member.Site)
 	if err != nil {
 		return nil, false, err
 	}
-	if have := c.Sealer.Keys(); len(s.DataKeys) > have {
-		if err := c.store.writeDataKeys(c.NodeKey, s.DataKeys); err != nil {
+	if knownKeys := c.Sealer.Keys(); len(secrets.DataKeys) > knownKeys {
+		if err := c.store.writeDataKeys(c.NodeKey, secrets.DataKeys); err != nil {
 			return nil, false, err
 		}
 		c.mu.Lock()
-		c.dataKeys = s.DataKeys
+		c.dataKeys = secrets.DataKeys
 		c.mu.Unlock()
-		for _, key := range s.DataKeys[have:] {
+		for _, key := range secrets.DataKeys[knownKeys:] {
 			if err := c.Sealer.Add(key); err != nil {
 				return nil, false, err
 			}
 		}
 	}
 	// A site that existed before it joined its parent abandoned its keys at that time. Never go back to one of them.
-	if c.isAbandonedKey(s.SiteKey.Public()) {
+	if c.isAbandonedKey(secrets.SiteKey.Public()) {
 		return c.SiteKey(), false, nil
 	}
 	if len(chain) > 0 && c.IsTop() { // the top site's chain is the list of roots
 		if _, err := c.UpdateRoots(chain, now); err != nil {
-			return s.SiteKey, false, err
+			return secrets.SiteKey, false, err
 		}
 	}
 	if len(chain) == 0 || chain[0].Equal(c.SiteCertificate()) {
-		return s.SiteKey, false, nil
+		return secrets.SiteKey, false, nil
 	}
 	// The new chain must be trusted, belong to this site, and certify the site key from the secrets.
 	peer, err := c.Trust.Verify(chain, now)
-	if err != nil || peer.Site != c.Member.Site || !peer.Key.Equal(s.SiteKey.Public()) {
-		return s.SiteKey, false, fmt.Errorf("the new certificate of %s is invalid: %w", c.Member.Site,
+	if err != nil || peer.Site != c.Member.Site || !peer.Key.Equal(secrets.SiteKey.Public()) {
+		return secrets.SiteKey, false, fmt.Errorf("the new certificate of %s is invalid: %w", c.Member.Site,
 			errors.Join(err, identity.ErrUntrusted))
 	}
 	// Save the old site key together with the new one. The node's certificate under the new key is written afterwards,
 	// so after a crash in between, the old certificate and key are still in use.
-	if err := c.store.writeSiteKeys(c.Member.Site, c.Sealer, s.SiteKey, c.SiteKey()); err != nil {
-		return s.SiteKey, false, err
+	if err := c.store.writeSiteKeys(c.Member.Site, c.Sealer, secrets.SiteKey, c.SiteKey()); err != nil {
+		return secrets.SiteKey, false, err
 	}
-	return s.SiteKey, true, c.certify(s.SiteKey, chain, now)
+	return secrets.SiteKey, true, c.certify(secrets.SiteKey, chain, now)
 }
 
 func randomBytes(n int) ([]byte, error) {
