@@ -65,6 +65,7 @@ func Create(cfg Config) error {
 		return err
 	}
 	if !s.has(trustFile) {
+		// The certificate's validity begins a day early (backdating), so that nodes with slow clocks accept it.
 		root, err := identity.NewRoot(siteKey, cfg.Site, cfg.Name, cfg.Now().Add(-backdating), RootValidity)
 		if err != nil {
 			return fmt.Errorf("make the root certificate: %w", err)
@@ -86,16 +87,20 @@ func Create(cfg Config) error {
 	if err != nil {
 		return err
 	}
+	// The member file records which site and node the directory belongs to. First marks the node that bootstraps the
+	// site's cluster.
 	if err := s.writeMember(Member{Site: cfg.Site, Name: cfg.Name, Node: cfg.Node, First: true}); err != nil {
 		return err
 	}
 	if err := s.ensureRecoveryKey(&cfg); err != nil {
 		return err
 	}
+	// The node's certificate is written last, because its presence marks the setup as complete.
 	return s.write(nodeCrtFile, identity.MarshalPEM(chain[:1]))
 }
 
-// prepareDir creates and locks the data directory. done reports whether the directory already holds the requested node.
+// prepareDir creates and locks the data directory. release unlocks it. done reports whether the directory already holds
+// the requested node, completely set up.
 func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 	if _, err := identity.ParseSite(cfg.Site.String()); err != nil {
 		return s, nil, false, err
@@ -143,7 +148,8 @@ func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 	return s, release, false, nil
 }
 
-// loadOrCreateKeys loads or creates the node's key, the data key and the site's key, for the first node of a site.
+// loadOrCreateKeys loads or creates the keys of a site's first node. These are the node's key, the site's CA key, and
+// the data key with which sealer encrypts stored data.
 func loadOrCreateKeys(s store, cfg *Config) (node, site *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, err error) {
 	node, err = s.nodeKey(cfg.Passphrase)
 	if err != nil {

@@ -17,7 +17,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Names inside the data directory.
+// Names of the files in the data directory.
+//
+// The keys form a hierarchy. The node's key, which a passphrase may protect, encrypts the site's data keys. The data
+// keys encrypt stored data, including the site's CA keys in siteKeyFile. recoveryFile holds the public half of the
+// site's recovery key, whose private half only the operator has.
 const (
 	nodeKeyFile  = "node.key"
 	dataKeyFile  = "data.key"
@@ -41,10 +45,10 @@ type Member struct {
 	Site     identity.Site `json:"site"`
 	Name     string        `json:"name"` // display name of the site
 	Node     string        `json:"node"`
-	First    bool          `json:"first"`           // the site's first node: bootstraps its cluster
+	First    bool          `json:"first"`           // this is the site's first node, which bootstraps its cluster
 	Peers    []string      `json:"peers,omitempty"` // addresses of the site's nodes when this one joined
 	NodeKeys NodeKeys      `json:"roll,omitempty"`  // the names and keys of those nodes
-	// set on a child site's first node; used until the ledger records the parent
+	// Parent is set on the first node of a child site. It is used until the ledger records the parent.
 	Parent *ParentSite `json:"parent,omitempty"`
 	Invite string      `json:"invite,omitempty"` // id of the invite that the node last enrolled with
 	Joined *Joined     `json:"joined,omitempty"` // set only if the site existed before it joined its parent
@@ -53,7 +57,7 @@ type Member struct {
 // NodeKeys maps the names of a site's nodes to the fingerprints of their keys.
 type NodeKeys = map[string]gmcrypto.Fingerprint
 
-// ParentSite describes the parent site, as learned from the token and the enrolment.
+// ParentSite describes the parent site, as learned from the invite's token and from the enrolment.
 type ParentSite struct {
 	Site            identity.Site `json:"site"`
 	Addrs           []string      `json:"addrs"`
@@ -159,7 +163,7 @@ func (s store) writeDataKeys(nodeKey *gmcrypto.PrivateKey, keys [][]byte) error 
 	return s.write(dataKeyFile, sealed)
 }
 
-// siteKeys loads the site's CA keys, or creates and saves one. There are two after a key change.
+// siteKeys loads the site's CA keys, or creates and saves the first one. After a key change, the site has two.
 func (s store) siteKeys(site identity.Site, sealer *gmcrypto.Sealer) ([]*gmcrypto.PrivateKey, error) {
 	sealed, err := s.read(siteKeyFile)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -178,7 +182,7 @@ func (s store) siteKeys(site identity.Site, sealer *gmcrypto.Sealer) ([]*gmcrypt
 	}
 	var pems []string
 	if err := json.Unmarshal(b, &pems); err != nil || len(pems) == 0 {
-		return nil, fmt.Errorf("read %s: it holds no keys", s.path(siteKeyFile)) // the JSON error could quote the keys
+		return nil, fmt.Errorf("read %s: it holds no keys", s.path(siteKeyFile)) // do not include the JSON error, which could quote the keys
 	}
 	var keys []*gmcrypto.PrivateKey
 	for _, pem := range pems {
@@ -215,7 +219,8 @@ func sealSiteKeys(site identity.Site, sealer *gmcrypto.Sealer, keys ...*gmcrypto
 	return sealer.Seal(nil, b, []byte(siteKeySealAAD+site.String())), nil
 }
 
-// startCount reads the node's start count.
+// startCount reads how often the node has started. The site records this count too, so a lower count here reveals that
+// the node runs from an old copy of its disk.
 func (s store) startCount() (uint64, error) {
 	b, err := s.read(startsFile)
 	if errors.Is(err, fs.ErrNotExist) {

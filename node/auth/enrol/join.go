@@ -86,6 +86,7 @@ func joinAsChildSite(ctx context.Context, cfg *Config, files store, t *wire.Toke
 		return err
 	}
 	root := enrolled.Chain[len(enrolled.Chain)-1]
+	// The parent has certified the site's key. With that key, the site now certifies its first node itself.
 	chain, err := issueNode(siteKey, enrolled.Chain, cfg.Node, nodeKey.Public(), cfg.Now())
 	if err != nil {
 		return err
@@ -159,6 +160,7 @@ func joinAsNode(ctx context.Context, cfg *Config, files store, t *wire.Token) er
 	}); err != nil {
 		return err
 	}
+	// As for a child site, the certificate chain is written last and without the root.
 	if err := files.write(nodeCrtFile, identity.MarshalPEM(enrolled.Chain[:len(enrolled.Chain)-1])); err != nil {
 		return err
 	}
@@ -176,6 +178,7 @@ func requestEnrolment(
 	request []byte,
 	name string,
 ) (*register.Enrolled, error) {
+	// The certificate is backdated, so that it is valid even if the other side's clock is behind.
 	enrolCert, err := identity.NewEnrolmentCertificate(nodeKey, cfg.Site, cfg.Node, cfg.Now().Add(-backdating))
 	if err != nil {
 		return nil, fmt.Errorf("create the temporary enrolment certificate: %w", err)

@@ -17,7 +17,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Files that exist only while an existing site joins a parent.
+// These files exist only while an existing site joins a parent. In doing so, the site switches to the credentials that
+// the parent has certified.
 const (
 	joinKeyFile       = "join.key.sealed" // a new site key, saved before it is sent to the parent
 	pendingSwitchFile = "join.json"       // the new contents of all changing files, so that they change atomically
@@ -29,7 +30,8 @@ const joinKeySealAAD = "fengsui join key v1"
 type Joined struct {
 	Former        []FormerRoots          `json:"former,omitempty"`
 	AbandonedKeys []gmcrypto.Fingerprint `json:"dropped,omitempty"` // abandoned site keys
-	// Chain is this node's chain under the last former root, in PEM, for agents that pin that root.
+	// Chain is this node's certificate chain under the root that the site last gave up, in PEM. It is presented to
+	// agents that still pin that root.
 	Chain string `json:"chain,omitempty"`
 }
 
@@ -58,13 +60,13 @@ func (f *FormerRoots) Parse() (identity.Former, error) {
 	return identity.Former{Site: site, Roots: roots, Until: f.Until}, nil
 }
 
-// Superseded reports whether a chain of this site in the ledger dates from before the site joined its parent, and must
-// not be used again.
+// Superseded reports whether a certificate chain of this site dates from before the site joined its parent. The ledger
+// (the site's replicated store) may still hold such a chain, which must not be used again.
 func (c *Credentials) Superseded(chain []*identity.Certificate) bool {
 	if c.Member.Joined == nil || len(chain) == 0 {
 		return false
 	}
-	// Verify against the current roots only, without the former ones.
+	// Present returns the trust in the current roots only, without the former ones.
 	_, err := c.Trust.Present().Verify(chain, time.Now())
 	return errors.Is(err, identity.ErrUntrusted) || c.isAbandonedKey(chain[0].PublicKey())
 }
@@ -97,7 +99,7 @@ func (c *Credentials) joinKey() (*gmcrypto.PrivateKey, error) {
 	return key, c.store.writeOwned(joinKeyFile, c.Sealer.Seal(nil, pem, []byte(joinKeySealAAD)))
 }
 
-// pendingSwitch is the content of pendingSwitchFile.
+// pendingSwitch is the content of pendingSwitchFile. Each field is the new content of one credential file.
 type pendingSwitch struct {
 	SiteKey []byte `json:"site_key"` // encrypted
 	Trust   []byte `json:"trust"`
@@ -105,8 +107,8 @@ type pendingSwitch struct {
 	Member  []byte `json:"member"`
 }
 
-// switchTo writes the credentials that the parent has certified to disk. It first saves them all in pendingSwitchFile, so that
-// an interrupted switch can be finished. c keeps the old credentials in memory.
+// switchTo writes the credentials that the parent has certified to disk. It first saves them all in pendingSwitchFile,
+// so that an interrupted switch can be finished. c keeps the old credentials in memory.
 func (c *Credentials) switchTo(
 	key *gmcrypto.PrivateKey, enrolled *register.Enrolled, token *wire.Token, now time.Time,
 ) error {
@@ -130,9 +132,11 @@ func (c *Credentials) switchTo(
 		})
 		roots = []*identity.Certificate{root}
 		joined.Chain = ""
-		// This fails if the old CA has expired, and then no agent would accept the certificate anyway.
+		// Backdating allows for clocks that are behind.
 		validFrom := now.Add(-backdating)
 		validity := identity.Overlap // as long as a replaced root stays trusted
+		// An error is ignored. Issuing fails if the old CA has expired, and then no agent would accept the certificate
+		// anyway.
 		legacyCert, err := identity.IssueNode(oldKey, oldChain[0], c.Member.Node, c.NodeKey.Public(), validFrom, validity)
 		if err == nil {
 			joined.Chain = string(identity.MarshalPEM(append([]*identity.Certificate{legacyCert}, oldChain...)))
@@ -148,6 +152,7 @@ func (c *Credentials) switchTo(
 	if len(enrolled.Addresses) == 0 {
 		member.Parent.Addrs = token.GetAddresses()
 	}
+	// The node's certificate file omits the last element of the chain. That is the root, which is in the trust file.
 	files := pendingSwitch{Trust: identity.MarshalPEM(roots), Node: identity.MarshalPEM(chain[:len(chain)-1])}
 	files.SiteKey, err = sealSiteKeys(member.Site, c.Sealer, key)
 	if err != nil {
@@ -204,7 +209,8 @@ func (s store) remove(name string) error {
 	return durable.SyncDir(s.dir)
 }
 
-// writeOwned writes a file that the node's user can read, even if root runs the command.
+// writeOwned writes a file that the node's user can read. If root runs the command, the file gets the same owner as the
+// node's key file.
 func (s store) writeOwned(name string, data []byte) error {
 	if err := s.write(name, data); err != nil || os.Geteuid() != 0 {
 		return err

@@ -50,6 +50,7 @@ func joinExistingSite(ctx context.Context, cfg *Config, t *wire.Token) error {
 	switch {
 	case err != nil:
 		return err
+	// c.Member is the content of member.json, the node's local record of its enrolment.
 	case c.Member.Invite == inviteID(t):
 		cfg.Progress("it was enrolled with this token: nothing is left to do")
 		return nil
@@ -64,9 +65,14 @@ func joinExistingSite(ctx context.Context, cfg *Config, t *wire.Token) error {
 			return err
 		}
 	}
-	// Determine the current parent. A join writes the new parent to member.json (c.Member) and sets Joined there, but
-	// the ledger records that parent only later. So use the parent from member.json if the ledger has none or an
-	// outdated one. If there is a topology document, the ledger's parent is kept even if it differs.
+	// Determine the current parent. It is recorded both in the ledger (site.Parent) and in member.json
+	// (c.Member.Parent).
+	//
+	// An earlier join of this site updates member.json at once, and sets Joined there. The ledger learns of the new
+	// parent only later. So use member.json if the ledger has no parent, or has a different one after such a join.
+	//
+	// The exception is a site with a topology document, which may have moved the site to another parent. The ledger's
+	// parent is then kept even if it differs.
 	ledgerParentDiffers := site.Parent != nil && c.Member.Joined != nil && site.Parent.Site != c.Member.Parent.Site
 	if site.Parent == nil || (ledgerParentDiffers && !site.HasTopologyDocument) {
 		site.Parent = c.Member.Parent // the ledger does not record it yet
@@ -98,6 +104,7 @@ func joinExistingSite(ctx context.Context, cfg *Config, t *wire.Token) error {
 	if site.HasTopologyDocument && root.Site() != c.Root().Site() {
 		return errHasTopology(cfg.Site)
 	}
+	// Write the new credentials to disk. c still holds the old ones, so c.Roots below returns the old roots.
 	if err := c.switchTo(key, enrolled, t, cfg.Now()); err != nil {
 		return err
 	}
@@ -154,6 +161,7 @@ func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, par
 	for _, addr := range parent.Addrs {
 		cfg.Progress(fmt.Sprintf("asking the present parent %s at %s", parent.Site, addr))
 		ctx, cancel := context.WithTimeout(ctx, parentProbeTimeout)
+		// The stream is opened only to see whether the parent still accepts this site's certificate.
 		_, err := transport.OpenStream(ctx, link.Target{Addr: addr, Site: parent.Site}, link.KindRenew)
 		cancel()
 		if errors.Is(err, link.ErrRevoked) {

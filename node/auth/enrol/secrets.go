@@ -18,8 +18,8 @@ type Secrets struct {
 	Name     string
 	DataKeys [][]byte // the key ring, oldest first
 	SiteKey  *gmcrypto.PrivateKey
-	NodeKeys NodeKeys            // the site's nodes as known to the sender
-	Recovery *gmcrypto.PublicKey // nil if the site has none
+	NodeKeys NodeKeys            // the keys of the site's nodes, as known to the sender
+	Recovery *gmcrypto.PublicKey // public half of the key that decrypts backups; nil if the site has none
 }
 
 // wireSecrets is the JSON form of Secrets, which is sent encrypted to a node's key.
@@ -123,10 +123,11 @@ func (s store) writeSecrets(node *gmcrypto.PrivateKey, secrets *Secrets) error {
 }
 
 // AdoptSecrets switches this node to the site's rotated secrets, which sealed holds in encrypted form. New data keys
-// are used at once. The new site key is used only once chain, the site's certificate chain, certifies it.
+// are used at once. The new site key is used only when chain, the site's certificate chain, certifies it. If the call
+// is interrupted at any point, it can be repeated.
 //
-// siteKey is the site key from the secrets, unless the site has abandoned that key. renewed reports whether this node
-// got a new certificate under that key. If the call is interrupted at any point, it can be repeated.
+// siteKey is the site key from the secrets. If the site has abandoned that key, siteKey is the node's current site key
+// instead. renewed reports whether this node got a new certificate under siteKey.
 func (c *Credentials) AdoptSecrets(
 	sealed []byte, chain []*identity.Certificate, now time.Time,
 ) (siteKey *gmcrypto.PrivateKey, renewed bool, err error) {
@@ -147,7 +148,7 @@ func (c *Credentials) AdoptSecrets(
 			}
 		}
 	}
-	// A site that existed before it joined its parent abandoned its keys at that time. Never go back to one of them.
+	// When an existing site joins a parent, it abandons its earlier site keys. Never go back to one of them.
 	if c.isAbandonedKey(secrets.SiteKey.Public()) {
 		return c.SiteKey(), false, nil
 	}
@@ -156,6 +157,7 @@ func (c *Credentials) AdoptSecrets(
 			return secrets.SiteKey, false, err
 		}
 	}
+	// There is no new site certificate, so the node keeps its current one.
 	if len(chain) == 0 || chain[0].Equal(c.SiteCertificate()) {
 		return secrets.SiteKey, false, nil
 	}
@@ -165,8 +167,8 @@ func (c *Credentials) AdoptSecrets(
 		return secrets.SiteKey, false, fmt.Errorf("the new certificate of %s is invalid: %w", c.Member.Site,
 			errors.Join(err, identity.ErrUntrusted))
 	}
-	// Save the old site key together with the new one. The node's certificate under the new key is written afterwards,
-	// so after a crash in between, the old certificate and key are still in use.
+	// Save the old site key together with the new one. certify then writes the node's certificate under the new key.
+	// After a crash between the two steps, the old certificate and key are therefore still usable.
 	if err := c.store.writeSiteKeys(c.Member.Site, c.Sealer, secrets.SiteKey, c.SiteKey()); err != nil {
 		return secrets.SiteKey, false, err
 	}
