@@ -186,7 +186,7 @@ func (c *credentialCommand) auditText() string {
 		return "second factor added: " + c.Add.Kind
 	case c.RemoveFactorID != "":
 		return "second factor removed"
-	case c.Recovery != nil:
+	case c.RecoveryCodes != nil:
 		return "new recovery codes"
 	case c.SigningKey != nil:
 		return "signing key made"

@@ -11,8 +11,8 @@ import (
 	"fengsui/node/auth/user/passkey"
 )
 
-// ticketTTL is how long a user has to answer a challenge, such as the request for a second factor.
-const ticketTTL = 5 * time.Minute
+// challengeTTL is how long a user has to answer a challenge, such as the request for a second factor.
+const challengeTTL = 5 * time.Minute
 
 // linkTTL is how long a login link is valid.
 const linkTTL = time.Hour
@@ -38,13 +38,13 @@ type pendingChallenge struct {
 	purpose purpose
 	from    netip.Prefix // the client's source, while the user is unknown
 	user    uint32       // the account number, once it is known
-	// the account's Epoch when the challenge was issued; it increases when the password or the roles change
-	epoch       uint32
-	answer      string            // the CAPTCHA text
-	firstFactor string            // the factor used in the first step
-	ceremony    *passkey.Ceremony // forPasskey: the state of the WebAuthn exchange
-	flow        *idp.Flow         // forProvider: the state of the login at an external identity provider
-	until       time.Time
+	// the account's SessionEpoch when the challenge was issued; it increases when the password or the roles change
+	sessionEpoch uint32
+	answer       string            // the CAPTCHA text
+	firstFactor  string            // the factor used in the first step
+	ceremony     *passkey.Ceremony // forPasskey: the state of the WebAuthn exchange
+	flow         *idp.Flow         // forProvider: the state of the login at an external identity provider
+	expiresAt    time.Time
 }
 
 // maxChallenges limits all pending challenges; at the limit, new ones are refused until old ones end.
@@ -65,10 +65,10 @@ func (s *challengeStore) add(challenge pendingChallenge, now time.Time) (string,
 	if s.pending == nil {
 		s.pending = map[string]pendingChallenge{}
 	}
-	s.evictOldest(challenge.from, challenge.user)
+	s.evictIfClientFull(challenge.from, challenge.user)
 	if len(s.pending) >= maxChallenges {
 		for k, challenge := range s.pending {
-			if now.After(challenge.until) {
+			if now.After(challenge.expiresAt) {
 				delete(s.pending, k)
 			}
 		}
@@ -76,31 +76,31 @@ func (s *challengeStore) add(challenge pendingChallenge, now time.Time) (string,
 			return "", ErrBusy
 		}
 	}
-	challenge.until = now.Add(ticketTTL)
+	challenge.expiresAt = now.Add(challengeTTL)
 	if challenge.purpose == forLink {
-		challenge.until = now.Add(linkTTL)
+		challenge.expiresAt = now.Add(linkTTL)
 	}
 	s.pending[id] = challenge
 	return id, nil
 }
 
-// evictOldest drops the oldest challenge of a source or user that has reached maxChallengesPerClient.
-func (s *challengeStore) evictOldest(from netip.Prefix, user uint32) {
+// evictIfClientFull drops the oldest challenge of a source or user that has reached maxChallengesPerClient.
+func (s *challengeStore) evictIfClientFull(from netip.Prefix, user uint32) {
 	n := 0
-	oldest := ""
-	until := time.Time{}
+	firstToExpire := ""
+	earliestExpiry := time.Time{}
 	for k, challenge := range s.pending {
 		if challenge.from != from || challenge.user != user {
 			continue
 		}
 		n++
-		if oldest == "" || challenge.until.Before(until) {
-			oldest = k
-			until = challenge.until
+		if firstToExpire == "" || challenge.expiresAt.Before(earliestExpiry) {
+			firstToExpire = k
+			earliestExpiry = challenge.expiresAt
 		}
 	}
 	if n >= maxChallengesPerClient {
-		delete(s.pending, oldest)
+		delete(s.pending, firstToExpire)
 	}
 }
 
@@ -113,7 +113,7 @@ func (s *challengeStore) redeem(id string, now time.Time, keep bool) (pendingCha
 	if !keep {
 		delete(s.pending, id)
 	}
-	return challenge, ok && now.Before(challenge.until)
+	return challenge, ok && now.Before(challenge.expiresAt)
 }
 
 // NewCaptcha creates a CAPTCHA image, and stores its answer under the returned ID.
@@ -134,7 +134,7 @@ func (svc *Service) accountForTicket(id string, p purpose, keep bool) (*storedAc
 		return nil, challenge, ErrNoSession
 	}
 	a, err := svc.loadAccount(challenge.user)
-	if err == nil && (a.SessionEpoch != challenge.epoch || checkActive(a, now) != nil) {
+	if err == nil && (a.SessionEpoch != challenge.sessionEpoch || checkActive(a, now) != nil) {
 		return nil, challenge, ErrNoSession
 	}
 	return a, challenge, err

@@ -78,18 +78,18 @@ func (svc *Service) loginLDAP(ctx context.Context, name, password string) (*stor
 	if err == nil && d.LDAP == nil {
 		return nil, failPassword
 	}
-	var p idp.Person
+	var person idp.Person
 	if err == nil {
-		p, err = d.LDAP.Login(ctx, name, password)
+		person, err = d.LDAP.Login(ctx, name, password)
 	}
 	switch {
 	case errors.Is(err, idp.ErrDenied):
 		return nil, failPassword
 	case err != nil:
 		svc.log.Warn("the directory could not be asked", "error", err)
-		return nil, failDirectory
+		return nil, failDirectoryUnavailable
 	}
-	return svc.syncDirectoryUser(ctx, SourceLDAP, p)
+	return svc.syncDirectoryUser(ctx, SourceLDAP, person)
 }
 
 // BeginOIDC returns the provider's login URL, and a ticket that the browser must keep secret until it returns.
@@ -116,12 +116,12 @@ func (svc *Service) FinishOIDC(ctx context.Context, ticket, state, code string, 
 	if !ok || challenge.purpose != forProvider {
 		return LoginResult{}, ErrNoSession
 	}
-	p, err := challenge.flow.Finish(ctx, state, code)
+	person, err := challenge.flow.Finish(ctx, state, code)
 	if err != nil {
 		svc.log.Warn("a login through the identity provider has failed", "error", err)
-		return LoginResult{}, svc.denyWithReason(ctx, nil, from, failProvider)
+		return LoginResult{}, svc.denyWithReason(ctx, nil, from, failProviderRejected)
 	}
-	a, reason := svc.syncDirectoryUser(ctx, SourceOIDC, p)
+	a, reason := svc.syncDirectoryUser(ctx, SourceOIDC, person)
 	if reason == "" {
 		reason = svc.checkBarred(a, time.Now())
 	}
@@ -133,24 +133,24 @@ func (svc *Service) FinishOIDC(ctx context.Context, ticket, state, code string, 
 
 // syncDirectoryUser returns the account of a user authenticated by a directory, with its groups updated from the user's
 // current directory groups.
-func (svc *Service) syncDirectoryUser(ctx context.Context, source string, p idp.Person) (*storedAccount, failure) {
-	all, err := svc.Groups()
+func (svc *Service) syncDirectoryUser(ctx context.Context, source string, person idp.Person) (*storedAccount, failure) {
+	siteGroups, err := svc.Groups()
 	if err != nil {
-		return nil, failAccount
+		return nil, failAccountWrite
 	}
 	var groupNames []string
-	for _, g := range all {
+	for _, g := range siteGroups {
 		if g.External != "" &&
-			slices.ContainsFunc(p.Groups, func(name string) bool { return idp.SameGroup(name, g.External) }) {
+			slices.ContainsFunc(person.Groups, func(name string) bool { return idp.SameGroup(name, g.External) }) {
 			groupNames = append(groupNames, g.Name)
 		}
 	}
 	if len(groupNames) == 0 {
 		svc.log.Warn("a login was refused: no group of this site has one of the person's groups as its external name",
-			"source", source, "name", p.Name, "groups", p.Groups)
-		return nil, failGroup
+			"source", source, "name", person.Name, "groups", person.Groups)
+		return nil, failNoMatchingGroup
 	}
-	return svc.syncExternalAccount(ctx, Profile{Name: p.Name, FullName: p.FullName, Unit: p.Unit}, p.Subject,
+	return svc.syncExternalAccount(ctx, Profile{Name: person.Name, FullName: person.FullName, Unit: person.Unit}, person.Subject,
 		accountCommand{Source: source, Groups: groupNames})
 }
 
@@ -158,38 +158,38 @@ func (svc *Service) syncDirectoryUser(ctx context.Context, source string, p idp.
 // identifier at the external source, and c holds the source and the values to set. It never returns an account that was
 // created for a different subject.
 func (svc *Service) syncExternalAccount(
-	ctx context.Context, p Profile, subject string, c accountCommand,
+	ctx context.Context, p Profile, subject string, command accountCommand,
 ) (*storedAccount, failure) {
 	// Store only a keyed hash of the subject, which is enough to compare it.
-	c.Subject = svc.cfg.Sealer.BlindIndex("user subject", []byte(c.Source+" "+subject))
-	c.Constraints = defaultConstraints()
+	command.Subject = svc.cfg.Sealer.BlindIndex("user subject", []byte(command.Source+" "+subject))
+	command.Constraints = defaultConstraints()
 	a, err := svc.loadAccountByName(p.Name)
 	switch {
 	// There is no account of that name yet, so the command creates one.
 	case errors.Is(err, ErrUnknown):
-		c.Index = svc.nameIndex(p.Name)
-		c.Profile = svc.encryptProfile(p)
+		command.NameIndex = svc.nameIndex(p.Name)
+		command.Profile = svc.encryptProfile(p)
 		err = p.check()
 	case err != nil: // reported below
 	// The name belongs to the account of a different external identity, or to a local account.
-	case !bytes.Equal(a.Subject, c.Subject):
-		return nil, failName
-	case isUpToDate(a, &c):
+	case !bytes.Equal(a.Subject, command.Subject):
+		return nil, failNameTaken
+	case isUpToDate(a, &command):
 		return a, ""
 	default:
 		// With an account number, the command updates that account instead of creating one.
-		c.Number = a.Number
+		command.Number = a.Number
 	}
 	if err == nil {
 		// Commit the command to the site's replicated ledger.
-		_, err = svc.propose(ctx, KindAccount, c)
+		_, err = svc.propose(ctx, KindAccount, command)
 	}
 	if err == nil {
 		a, err = svc.loadAccountByName(p.Name)
 	}
 	if err != nil {
-		svc.log.Warn("an account could not be made or brought up to date", "source", c.Source, "error", err)
-		return nil, failAccount
+		svc.log.Warn("an account could not be made or brought up to date", "source", command.Source, "error", err)
+		return nil, failAccountWrite
 	}
 	return a, ""
 }

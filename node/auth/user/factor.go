@@ -72,7 +72,7 @@ func (svc *Service) bindFactor(
 	}}
 	// Account.Recovery is a count of the account's recovery codes.
 	if s.Account.Recovery == 0 {
-		codes, c.Recovery = svc.newRecoveryCodes(s.Account.Number)
+		codes, c.RecoveryCodes = svc.newRecoveryCodes(s.Account.Number)
 	}
 	if _, err = svc.propose(ctx, KindCredentials, c); err != nil {
 		return nil, err
@@ -94,8 +94,8 @@ func (svc *Service) UnbindFactor(ctx context.Context, s *Session, id string) err
 func (svc *Service) RenewRecovery(ctx context.Context, s *Session) ([]string, error) {
 	codes, hashes := svc.newRecoveryCodes(s.Account.Number)
 	if _, err := svc.propose(ctx, KindCredentials, credentialCommand{
-		Number:   s.Account.Number,
-		Recovery: hashes,
+		Number:        s.Account.Number,
+		RecoveryCodes: hashes,
 	}); err != nil {
 		return nil, err
 	}

@@ -74,7 +74,7 @@ func (svc *Service) codeCheck(given string) factorCheck {
 			}
 		}
 		spent := svc.recoveryHash(a.Number, given)
-		if slices.ContainsFunc(a.Recovery, func(x []byte) bool { return bytes.Equal(x, spent) }) {
+		if slices.ContainsFunc(a.RecoveryCodes, func(x []byte) bool { return bytes.Equal(x, spent) }) {
 			return svc.consumeProof(ctx, recoveryFactor, credentialCommand{Number: a.Number, UsedRecoveryCode: spent})
 		}
 		return "", nil

@@ -54,18 +54,18 @@ type failure string
 
 const (
 	failPassword             failure = "wrong name or password"
-	failProof                failure = "wrong proof"
+	failInvalidCredential    failure = "wrong proof"
 	failLocked               failure = "locked"
 	failInactive             failure = "the account is disabled or has expired"
-	failUnused               failure = "the account was not used for too long"
+	failDormant              failure = "the account was not used for too long"
 	failFirstPasswordExpired failure = "the first password has lapsed"
-	failDirectory            failure = "the directory does not answer"
-	failProvider             failure = "the identity provider does not vouch for this login"
-	failGroup                failure = "in no group that is let in here"
-	failName                 failure = "the name belongs to another account"
-	failAccount              failure = "the account cannot be written now"
-	failPass                 failure = "the pass is not good"
-	failAdmission            failure = "no admission stands for this person"
+	failDirectoryUnavailable failure = "the directory does not answer"
+	failProviderRejected     failure = "the identity provider does not vouch for this login"
+	failNoMatchingGroup      failure = "in no group that is let in here"
+	failNameTaken            failure = "the name belongs to another account"
+	failAccountWrite         failure = "the account cannot be written now"
+	failInvalidPass          failure = "the pass is not good"
+	failNoAdmission          failure = "no admission stands for this person"
 )
 
 // LoginResult is the result of a successful login step.
@@ -121,12 +121,12 @@ func (svc *Service) LoginWithoutCaptcha(
 		return svc.continueLogin(ctx, authenticated, from, StepPassword)
 	case failPassword:
 		return LoginResult{}, svc.denyAndCount(ctx, a, from, StepPassword, reason)
-	case failDirectory:
+	case failDirectoryUnavailable:
 		// Respond as for a wrong password, to hide which accounts are local. The failure counts only against the
 		// placeholder, so it locks neither the account nor the source address.
 		svc.auditFailure(ctx, a, from, reason)
-		left, until := svc.throttle.recordFailure(svc.Rules(), placeholder.Number, netip.Addr{}, time.Now())
-		return LoginResult{}, &DeniedError{AttemptsLeft: left, Until: until, Step: StepPassword}
+		attemptsLeft, until := svc.throttle.recordFailure(svc.Rules(), placeholder.Number, netip.Addr{}, time.Now())
+		return LoginResult{}, &DeniedError{AttemptsLeft: attemptsLeft, Until: until, Step: StepPassword}
 	}
 	return LoginResult{}, svc.denyWithReason(ctx, a, from, reason) // the password was correct
 }
@@ -194,7 +194,7 @@ func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 	case a.LockedUntil > now.UnixNano():
 		return failLocked
 	case isDormant(a, svc.Rules(), now):
-		return failUnused
+		return failDormant
 		// Set is the time when the password was set.
 	case a.MustChangePassword && now.Sub(timeFromNanos(a.Set)) > firstPasswordTTL:
 		return failFirstPasswordExpired
@@ -233,26 +233,26 @@ func (svc *Service) continueLogin(
 			out.Kinds = append(out.Kinds, f.Kind)
 		}
 	}
-	// The ticket is valid only while the account's Epoch is unchanged. Epoch increases when the password or the roles
+	// The ticket is valid only while the account's SessionEpoch is unchanged. Epoch increases when the password or the roles
 	// change.
 	out.Ticket, err = svc.challenges.add(pendingChallenge{
-		purpose:     forFactor,
-		user:        a.Number,
-		epoch:       a.SessionEpoch,
-		firstFactor: firstFactor,
+		purpose:      forFactor,
+		user:         a.Number,
+		sessionEpoch: a.SessionEpoch,
+		firstFactor:  firstFactor,
 	}, time.Now())
 	return out, err
 }
 
 // finishLogin performs the second step of a login, for any kind of factor.
 func (svc *Service) finishLogin(
-	ctx context.Context, ticket string, from netip.Addr, prove factorCheck,
+	ctx context.Context, ticket string, from netip.Addr, check factorCheck,
 ) (LoginResult, error) {
 	a, challenge, err := svc.accountForTicket(ticket, forFactor, keepChallenge)
 	if err != nil {
 		return LoginResult{}, err
 	}
-	kind, err := svc.attemptProof(ctx, a, from, StepCode, prove)
+	kind, err := svc.attemptAuthentication(ctx, a, from, StepCode, check)
 	if err != nil {
 		return LoginResult{}, err
 	}
@@ -276,7 +276,7 @@ func (svc *Service) NewLoginLink(number uint32) (string, error) {
 	if !a.MustChangePassword || len(a.Factors) > 0 {
 		return "", errors.New("the account has been used: reset it first")
 	}
-	return svc.challenges.add(pendingChallenge{purpose: forLink, user: a.Number, epoch: a.SessionEpoch}, time.Now())
+	return svc.challenges.add(pendingChallenge{purpose: forLink, user: a.Number, sessionEpoch: a.SessionEpoch}, time.Now())
 }
 
 // LoginWithLink logs in with the secret from [Service.NewLoginLink].
@@ -294,24 +294,24 @@ func (svc *Service) LoginWithLink(ctx context.Context, link string, from netip.A
 
 // UnlockSession unlocks a locked session. proof is the password, a code or, for a user from a site above, a new pass
 // signed by that site.
-func (svc *Service) UnlockSession(ctx context.Context, token, proof string, from netip.Addr) error {
+func (svc *Service) UnlockSession(ctx context.Context, token, credential string, from netip.Addr) error {
 	return svc.unlockSession(ctx, token, from,
 		func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
-			if a.Source == SourceAbove && strings.HasPrefix(proof, assertion.Prefix) {
-				return svc.passCheck(proof)(ctx, a, now)
+			if a.Source == SourceAbove && strings.HasPrefix(credential, assertion.Prefix) {
+				return svc.passCheck(credential)(ctx, a, now)
 			}
-			if kind, err := svc.codeCheck(proof)(ctx, a, now); kind != "" || err != nil {
+			if kind, err := svc.codeCheck(credential)(ctx, a, now); kind != "" || err != nil {
 				return kind, err
 			}
 			account, err := svc.decryptAccount(a)
 			if err != nil {
 				return "", err
 			}
-			return svc.passwordCheck(account.Name, proof)(ctx, a, now)
+			return svc.passwordCheck(account.Name, credential)(ctx, a, now)
 		})
 }
 
-func (svc *Service) unlockSession(ctx context.Context, token string, from netip.Addr, prove factorCheck) error {
+func (svc *Service) unlockSession(ctx context.Context, token string, from netip.Addr, check factorCheck) error {
 	const isActivity = false // an attempt to unlock does not reset the idle timer
 	s, err := svc.Session(token, isActivity)
 	if err != nil {
@@ -321,7 +321,7 @@ func (svc *Service) unlockSession(ctx context.Context, token string, from netip.
 	if err != nil {
 		return err
 	}
-	kind, err := svc.attemptProof(ctx, a, from, StepPassword, prove)
+	kind, err := svc.attemptAuthentication(ctx, a, from, StepPassword, check)
 	if err != nil {
 		return err
 	}
@@ -331,21 +331,21 @@ func (svc *Service) unlockSession(ctx context.Context, token string, from netip.
 	return nil
 }
 
-// attemptProof runs one throttled authentication attempt, and returns the kind of factor that was verified.
-func (svc *Service) attemptProof(
-	ctx context.Context, a *storedAccount, from netip.Addr, step string, prove factorCheck,
+// attemptAuthentication runs one throttled authentication attempt, and returns the kind of factor that was verified.
+func (svc *Service) attemptAuthentication(
+	ctx context.Context, a *storedAccount, from netip.Addr, step string, check factorCheck,
 ) (string, error) {
 	release, err := svc.beginAttempt(ctx, a, from, step)
 	if err != nil {
 		return "", err
 	}
 	defer release()
-	kind, err := prove(svc.withActor(ctx, a, from.String()), a, time.Now())
+	kind, err := check(svc.withActor(ctx, a, from.String()), a, time.Now())
 	if err != nil {
 		return "", err
 	}
 	if kind == "" {
-		return "", svc.denyAndCount(ctx, a, from, step, failProof)
+		return "", svc.denyAndCount(ctx, a, from, step, failInvalidCredential)
 	}
 	svc.throttle.reset(a.Number)
 	return kind, nil
@@ -379,7 +379,7 @@ func (svc *Service) denyAndCount(
 	ctx context.Context, a *storedAccount, from netip.Addr, step string, reason failure,
 ) error {
 	rules := svc.Rules()
-	left, until := svc.throttle.recordFailure(rules, a.Number, from, time.Now())
+	attemptsLeft, until := svc.throttle.recordFailure(rules, a.Number, from, time.Now())
 	svc.auditFailure(ctx, a, from, reason)
 	if !until.IsZero() && a.exists() {
 		lock := lockCommand{Number: a.Number, Until: until.UnixNano(), Failures: uint32(rules.Failures)}
@@ -388,7 +388,7 @@ func (svc *Service) denyAndCount(
 			svc.log.Warn("an account could not be locked at the site's other nodes", "account", a.Number, "error", err)
 		}
 	}
-	return &DeniedError{AttemptsLeft: left, Until: until, Step: step}
+	return &DeniedError{AttemptsLeft: attemptsLeft, Until: until, Step: step}
 }
 
 // denyWithReason refuses a login that was not a guess, and reveals the reason to the client.
@@ -403,7 +403,7 @@ func (svc *Service) auditFailure(ctx context.Context, a *storedAccount, from net
 	object := "unknown user"
 	if a.exists() {
 		object = auditObject(a.Number)
-	} else if reason == failGroup {
+	} else if reason == failNoMatchingGroup {
 		object = "user of the directory, named in the node's log"
 	}
 	svc.cfg.Audit.RecordFailedLogin(ctx, from, object, string(reason))

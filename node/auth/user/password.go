@@ -23,7 +23,7 @@ func (w *WeakPasswordError) Error() string { return "the new password is not tak
 
 // SetPassword changes the user's own password. It ends all of the user's sessions, and returns a new token for the
 // caller.
-func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPassword string) (string, error) {
+func (svc *Service) SetPassword(ctx context.Context, s *Session, oldPassword, newPassword string) (string, error) {
 	a, err := svc.loadAccount(s.Account.Number)
 	if err != nil {
 		return "", err
@@ -33,10 +33,10 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPasswor
 		return "", invalidf("this account has no password here: change it where it comes from")
 	}
 	// Verify the old password, unless the user must set a new one and has logged in with a login link instead of a
-	// password. attemptProof runs the check as one throttled authentication attempt.
+	// password. attemptAuthentication runs the check as one throttled authentication attempt.
 	if !a.MustChangePassword || !s.ByLink() {
 		from, _ := netip.ParseAddr(s.From) // without an address, failures count only against the account
-		if _, err := svc.attemptProof(ctx, a, from, StepPassword, svc.passwordCheck(s.Account.Name, old)); err != nil {
+		if _, err := svc.attemptAuthentication(ctx, a, from, StepPassword, svc.passwordCheck(s.Account.Name, oldPassword)); err != nil {
 			return "", err
 		}
 	}
@@ -118,20 +118,20 @@ var commonPasswordParts = []string{
 
 // countCharClasses counts the character classes in s: lower case, upper case, digits and others.
 func countCharClasses(s string) int {
-	var small, capital, digit, other int
+	var lower, upper, digit, other int
 	for _, c := range s {
 		switch {
 		case unicode.IsDigit(c):
 			digit = 1
 		case unicode.IsUpper(c):
-			capital = 1
+			upper = 1
 		case unicode.IsLower(c):
-			small = 1
+			lower = 1
 		default:
 			other = 1
 		}
 	}
-	return small + capital + digit + other
+	return lower + upper + digit + other
 }
 
 // longestRun returns the length of the longest run of equal or consecutive characters, such as 12345 or edcba.

@@ -102,7 +102,7 @@ func New(cfg Config) *Service {
 	}
 	return &Service{
 		cfg: cfg, roles: roles, log: cfg.Logger, hashSlots: make(chan struct{}, maxConcurrentHashes),
-		throttle: loginThrottle{busy: map[uint32]chan struct{}{}},
+		throttle: loginThrottle{attemptInProgress: map[uint32]chan struct{}{}},
 		sessions: localSessions{activity: map[[32]byte]sessionActivity{}, uncommitted: map[[32]byte]sessionRecord{}},
 		pending:  pendingQueue{added: make(chan struct{}, 1)},
 	}
@@ -153,7 +153,7 @@ type Factor struct {
 // ErrUnknown means that there is no such account.
 var ErrUnknown = errors.New("there is no such account")
 
-const profileContext = "fengsui user profile v1"
+const profileAAD = "fengsui user profile v1"
 
 // nameIndex returns the blind index of a login name: a keyed hash by which the account is found without storing the
 // name in plaintext.
@@ -172,14 +172,14 @@ func (svc *Service) decryptAccount(a *storedAccount) (Account, error) {
 		Locked:   timeFromNanos(a.LockedUntil),
 		Fresh:    a.MustChangePassword,
 		Password: timeFromNanos(a.Set),
-		Recovery: len(a.Recovery),
+		Recovery: len(a.RecoveryCodes),
 		Seen:     timeFromNanos(a.LastLoginAt),
 		Own:      a.Roles,
 		Groups:   a.Groups,
 		Source:   a.Source,
 	}
 	out.granted = svc.siteRoleRights(out.Roles)
-	p, err := svc.cfg.Sealer.Open(nil, a.Profile, []byte(profileContext))
+	p, err := svc.cfg.Sealer.Open(nil, a.Profile, []byte(profileAAD))
 	if err == nil {
 		err = json.Unmarshal(p, &out.Profile)
 	}
@@ -274,7 +274,7 @@ func (svc *Service) addAccount(
 	}
 	password := firstPassword()
 	c := accountCommand{
-		Index:         svc.nameIndex(p.Name),
+		NameIndex:     svc.nameIndex(p.Name),
 		Profile:       svc.encryptProfile(p),
 		Roles:         roles,
 		Groups:        groups,
@@ -285,11 +285,11 @@ func (svc *Service) addAccount(
 		ns := until.UnixNano()
 		c.Until = &ns
 	}
-	n, err := svc.propose(ctx, KindAccount, c)
+	number, err := svc.propose(ctx, KindAccount, c)
 	if err != nil {
 		return Account{}, "", err
 	}
-	a, err := svc.Account(n)
+	a, err := svc.Account(number)
 	return a, password, err
 }
 
@@ -298,7 +298,7 @@ func (svc *Service) encryptProfile(p Profile) []byte {
 	if err != nil {
 		panic("user: a profile is four texts: " + err.Error())
 	}
-	return svc.cfg.Sealer.Seal(nil, plain, []byte(profileContext))
+	return svc.cfg.Sealer.Seal(nil, plain, []byte(profileAAD))
 }
 
 // checkName rejects names that are ambiguous or cannot be typed.

@@ -105,12 +105,12 @@ func (svc *Service) startSession(
 ) (string, error) {
 	token, digest := newToken("")
 	s := sessionRecord{
-		User:    a.Number,
-		Epoch:   a.SessionEpoch,
-		Began:   now.UnixNano(),
-		Until:   now.Add(time.Duration(svc.Rules().SessionHours) * time.Hour).UnixNano(),
-		From:    svc.cfg.Sealer.Seal(nil, []byte(from), []byte(addressAAD)),
-		Factors: factors,
+		User:         a.Number,
+		SessionEpoch: a.SessionEpoch,
+		Began:        now.UnixNano(),
+		Until:        now.Add(time.Duration(svc.Rules().SessionHours) * time.Hour).UnixNano(),
+		From:         svc.cfg.Sealer.Seal(nil, []byte(from), []byte(addressAAD)),
+		Factors:      factors,
 	}
 	ctx = svc.withActor(ctx, a, from)
 	// answered is false if the ledger neither committed nor refused the command, as when it has no quorum. The session
@@ -205,9 +205,9 @@ func (svc *Service) Session(token string, isActivity bool) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The account's Epoch increases to end all of its sessions. A pending command under the session's ID is a logout
+	// The account's SessionEpoch increases to end all of its sessions. A pending command under the session's ID is a logout
 	// that is not yet committed.
-	if record.Epoch != a.SessionEpoch || record.Until <= now.UnixNano() || checkActive(a, now) != nil ||
+	if record.SessionEpoch != a.SessionEpoch || record.Until <= now.UnixNano() || checkActive(a, now) != nil ||
 		svc.pending.has(sessionID(digest)) {
 		return nil, ErrNoSession
 	}
@@ -271,7 +271,7 @@ func (svc *Service) tokenSession(digest [32]byte) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.Epoch != a.SessionEpoch || r.Until <= now.UnixNano() || checkActive(a, now) != nil {
+	if r.SessionEpoch != a.SessionEpoch || r.Until <= now.UnixNano() || checkActive(a, now) != nil {
 		return nil, ErrNoSession
 	}
 	account, err := svc.decryptAccount(a)
@@ -339,7 +339,7 @@ func (svc *Service) activeSessions(user uint32, now time.Time) (*storedAccount, 
 	svc.sessions.mu.Lock()
 	defer svc.sessions.mu.Unlock()
 	for digest, s := range svc.sessions.uncommitted {
-		if s.User == user && s.Epoch == a.SessionEpoch && s.Until > now.UnixNano() {
+		if s.User == user && s.SessionEpoch == a.SessionEpoch && s.Until > now.UnixNano() {
 			list = append(list, sessionEntry{digest, s})
 		}
 	}
@@ -404,14 +404,14 @@ func (svc *Service) EndToken(ctx context.Context, user uint32, id string) error 
 // MakeToken creates an API token that lets a program act for a user, with limited rights and for a limited time. The
 // token cannot be retrieved later.
 func (svc *Service) MakeToken(
-	ctx context.Context, user uint32, name string, rights []Right, valid time.Duration,
+	ctx context.Context, user uint32, name string, rights []Right, lifetime time.Duration,
 ) (string, error) {
 	token, digest := newToken(tokenPrefix)
 	return token, svc.createToken(ctx, digest, tokenRecord{
 		User:   user,
 		Name:   name,
 		Rights: rights,
-		Until:  time.Now().Add(valid).UnixNano(),
+		Until:  time.Now().Add(lifetime).UnixNano(),
 	})
 }
 
@@ -436,7 +436,7 @@ func (svc *Service) createToken(ctx context.Context, digest [32]byte, t tokenRec
 			return &ledger.Refusal{Code: codeConflict, Text: "the account has no right " + string(r) + " to give"}
 		}
 	}
-	t.Epoch = a.SessionEpoch
+	t.SessionEpoch = a.SessionEpoch
 	t.CreatedAt = time.Now().UnixNano()
 	_, err = svc.propose(ctx, KindToken, tokenCommand{Digest: digest[:], Create: &t})
 	return err

@@ -166,9 +166,9 @@ func TestPeopleLogInThroughSlapd(t *testing.T) {
 		name, password string
 		why            failure
 	}{
-		{"guest", good, failGroup},
-		{"nobody", good, failGroup},
-		{"chen.zy", good, failGroup},
+		{"guest", good, failNoMatchingGroup},
+		{"nobody", good, failNoMatchingGroup},
+		{"chen.zy", good, failNoMatchingGroup},
 		{"吴倩", "wrong", failPassword},
 	} {
 		var audit failures

@@ -88,16 +88,16 @@ type storedAccount struct {
 	MustChangePassword bool           `json:"fresh,omitempty"`
 	PastPasswords      [][]byte       `json:"past,omitempty"`
 	Factors            []storedFactor `json:"factors,omitempty"`
-	Recovery           [][]byte       `json:"recovery,omitempty"` // blind indexes of the unused recovery codes
+	RecoveryCodes      [][]byte       `json:"recovery,omitempty"` // blind indexes of the unused recovery codes
 	LockedUntil        int64          `json:"locked,omitempty"`   // locked until this time
 	LastLoginAt        int64          `json:"seen,omitempty"`     // last login
 	LastLoginFrom      []byte         `json:"from,omitempty"`     // encrypted source address of the last login
 
-	UnlockedAt int64    `json:"opened,omitempty"` // when an administrator last unlocked or reset the account
-	Groups     []string `json:"groups,omitempty"`
-	Inherited  []Role   `json:"inherited,omitempty"` // roles from Groups
-	Source     string   `json:"source,omitempty"`    // the external authenticator; "": a local password
-	Subject    []byte   `json:"subject,omitempty"`   // blind index of the identity at Source
+	UnlockedAt     int64    `json:"opened,omitempty"` // when an administrator last unlocked or reset the account
+	Groups         []string `json:"groups,omitempty"`
+	InheritedRoles []Role   `json:"inherited,omitempty"` // roles from Groups
+	Source         string   `json:"source,omitempty"`    // the external authenticator; "": a local password
+	Subject        []byte   `json:"subject,omitempty"`   // blind index of the identity at Source
 	// ID of the Admission that lets this user from a site above log in
 	Admission string `json:"admission,omitempty"`
 	// issue time of the last pass (signed login from a site above) that was used
@@ -108,7 +108,7 @@ type storedAccount struct {
 // roles returns the account's direct roles, followed by those that it has only through groups.
 func (a *storedAccount) roles() []Role {
 	all := append([]Role{}, a.Roles...)
-	for _, r := range a.Inherited {
+	for _, r := range a.InheritedRoles {
 		if !slices.Contains(all, r) {
 			all = append(all, r)
 		}
@@ -128,22 +128,22 @@ type storedFactor struct {
 
 // sessionRecord is a session as stored in the ledger.
 type sessionRecord struct {
-	User    uint32 `json:"user"`
-	Epoch   uint32 `json:"epoch"`
-	Began   int64  `json:"began"`
-	Until   int64  `json:"until"`
-	From    []byte `json:"from"` // encrypted source address
-	Factors string `json:"factors"`
+	User         uint32 `json:"user"`
+	SessionEpoch uint32 `json:"epoch"`
+	Began        int64  `json:"began"`
+	Until        int64  `json:"until"`
+	From         []byte `json:"from"` // encrypted source address
+	Factors      string `json:"factors"`
 }
 
 // tokenRecord is an API token, which lets a program act for a user with the listed rights.
 type tokenRecord struct {
-	User      uint32  `json:"user"`
-	Epoch     uint32  `json:"epoch"`
-	Name      string  `json:"name"`
-	Rights    []Right `json:"rights"`
-	CreatedAt int64   `json:"made"`
-	Until     int64   `json:"until"`
+	User         uint32  `json:"user"`
+	SessionEpoch uint32  `json:"epoch"`
+	Name         string  `json:"name"`
+	Rights       []Right `json:"rights"`
+	CreatedAt    int64   `json:"made"`
+	Until        int64   `json:"until"`
 
 	Certificate bool `json:"certificate,omitempty"` // the credential is a certificate instead of a secret
 }
@@ -153,7 +153,7 @@ type (
 	accountCommand struct {
 		Number         uint32          `json:"number,omitempty"` // 0: create an account
 		IfRevision     uint32          `json:"if,omitempty"`     // expected revision; 0: any
-		Index          []byte          `json:"index,omitempty"`
+		NameIndex      []byte          `json:"index,omitempty"`
 		Profile        []byte          `json:"profile,omitempty"`
 		Roles          []Role          `json:"roles,omitzero"`  // nil: unchanged
 		Groups         []string        `json:"groups,omitzero"` // nil: unchanged
@@ -175,7 +175,7 @@ type (
 		Reset bool `json:"reset,omitempty"`
 		// Keep is the digest of the session that adds the factor. That session stays valid when the others are ended.
 		Keep             []byte   `json:"keep,omitempty"`
-		Recovery         [][]byte `json:"recovery,omitempty"`
+		RecoveryCodes    [][]byte `json:"recovery,omitempty"`
 		UsedRecoveryCode []byte   `json:"spent,omitempty"` // a recovery code that was used
 		UsedFactorID     string   `json:"used,omitempty"`  // ID of a factor that was used at Step
 		Step             int64    `json:"step,omitempty"`
@@ -333,15 +333,15 @@ func (c *accountCommand) applyTo(b *bbolt.Bucket, a *storedAccount) error {
 
 // addAccount creates an account.
 func addAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, error) {
-	if len(c.Index) == 0 || len(c.Profile) == 0 || len(c.Roles)+len(c.Groups) == 0 {
+	if len(c.NameIndex) == 0 || len(c.Profile) == 0 || len(c.Roles)+len(c.Groups) == 0 {
 		return 0, errors.New("a new account without a name or a role")
 	}
-	if b.Get(nameKey(c.Index)) != nil {
+	if b.Get(nameKey(c.NameIndex)) != nil {
 		return 0, refuse(codeNameTaken, "the name is taken")
 	}
 	a := &storedAccount{
 		Number:       decodeNumber(b.Get(keyLastNumber)) + 1,
-		NameIndex:    c.Index,
+		NameIndex:    c.NameIndex,
 		Source:       c.Source,
 		Subject:      c.Subject,
 		CreatedAt:    at.UnixNano(),
@@ -359,7 +359,7 @@ func addAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, error
 		return 0, err
 	}
 	n := binary.BigEndian.AppendUint32(nil, a.Number)
-	return a.Number, errors.Join(b.Put(keyLastNumber, n), b.Put(nameKey(c.Index), n), writeAccount(b, a))
+	return a.Number, errors.Join(b.Put(keyLastNumber, n), b.Put(nameKey(c.NameIndex), n), writeAccount(b, a))
 }
 
 func applyCredentials(b *bbolt.Bucket, at time.Time, c *credentialCommand) (uint32, error) {
@@ -381,7 +381,7 @@ func applyCredentials(b *bbolt.Bucket, at time.Time, c *credentialCommand) (uint
 	}
 	if c.Reset {
 		a.Factors = nil
-		a.Recovery = nil
+		a.RecoveryCodes = nil
 		a.LockedUntil = 0
 		a.UnlockedAt = at.UnixNano()
 		a.SessionEpoch = a.SessionEpoch + 1
@@ -404,12 +404,12 @@ func applyCredentials(b *bbolt.Bucket, at time.Time, c *credentialCommand) (uint
 		c.Add.Added = at.UnixNano()
 		a.Factors = append(a.Factors, *c.Add)
 	}
-	if c.Recovery != nil {
-		a.Recovery = c.Recovery
+	if c.RecoveryCodes != nil {
+		a.RecoveryCodes = c.RecoveryCodes
 	}
 	// Consume the recovery code or the one-time step, and refuse the command if it was used before.
 	if c.UsedRecoveryCode != nil {
-		if wasUnused := removeValue(&a.Recovery, c.UsedRecoveryCode); !wasUnused {
+		if wasUnused := removeValue(&a.RecoveryCodes, c.UsedRecoveryCode); !wasUnused {
 			return 0, errAlreadyUsed
 		}
 	}
@@ -424,8 +424,8 @@ func applyCredentials(b *bbolt.Bucket, at time.Time, c *credentialCommand) (uint
 		oldEpoch := a.SessionEpoch
 		a.SessionEpoch++
 		s, ok := getRecord[sessionRecord](b, prefixSession, c.Keep)
-		if ok && s.User == a.Number && s.Epoch == oldEpoch {
-			s.Epoch = a.SessionEpoch
+		if ok && s.User == a.Number && s.SessionEpoch == oldEpoch {
+			s.SessionEpoch = a.SessionEpoch
 			err = putByDigest(b, prefixSession, c.Keep, s)
 		}
 	}

@@ -77,12 +77,12 @@ func readGroups(b *bbolt.Bucket) map[string]*Group {
 
 // inheritRoles recomputes the roles that an account gets from its groups.
 func inheritRoles(a *storedAccount, groups map[string]*Group, c *roleConstraints) error {
-	a.Inherited = nil
+	a.InheritedRoles = nil
 	for _, name := range a.Groups {
 		if groups[name] == nil {
 			return refuse(codeMissing, "there is no group %q", name)
 		}
-		a.Inherited = union(a.Inherited, groups[name].Roles)
+		a.InheritedRoles = union(a.InheritedRoles, groups[name].Roles)
 	}
 	return c.check(a.roles())
 }
@@ -109,7 +109,7 @@ func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
 		if err := inheritRoles(a, groups, &c.Constraints); err != nil {
 			return 0, err
 		}
-		// Incrementing Epoch invalidates the account's current sessions.
+		// Incrementing SessionEpoch invalidates the account's current sessions.
 		if !slices.Equal(before, a.roles()) {
 			a.SessionEpoch++
 		}
@@ -127,14 +127,14 @@ func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
 
 // applyAdmission stores or ends an admission. at is the command's time. When it stores an admission, it also deletes
 // those that have expired by the time expiry.
-func applyAdmission(b *bbolt.Bucket, at, expiry time.Time, c *admissionCommand) (uint32, error) {
+func applyAdmission(b *bbolt.Bucket, at, deleteBefore time.Time, c *admissionCommand) (uint32, error) {
 	if c.End {
 		return 0, endAdmission(b, at, c.Admission.ID)
 	}
 	var expired []string
 	active := 0
 	forEachRecord(b, prefixAdmission, func(_ []byte, r *admissionRecord) {
-		if r.Until <= expiry.UnixNano() {
+		if r.Until <= deleteBefore.UnixNano() {
 			expired = append(expired, r.ID)
 		} else {
 			active++

@@ -21,7 +21,7 @@ import (
 // An account's epoch is a counter, and its sessions are valid only while they carry the current value. Incrementing the
 // epoch therefore ends them all. at is the time of the command. Sessions that have expired by the time expiry are
 // deleted.
-func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uint32, error) {
+func applySession(b *bbolt.Bucket, at, expiryCutoff time.Time, c *sessionCommand) (uint32, error) {
 	if c.Begin == nil {
 		if c.User != 0 {
 			a, err := readAccount(b, c.User)
@@ -39,14 +39,14 @@ func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uin
 		return 0, err
 	}
 	// The epoch has advanced since the user authenticated, for example because the password changed.
-	if c.Begin.Epoch != a.SessionEpoch {
+	if c.Begin.SessionEpoch != a.SessionEpoch {
 		return 0, refuse(codeStale, "the account was changed meanwhile")
 	}
 	fieldsOf := func(s *sessionRecord) (owner, epoch uint32, began, until int64) {
-		return s.User, s.Epoch, s.Began, s.Until
+		return s.User, s.SessionEpoch, s.Began, s.Until
 	}
 	const keep = sessionsMax - 1 // leaves space for the new session
-	if err := pruneRecords(b, prefixSession, expiry, keep, fieldsOf, a); err != nil {
+	if err := pruneRecords(b, prefixSession, expiryCutoff, keep, fieldsOf, a); err != nil {
 		return 0, err
 	}
 	a.LastLoginAt = at.UnixNano()
@@ -56,7 +56,7 @@ func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uin
 
 // applyToken stores a new API token if c.Create is set, and otherwise deletes the token with c.Digest. It returns the
 // number of the token's account.
-func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, error) {
+func applyToken(b *bbolt.Bucket, _, expiryCutoff time.Time, c *tokenCommand) (uint32, error) {
 	if c.Create == nil {
 		t, _ := getRecord[tokenRecord](b, prefixToken, c.Digest)
 		return t.User, b.Delete(digestKey(prefixToken, c.Digest))
@@ -66,10 +66,10 @@ func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, 
 		return 0, err
 	}
 	fieldsOf := func(t *tokenRecord) (owner, epoch uint32, began, until int64) {
-		return t.User, t.Epoch, t.CreatedAt, t.Until
+		return t.User, t.SessionEpoch, t.CreatedAt, t.Until
 	}
 	const keep = tokensMax - 1 // leaves space for the new token
-	if err := pruneRecords(b, prefixToken, expiry, keep, fieldsOf, a); err != nil {
+	if err := pruneRecords(b, prefixToken, expiryCutoff, keep, fieldsOf, a); err != nil {
 		return 0, err
 	}
 	return a.Number, putByDigest(b, prefixToken, c.Digest, c.Create)
@@ -81,7 +81,7 @@ func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, 
 func pruneRecords[T any](
 	b *bbolt.Bucket,
 	prefix byte,
-	expiry time.Time,
+	expiryCutoff time.Time,
 	keep int,
 	fieldsOf func(*T) (owner, epoch uint32, began, until int64),
 	a *storedAccount,
@@ -99,7 +99,7 @@ func pruneRecords[T any](
 			return fmt.Errorf("reading %x: %w", k, err)
 		}
 		owner, epoch, began, until := fieldsOf(&r)
-		expired := until <= expiry.UnixNano()
+		expired := until <= expiryCutoff.UnixNano()
 		revoked := owner == a.Number && epoch != a.SessionEpoch
 		switch {
 		case expired, revoked:

@@ -39,7 +39,7 @@ func TestTable(t *testing.T) {
 	digest := func(s string) []byte { return []byte(s + strings.Repeat(".", 32-len(s))) }
 	stopped, until := "left", at.Add(time.Hour).UnixNano()
 	session := func(epoch uint32) *sessionRecord {
-		return &sessionRecord{User: 1, Epoch: epoch, Began: at.UnixNano(), Until: until}
+		return &sessionRecord{User: 1, SessionEpoch: epoch, Began: at.UnixNano(), Until: until}
 	}
 	delegation := admissionRecord{ID: "a", Site: "440100", Roles: []Role{RoleSystem}, Until: until}
 	later := roleConstraints{Exclusive: [][2]Role{{RoleDuty, "clerk"}}, Managers: []Role{"clerk"}}
@@ -50,32 +50,32 @@ func TestTable(t *testing.T) {
 	}{
 		{
 			command(KindAccount, accountCommand{
-				Index:   index("zhang"),
-				Profile: []byte("p"),
-				Roles:   []Role{RoleSystem},
+				NameIndex: index("zhang"),
+				Profile:   []byte("p"),
+				Roles:     []Role{RoleSystem},
 			}),
 			0,
 			"user 1: account made, roles system",
 		},
 		{
-			command(KindAccount, accountCommand{Index: index("zhang"), Profile: []byte("p"), Roles: []Role{RoleDuty}}),
+			command(KindAccount, accountCommand{NameIndex: index("zhang"), Profile: []byte("p"), Roles: []Role{RoleDuty}}),
 			codeNameTaken,
 			"",
 		},
 		{
 			command(KindAccount, accountCommand{
-				Index:   index("li"),
-				Profile: []byte("p"),
-				Roles:   []Role{RoleSystem, RoleAuditor},
+				NameIndex: index("li"),
+				Profile:   []byte("p"),
+				Roles:     []Role{RoleSystem, RoleAuditor},
 			}),
 			codeConflict,
 			"",
 		},
 		{
 			command(KindAccount, accountCommand{
-				Index:   index("li"),
-				Profile: []byte("p"),
-				Roles:   []Role{RoleDuty, RoleAnalyst},
+				NameIndex: index("li"),
+				Profile:   []byte("p"),
+				Roles:     []Role{RoleDuty, RoleAnalyst},
 			}),
 			0,
 			"user 2: account made, roles duty, analyst",
@@ -96,9 +96,9 @@ func TestTable(t *testing.T) {
 		{command(KindCredentials, credentialCommand{Number: 1, Password: []byte("v2")}), 0, "user 1: password changed"},
 		{
 			command(KindCredentials, credentialCommand{
-				Number:   1,
-				Add:      &storedFactor{ID: "f", Kind: FactorTOTP},
-				Recovery: [][]byte{[]byte("r")},
+				Number:        1,
+				Add:           &storedFactor{ID: "f", Kind: FactorTOTP},
+				RecoveryCodes: [][]byte{[]byte("r")},
 			}),
 			0,
 			"user 1: second factor added: totp",
@@ -201,11 +201,11 @@ func TestOnlyTheNewestSessionsStand(t *testing.T) {
 			t.Fatal(r[0].Err)
 		}
 	}
-	apply(KindAccount, accountCommand{Index: []byte("x"), Profile: []byte("p"), Roles: []Role{RoleDuty}})
+	apply(KindAccount, accountCommand{NameIndex: []byte("x"), Profile: []byte("p"), Roles: []Role{RoleDuty}})
 	for i := range byte(sessionsMax + 5) {
 		apply(KindSession, sessionCommand{
 			Digest: append(make([]byte, 31), i),
-			Begin:  &sessionRecord{User: 1, Epoch: 1, Began: at.UnixNano(), Until: at.Add(time.Hour).UnixNano()},
+			Begin:  &sessionRecord{User: 1, SessionEpoch: 1, Began: at.UnixNano(), Until: at.Add(time.Hour).UnixNano()},
 		})
 	}
 	l := ledger.New(f, nil).Table("users")
@@ -232,7 +232,7 @@ func TestLoginAtAnUntrustedClockEndsNoOtherSession(t *testing.T) {
 	var logins byte
 	logIn := func(at time.Time, flags uint8) (sessions int) {
 		logins++
-		session := &sessionRecord{User: 1, Epoch: 1, Began: at.UnixNano(), Until: at.Add(time.Hour).UnixNano()}
+		session := &sessionRecord{User: 1, SessionEpoch: 1, Began: at.UnixNano(), Until: at.Add(time.Hour).UnixNano()}
 		apply(KindSession, at, flags, sessionCommand{Digest: append(make([]byte, 31), logins), Begin: session})
 		err := ledger.New(f, nil).Table("users").View(viewed(func([]byte, *sessionRecord) { sessions++ }))
 		if err != nil {
@@ -242,7 +242,7 @@ func TestLoginAtAnUntrustedClockEndsNoOtherSession(t *testing.T) {
 	}
 	today := time.Unix(1_800_000_000, 0).UTC()
 	nextYear := today.AddDate(1, 0, 0)
-	apply(KindAccount, today, 0, accountCommand{Index: []byte("x"), Profile: []byte("p"), Roles: []Role{RoleDuty}})
+	apply(KindAccount, today, 0, accountCommand{NameIndex: []byte("x"), Profile: []byte("p"), Roles: []Role{RoleDuty}})
 	logIn(today, 0)
 	if sessions := logIn(nextYear, ledger.FlagKeepExpired); sessions != 2 {
 		t.Errorf("%d sessions after a login at an untrusted clock, want 2", sessions)

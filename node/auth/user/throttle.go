@@ -10,28 +10,28 @@ import (
 // loginThrottle counts failed logins by account and by source address. It is local to this node. Account locks, which
 // every node must know, are stored in the ledger.
 type loginThrottle struct {
-	mu        sync.Mutex
-	byAccount map[uint32]*failureCount // by account number; unknown names use the first bytes of their blind index
-	bySource  map[netip.Prefix]*failureCount
-	busy      map[uint32]chan struct{} // closed when the attempt in progress has been counted
+	mu                sync.Mutex
+	byAccount         map[uint32]*failureCount // by account number; unknown names use the first bytes of their blind index
+	bySource          map[netip.Prefix]*failureCount
+	attemptInProgress map[uint32]chan struct{} // closed when the attempt in progress has been counted
 }
 
 // acquire serializes the login attempts on one account. Concurrent guesses would otherwise all pass the throttle before
 // the first is counted.
 func (l *loginThrottle) acquire(ctx context.Context, account uint32) (release func(), err error) {
-	mine := make(chan struct{})
+	ownAttempt := make(chan struct{})
 	for {
 		l.mu.Lock()
-		other := l.busy[account]
-		if other == nil {
-			l.busy[account] = mine
+		otherAttempt := l.attemptInProgress[account]
+		if otherAttempt == nil {
+			l.attemptInProgress[account] = ownAttempt
 		}
 		l.mu.Unlock()
-		if other == nil {
+		if otherAttempt == nil {
 			break
 		}
 		select {
-		case <-other:
+		case <-otherAttempt:
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
@@ -39,16 +39,16 @@ func (l *loginThrottle) acquire(ctx context.Context, account uint32) (release fu
 	return func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		delete(l.busy, account)
-		close(mine)
+		delete(l.attemptInProgress, account)
+		close(ownAttempt)
 	}, nil
 }
 
 // failureCount tracks consecutive failures.
 type failureCount struct {
-	count int
-	last  time.Time
-	until time.Time // locked until then
+	count       int
+	lastFailure time.Time
+	lockedUntil time.Time // locked until then
 }
 
 // maxTrackedFailures limits each of the throttle's failure maps. The entry with the oldest last failure is evicted.
@@ -74,13 +74,13 @@ func (l *loginThrottle) lockedUntil(account uint32, unlockedAt time.Time, from n
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	var until time.Time
-	if t := l.byAccount[account]; t != nil && t.last.Before(unlockedAt) {
+	if failures := l.byAccount[account]; failures != nil && failures.lastFailure.Before(unlockedAt) {
 		delete(l.byAccount, account)
-	} else if t != nil {
-		until = t.until
+	} else if failures != nil {
+		until = failures.lockedUntil
 	}
-	if t := l.bySource[sourcePrefix(from)]; t != nil && t.until.After(until) {
-		until = t.until
+	if failures := l.bySource[sourcePrefix(from)]; failures != nil && failures.lockedUntil.After(until) {
+		until = failures.lockedUntil
 	}
 	if !until.After(now) {
 		return time.Time{}
@@ -110,34 +110,34 @@ func (l *loginThrottle) recordFailure(
 func countFailure[K comparable](
 	m map[K]*failureCount, key K, maxFailures, lockoutMinutes int, now time.Time,
 ) (int, time.Time) {
-	t := m[key]
-	if t == nil {
+	failures := m[key]
+	if failures == nil {
 		if len(m) >= maxTrackedFailures {
 			dropOldest(m)
 		}
-		t = &failureCount{}
-		m[key] = t
+		failures = &failureCount{}
+		m[key] = failures
 	}
-	if now.Sub(t.last) > time.Duration(max(lockoutMinutes, 1))*time.Minute {
-		t.count = 0
+	if now.Sub(failures.lastFailure) > time.Duration(max(lockoutMinutes, 1))*time.Minute {
+		failures.count = 0
 	}
-	t.count = t.count + 1
-	t.last = now
-	if t.count < maxFailures {
-		return maxFailures - t.count, time.Time{}
+	failures.count = failures.count + 1
+	failures.lastFailure = now
+	if failures.count < maxFailures {
+		return maxFailures - failures.count, time.Time{}
 	}
-	t.count = 0
-	t.until = now.Add(time.Duration(lockoutMinutes) * time.Minute)
-	return 0, t.until
+	failures.count = 0
+	failures.lockedUntil = now.Add(time.Duration(lockoutMinutes) * time.Minute)
+	return 0, failures.lockedUntil
 }
 
 func dropOldest[K comparable](m map[K]*failureCount) {
 	var oldest K
-	var at time.Time
-	for k, t := range m {
-		if at.IsZero() || t.last.Before(at) {
+	var oldestTime time.Time
+	for k, failures := range m {
+		if oldestTime.IsZero() || failures.lastFailure.Before(oldestTime) {
 			oldest = k
-			at = t.last
+			oldestTime = failures.lastFailure
 		}
 	}
 	delete(m, oldest)

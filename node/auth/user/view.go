@@ -21,9 +21,9 @@ func (svc *Service) view(f func(bucket *bbolt.Bucket) error) error {
 }
 
 // loadAccount returns the account with the given number.
-func (svc *Service) loadAccount(n uint32) (a *storedAccount, err error) {
+func (svc *Service) loadAccount(accountNumber uint32) (a *storedAccount, err error) {
 	err = svc.view(func(bucket *bbolt.Bucket) (err error) {
-		a, err = readAccount(bucket, n)
+		a, err = readAccount(bucket, accountNumber)
 		return err
 	})
 	return a, err
@@ -39,7 +39,7 @@ func (svc *Service) loadAccountByName(name string) (a *storedAccount, err error)
 }
 
 // loadAllAccounts returns all accounts, and the number of valid sessions of each. A session is valid if it has not
-// expired and has its account's current Epoch, a counter that is incremented to invalidate all earlier sessions and
+// expired and has its account's current SessionEpoch, a counter that is incremented to invalidate all earlier sessions and
 // tokens.
 func (svc *Service) loadAllAccounts(now time.Time) (list []*storedAccount, sessions map[uint32]int, err error) {
 	sessions = map[uint32]int{}
@@ -50,7 +50,7 @@ func (svc *Service) loadAllAccounts(now time.Time) (list []*storedAccount, sessi
 			epochs[a.Number] = a.SessionEpoch
 		}
 		forEachRecord(bucket, prefixSession, func(_ []byte, s *sessionRecord) {
-			if s.Until > now.UnixNano() && s.Epoch == epochs[s.User] {
+			if s.Until > now.UnixNano() && s.SessionEpoch == epochs[s.User] {
 				sessions[s.User]++
 			}
 		})
@@ -73,19 +73,19 @@ func (svc *Service) NumbersUsed() (n uint64) {
 // a record that exists only in memory, and is used instead of the stored one. user returns the account number of a
 // record.
 func loadCredential[T any](
-	svc *Service, prefix byte, digest [32]byte, uncommitted *T, user func(*T) uint32,
+	svc *Service, prefix byte, digest [32]byte, uncommitted *T, accountNumberOf func(*T) uint32,
 ) (r T, a *storedAccount, err error) {
 	err = svc.view(func(bucket *bbolt.Bucket) (err error) {
-		ok := uncommitted != nil
-		if ok {
+		found := uncommitted != nil
+		if found {
 			r = *uncommitted
 		} else {
-			r, ok = getRecord[T](bucket, prefix, digest[:])
+			r, found = getRecord[T](bucket, prefix, digest[:])
 		}
-		if !ok {
+		if !found {
 			return ErrNoSession
 		}
-		a, err = readAccount(bucket, user(&r))
+		a, err = readAccount(bucket, accountNumberOf(&r))
 		return err
 	})
 	return r, a, err
@@ -98,14 +98,14 @@ type sessionEntry struct {
 }
 
 // sessionsOf returns the valid sessions of an account that are stored in the ledger.
-func (svc *Service) sessionsOf(user uint32, now time.Time) (a *storedAccount, list []sessionEntry, err error) {
+func (svc *Service) sessionsOf(accountNumber uint32, now time.Time) (a *storedAccount, list []sessionEntry, err error) {
 	err = svc.view(func(bucket *bbolt.Bucket) (err error) {
-		a, err = readAccount(bucket, user)
+		a, err = readAccount(bucket, accountNumber)
 		if err != nil {
 			return err
 		}
 		forEachRecord(bucket, prefixSession, func(digest []byte, s *sessionRecord) {
-			if s.User == user && s.Epoch == a.SessionEpoch && s.Until > now.UnixNano() {
+			if s.User == accountNumber && s.SessionEpoch == a.SessionEpoch && s.Until > now.UnixNano() {
 				list = append(list, sessionEntry{[32]byte(digest), *s})
 			}
 		})
@@ -121,14 +121,14 @@ type tokenEntry struct {
 }
 
 // tokensOf returns the valid tokens of an account.
-func (svc *Service) tokensOf(user uint32, now time.Time) (list []tokenEntry, err error) {
+func (svc *Service) tokensOf(accountNumber uint32, now time.Time) (list []tokenEntry, err error) {
 	err = svc.view(func(bucket *bbolt.Bucket) error {
-		a, err := readAccount(bucket, user)
+		a, err := readAccount(bucket, accountNumber)
 		if err != nil {
 			return err
 		}
 		forEachRecord(bucket, prefixToken, func(digest []byte, r *tokenRecord) {
-			if r.User == user && r.Epoch == a.SessionEpoch && r.Until > now.UnixNano() {
+			if r.User == accountNumber && r.SessionEpoch == a.SessionEpoch && r.Until > now.UnixNano() {
 				list = append(list, tokenEntry{[32]byte(digest), *r})
 			}
 		})

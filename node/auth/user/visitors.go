@@ -46,15 +46,15 @@ func (svc *Service) Admit(ctx context.Context, a Admission) (Admission, error) {
 	}
 	a.ID = randomText(8)
 	a.Roles = union(a.Roles)
-	r := admissionRecord{ID: a.ID, Site: site.String(), Roles: a.Roles, Until: a.Until.UnixNano()}
+	record := admissionRecord{ID: a.ID, Site: site.String(), Roles: a.Roles, Until: a.Until.UnixNano()}
 	if err = checkRoles(a.Roles); err == nil && a.Name != "" {
 		// The constraints forbid one user to hold conflicting roles.
-		c := defaultConstraints()
-		r.Name = svc.cfg.Sealer.Seal(nil, []byte(a.Name), []byte(admissionContext))
-		err = cmp.Or(checkName(a.Name), c.check(a.Roles))
+		constraints := defaultConstraints()
+		record.Name = svc.cfg.Sealer.Seal(nil, []byte(a.Name), []byte(admissionContext))
+		err = cmp.Or(checkName(a.Name), constraints.check(a.Roles))
 	}
 	if err == nil {
-		_, err = svc.propose(ctx, KindAdmission, admissionCommand{Admission: r})
+		_, err = svc.propose(ctx, KindAdmission, admissionCommand{Admission: record})
 	}
 	return a, err
 }
@@ -88,8 +88,8 @@ func (svc *Service) Admissions() ([]Admission, error) {
 	return out, err
 }
 
-// grants returns the roles that the admission gives to the bearer of a pass.
-func (a *Admission) grants(p *assertion.Pass) []Role {
+// rolesFor returns the roles that the admission gives to the bearer of a pass.
+func (a *Admission) rolesFor(p *assertion.Pass) []Role {
 	switch {
 	case a.Site != p.From.String():
 		return nil
@@ -136,36 +136,36 @@ func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from n
 	now := time.Now()
 	p, err := assertion.Verify(encodedPass, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
 	if err != nil {
-		svc.auditFailure(ctx, nil, from, failPass)
+		svc.auditFailure(ctx, nil, from, failInvalidPass)
 		return LoginResult{}, &DeniedError{Step: StepExternal, Reason: err.Error()}
 	}
-	all, err := svc.Admissions()
+	admissions, err := svc.Admissions()
 	if err != nil {
 		return LoginResult{}, err
 	}
-	i := slices.IndexFunc(all, func(admission Admission) bool { return len(admission.grants(p)) > 0 })
+	i := slices.IndexFunc(admissions, func(admission Admission) bool { return len(admission.rolesFor(p)) > 0 })
 	if i < 0 {
-		return LoginResult{}, svc.denyWithReason(ctx, nil, from, failAdmission)
+		return LoginResult{}, svc.denyWithReason(ctx, nil, from, failNoAdmission)
 	}
 	cmd := accountCommand{
 		Source:    SourceAbove,
-		Admission: all[i].ID,
-		Roles:     all[i].grants(p),
-		Until:     new(all[i].Until.UnixNano()),
+		Admission: admissions[i].ID,
+		Roles:     admissions[i].rolesFor(p),
+		Until:     new(admissions[i].Until.UnixNano()),
 	}
-	a, reason := svc.syncExternalAccount(ctx, Profile{Name: visitorName(p), FullName: p.Full, Unit: p.Unit},
+	account, denialReason := svc.syncExternalAccount(ctx, Profile{Name: visitorName(p), FullName: p.Full, Unit: p.Unit},
 		visitorName(p), cmd)
-	if reason == "" {
-		reason = svc.checkBarred(a, now)
+	if denialReason == "" {
+		denialReason = svc.checkBarred(account, now)
 	}
-	if reason != "" {
-		return LoginResult{}, svc.denyWithReason(ctx, a, from, reason)
+	if denialReason != "" {
+		return LoginResult{}, svc.denyWithReason(ctx, account, from, denialReason)
 	}
 	// Record the pass as used, so that it cannot be replayed.
-	if _, err := svc.attemptProof(ctx, a, from, StepExternal, svc.passCheck(encodedPass)); err != nil {
+	if _, err := svc.attemptAuthentication(ctx, account, from, StepExternal, svc.passCheck(encodedPass)); err != nil {
 		return LoginResult{}, err
 	}
-	token, err := svc.beginSession(ctx, a, from.String(), passFactor+" of "+p.From.String(), now)
+	token, err := svc.beginSession(ctx, account, from.String(), passFactor+" of "+p.From.String(), now)
 	return LoginResult{Token: token, FullName: p.Full}, err
 }
 
@@ -176,13 +176,13 @@ func visitorName(p *assertion.Pass) string { return p.Name + "@" + p.From.String
 // used. The check returns passFactor if it accepts the pass, and "" otherwise. It records the pass's issue time as the
 // Step of the used proof.
 func (svc *Service) passCheck(encodedPass string) factorCheck {
-	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
+	return func(ctx context.Context, account *storedAccount, now time.Time) (string, error) {
 		p, err := assertion.Verify(encodedPass, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
-		namesThisUser := err == nil && a.Source == SourceAbove &&
-			slices.Equal(a.NameIndex, svc.nameIndex(visitorName(p)))
-		if namesThisUser && p.Issued.UnixNano() > a.LastPassIssuedAt {
+		namesThisUser := err == nil && account.Source == SourceAbove &&
+			slices.Equal(account.NameIndex, svc.nameIndex(visitorName(p)))
+		if namesThisUser && p.Issued.UnixNano() > account.LastPassIssuedAt {
 			return svc.consumeProof(ctx, passFactor, credentialCommand{
-				Number:       a.Number,
+				Number:       account.Number,
 				UsedFactorID: passFactor,
 				Step:         p.Issued.UnixNano(),
 			})
