@@ -30,8 +30,9 @@ func (svc *Service) AuditNameResolver() func(object string) string {
 	}
 }
 
-// DescribeCommand returns the audit object and the audit text for a ledger command. Every replica stores these strings,
-// so they are part of the on-disk format and must never change. A body that cannot be decoded gets no text.
+// DescribeCommand returns the audit object and the audit text for a command to the ledger, the site's replicated state.
+// The object names the subject of the change, and the text describes the change. Every replica stores these strings, so
+// they are part of the on-disk format and must never change. A body that cannot be decoded gets no text.
 func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
 	var request struct{ Number uint32 }
 	_ = json.Unmarshal(body, &request) // a refused command has no result, but its body may name the account
@@ -59,6 +60,7 @@ func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
 			text = "session renewed"
 		case c.Begin != nil:
 			text = "logged in with " + c.Begin.Factors
+		// User names an account whose sessions all end.
 		case c.User != 0:
 			text = "all sessions ended"
 		default:
@@ -106,6 +108,7 @@ func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
 	return object, text
 }
 
+// auditText lists the numeric login settings, and the kinds of operation that need a second person's approval.
 func (r *Rules) auditText() string {
 	var parts []string
 	for _, n := range r.Bounds() {
@@ -129,7 +132,8 @@ func (c *groupCommand) auditText() string {
 	return text
 }
 
-// auditText describes a change to an admission, which lets users of a site above log in here.
+// auditText describes a change to an admission, which lets users of a site above log in here. An admission either names
+// one person, or has no Name and leaves the choice of people to that site.
 func (c *admissionCommand) auditText() string {
 	if c.End {
 		return "ended"
@@ -157,6 +161,7 @@ func (c *accountCommand) auditText() string {
 	if c.Source != "" {
 		parts = append(parts, "from "+c.Source)
 	}
+	// DisabledReason is nil if the command leaves it unchanged, and points to "" if the command enables the account.
 	if c.DisabledReason != nil && *c.DisabledReason != "" {
 		parts = append(parts, "stopped: "+*c.DisabledReason)
 	} else if c.DisabledReason != nil {

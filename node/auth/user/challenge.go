@@ -36,9 +36,10 @@ const (
 
 type pendingChallenge struct {
 	purpose purpose
-	from    netip.Prefix // the client's source, while the user is unknown
+	from    netip.Prefix // the network that the client connects from, while the user is unknown
 	user    uint32       // the account number, once it is known
-	// the account's SessionEpoch when the challenge was issued; it increases when the password or the roles change
+	// sessionEpoch is the account's SessionEpoch when the challenge was issued. That counter increases when the
+	// password or the roles change, which invalidates the challenge.
 	sessionEpoch uint32
 	answer       string            // the CAPTCHA text
 	firstFactor  string            // the factor used in the first step
@@ -47,8 +48,10 @@ type pendingChallenge struct {
 	expiresAt    time.Time
 }
 
-// maxChallenges limits all pending challenges; at the limit, new ones are refused until old ones end.
-// maxChallengesPerClient limits those of one source or user, whose oldest is evicted.
+// maxChallenges limits all pending challenges. At that limit, new challenges are refused until old ones end.
+//
+// maxChallengesPerClient limits the challenges of one source network or user. At that limit, a new challenge replaces
+// the one that expires first.
 const (
 	maxChallenges          = 1 << 14
 	maxChallengesPerClient = 64
@@ -84,7 +87,8 @@ func (s *challengeStore) add(challenge pendingChallenge, now time.Time) (string,
 	return id, nil
 }
 
-// evictIfClientFull drops the oldest challenge of a source or user that has reached maxChallengesPerClient.
+// evictIfClientFull drops one challenge of a source network or user that has reached maxChallengesPerClient. It drops
+// the one that expires first.
 func (s *challengeStore) evictIfClientFull(from netip.Prefix, user uint32) {
 	n := 0
 	firstToExpire := ""
@@ -124,9 +128,9 @@ func (svc *Service) NewCaptcha(from netip.Addr) (id string, png []byte, err erro
 	return id, png, err
 }
 
-// accountForTicket returns the account that a ticket (the ID of a challenge for the second factor) or login link
-// belongs to. It consumes the ticket or link unless keep is set. A later change of the password or the roles
-// invalidates either.
+// accountForTicket returns the account that a ticket or login link belongs to. A ticket is the ID of a challenge for
+// the second factor. The call consumes the ticket or link unless keep is set. Both are invalid if the password or the
+// roles have changed since they were issued.
 func (svc *Service) accountForTicket(id string, p purpose, keep bool) (*storedAccount, pendingChallenge, error) {
 	now := time.Now()
 	challenge, ok := svc.challenges.redeem(id, now, keep)

@@ -41,7 +41,8 @@ func (svc *Service) directories() (d idp.Directories, err error) {
 	return d, err
 }
 
-// Directories returns the external directories that the site trusts, without their secrets.
+// Directories returns the settings of the external directories that the site trusts, without their secrets. A directory
+// is an LDAP server or an OpenID Connect provider.
 func (svc *Service) Directories() (idp.Directories, error) {
 	d, err := svc.directories()
 	return d.Public(), err
@@ -72,7 +73,8 @@ func (svc *Service) SetDirectories(ctx context.Context, d idp.Directories) error
 		"directories: "+cmp.Or(joinWithCommas(servers), "none"))
 }
 
-// loginLDAP checks a name and password with the LDAP directory, and returns the user's account.
+// loginLDAP checks a name and password with the LDAP directory, and returns the user's account. A failure, here and
+// below, is the reason for a refused login as it appears in the audit trail. It is "" on success.
 func (svc *Service) loginLDAP(ctx context.Context, name, password string) (*storedAccount, failure) {
 	d, err := svc.directories()
 	if err == nil && d.LDAP == nil {
@@ -103,6 +105,7 @@ func (svc *Service) BeginOIDC(ctx context.Context, from netip.Addr) (url, ticket
 		svc.log.Warn("the identity provider could not be asked", "error", err)
 		return "", "", ErrNoProvider
 	}
+	// Remember the unfinished login under a new ticket. The purpose forProvider marks it as an OpenID login.
 	ticket, err = svc.challenges.add(pendingChallenge{purpose: forProvider, from: sourcePrefix(from), flow: flow},
 		time.Now())
 	return flow.URL, ticket, err
@@ -131,8 +134,8 @@ func (svc *Service) FinishOIDC(ctx context.Context, ticket, state, code string, 
 	return svc.continueLogin(ctx, a, from, SourceOIDC)
 }
 
-// syncDirectoryUser returns the account of a user authenticated by a directory, with its groups updated from the user's
-// current directory groups.
+// syncDirectoryUser returns the account of a user whom a directory has authenticated. It updates the account's groups
+// from the user's current directory groups. A group of this site names its directory group in External.
 func (svc *Service) syncDirectoryUser(ctx context.Context, source string, person idp.Person) (*storedAccount, failure) {
 	siteGroups, err := svc.Groups()
 	if err != nil {
@@ -155,8 +158,8 @@ func (svc *Service) syncDirectoryUser(ctx context.Context, source string, person
 }
 
 // syncExternalAccount creates or updates the account of an externally authenticated user. subject is the user's
-// identifier at the external source, and c holds the source and the values to set. It never returns an account that was
-// created for a different subject.
+// identifier at the external source. command holds the source and the values to set. It never returns an account that
+// was created for a different subject.
 func (svc *Service) syncExternalAccount(
 	ctx context.Context, p Profile, subject string, command accountCommand,
 ) (*storedAccount, failure) {
@@ -165,7 +168,8 @@ func (svc *Service) syncExternalAccount(
 	command.Constraints = defaultConstraints()
 	a, err := svc.loadAccountByName(p.Name)
 	switch {
-	// There is no account of that name yet, so the command creates one.
+	// There is no account of that name yet, so the command creates one. Index is a keyed hash of the name, by which the
+	// account is found later.
 	case errors.Is(err, ErrUnknown):
 		command.NameIndex = svc.nameIndex(p.Name)
 		command.Profile = svc.encryptProfile(p)

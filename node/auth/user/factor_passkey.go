@@ -9,7 +9,7 @@ import (
 	"fengsui/node/auth/user/passkey"
 )
 
-// FactorPasskey is a key pair in a device, used through the browser (WebAuthn).
+// FactorPasskey is the kind of second login factor that is a key pair in a device, used through the browser (WebAuthn).
 const FactorPasskey = "passkey"
 
 // Challenge is a WebAuthn challenge that the browser passes to an authenticator. The response must be sent back with
@@ -56,6 +56,7 @@ func (svc *Service) challenge(
 	if err != nil {
 		return Challenge{}, err
 	}
+	// The WebAuthn user handle is NameIndex, a keyed hash of the account's name.
 	owner := passkey.Owner{
 		Site:   svc.cfg.Issuer,
 		Origin: origin,
@@ -114,6 +115,7 @@ func (svc *Service) passkeyCheck(challengeID string, answer []byte) factorCheck 
 		}
 		id, signCount, err := pending.ceremony.FinishLogin(answer)
 		if err != nil {
+			// id is then empty, so the loop below finds no key and rejects the answer.
 			svc.log.Info("a passkey was rejected", "account", a.Number, "error", err)
 		}
 		// Find the key that signed the answer. For a passkey, LastStep is the last signature counter that was accepted.
@@ -125,7 +127,8 @@ func (svc *Service) passkeyCheck(challengeID string, answer []byte) factorCheck 
 			case signCount == 0 && f.LastStep == 0: // the device has no signature counter
 				return FactorPasskey, nil
 			case int64(signCount) > f.LastStep:
-				// only a higher counter is accepted: any other indicates a cloned device
+				// Only a higher counter is accepted, because any other indicates a cloned device. consumeProof stores
+				// the new counter, so that this answer cannot be replayed.
 				return svc.consumeProof(ctx, FactorPasskey, credentialCommand{
 					Number:       a.Number,
 					UsedFactorID: id,

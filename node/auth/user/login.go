@@ -44,8 +44,9 @@ const (
 	StepCaptcha  = "picture"
 	StepPassword = "password"
 	StepCode     = "code"
-	// StepExternal is the check of a login through an identity provider, or with a pass (a signed login assertion from
-	// a site above). It is also used for any refusal that states its Reason.
+	// StepExternal is the check of a login through an identity provider, or with a pass. Sites form a tree, and a pass
+	// is a signed assertion with which a user of a higher site (SourceAbove) logs in here. StepExternal is also used
+	// for any refusal that states its Reason.
 	StepExternal = "others"
 )
 
@@ -65,13 +66,15 @@ const (
 	failNameTaken            failure = "the name belongs to another account"
 	failAccountWrite         failure = "the account cannot be written now"
 	failInvalidPass          failure = "the pass is not good"
-	failNoAdmission          failure = "no admission stands for this person"
+	// An admission is a temporary grant that lets users of a higher site log in here.
+	failNoAdmission failure = "no admission stands for this person"
 )
 
-// LoginResult is the result of a successful login step.
+// LoginResult is the result of a successful login step. LastLogin and From are the time and the source address of the
+// previous login.
 type LoginResult struct {
 	Token     string   // the session token; "" if a second factor is still required
-	Ticket    string   // passed to the second step, if one is required
+	Ticket    string   // one-time secret to present in the second step, if one is required
 	Kinds     []string // kinds of second factor that the account has
 	FullName  string   // the user's full name
 	LastLogin time.Time
@@ -97,9 +100,10 @@ func (svc *Service) LoginWithoutCaptcha(
 	ctx context.Context, name, password string, from netip.Addr,
 ) (LoginResult, error) {
 	a, err := svc.loadAccountByName(name)
-	// An unknown name gets a placeholder account, so that it is throttled like a real one.
+	// An unknown name gets a placeholder account, so that it is throttled like a real one. The placeholder's number is
+	// derived from a keyed hash of the name (nameIndex).
 	placeholder := &storedAccount{Number: binary.BigEndian.Uint32(svc.nameIndex(name)) | unknownAccountBit}
-	// Accounts from a site above or from OpenID have no password, so wrong passwords must not lock them. They use the
+	// Accounts from a higher site or from OpenID have no password, so wrong passwords must not lock them. They use the
 	// placeholder too.
 	hasNoPassword := err == nil && (a.Source == SourceAbove || a.Source == SourceOIDC)
 	if errors.Is(err, ErrUnknown) || hasNoPassword {
@@ -112,6 +116,8 @@ func (svc *Service) LoginWithoutCaptcha(
 		return LoginResult{}, err
 	}
 	defer release()
+	// authenticated is the account that the password unlocks. It differs from a if an LDAP user logs in for the first
+	// time, because a is then the placeholder.
 	authenticated, reason := svc.checkPassword(ctx, a, name, password)
 	if reason == "" {
 		reason = svc.checkBarred(authenticated, time.Now())
@@ -134,7 +140,8 @@ func (svc *Service) LoginWithoutCaptcha(
 // unknownAccountBit marks the placeholder account number of a name that does not exist.
 const unknownAccountBit = 1 << 31
 
-// These values say whether looking up a challenge leaves it valid for another attempt.
+// A challenge is a short-lived secret that this node has issued: a CAPTCHA, a ticket for the second step, or a login
+// link. These values say whether looking up a challenge leaves it valid for another attempt.
 const (
 	keepChallenge    = true
 	consumeChallenge = false
@@ -142,8 +149,8 @@ const (
 
 func (a *storedAccount) exists() bool { return a != nil && a.Number&unknownAccountBit == 0 }
 
-// checkPassword returns the account if the password is correct. It computes the hash even if there is no verifier to
-// compare it with.
+// checkPassword returns the account if the password is correct. It hashes the password even if the account has no
+// verifier (stored password hash), so that the response time does not reveal whether the account exists.
 func (svc *Service) checkPassword(
 	ctx context.Context, a *storedAccount, name, password string,
 ) (*storedAccount, failure) {
@@ -195,7 +202,8 @@ func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 		return failLocked
 	case isDormant(a, svc.Rules(), now):
 		return failDormant
-		// Set is the time when the password was set.
+		// A password that another person has set expires unless the user changes it in time. a.Set is the time when the
+		// password was set.
 	case a.MustChangePassword && now.Sub(timeFromNanos(a.Set)) > firstPasswordTTL:
 		return failFirstPasswordExpired
 	}
@@ -203,7 +211,7 @@ func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 }
 
 // isDormant reports whether the account has been unused for so long that an administrator must unlock it. Users from a
-// site above are exempt, because their home site checks this.
+// higher site are exempt, because their home site checks this.
 func isDormant(a *storedAccount, r Rules, now time.Time) bool {
 	if a.Source == SourceAbove {
 		return false
@@ -233,8 +241,8 @@ func (svc *Service) continueLogin(
 			out.Kinds = append(out.Kinds, f.Kind)
 		}
 	}
-	// The ticket is valid only while the account's SessionEpoch is unchanged. Epoch increases when the password or the roles
-	// change.
+	// The ticket is valid only while the account's SessionEpoch is unchanged. That counter increases when the password
+	// or the roles change.
 	out.Ticket, err = svc.challenges.add(pendingChallenge{
 		purpose:      forFactor,
 		user:         a.Number,
@@ -259,6 +267,8 @@ func (svc *Service) finishLogin(
 	// Consume the ticket only now, so that the user can retry after a wrong code.
 	svc.challenges.redeem(ticket, time.Now(), consumeChallenge)
 	token, err := svc.beginSession(ctx, a, from.String(), challenge.firstFactor+" and "+kind, time.Now())
+	// Presenting a second factor also lets the session use the user's personal signing key for a while. A session is
+	// identified by the digest of its token.
 	svc.sessions.unlockSigningKey(gmcrypto.SM3([]byte(token)), a, kind)
 	return LoginResult{Token: token}, err
 }
@@ -292,8 +302,8 @@ func (svc *Service) LoginWithLink(ctx context.Context, link string, from netip.A
 	return LoginResult{Token: token}, err
 }
 
-// UnlockSession unlocks a locked session. proof is the password, a code or, for a user from a site above, a new pass
-// signed by that site.
+// UnlockSession unlocks a locked session. credential is the password, a one-time code or, for a user from a higher
+// site, a new pass signed by that site. It is tried as a pass, then as a code, and then as the password.
 func (svc *Service) UnlockSession(ctx context.Context, token, credential string, from netip.Addr) error {
 	return svc.unlockSession(ctx, token, from,
 		func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
@@ -331,7 +341,7 @@ func (svc *Service) unlockSession(ctx context.Context, token string, from netip.
 	return nil
 }
 
-// attemptAuthentication runs one throttled authentication attempt, and returns the kind of factor that was verified.
+// attemptAuthentication runs check as one throttled attempt, and returns the kind of factor that was verified.
 func (svc *Service) attemptAuthentication(
 	ctx context.Context, a *storedAccount, from netip.Addr, step string, check factorCheck,
 ) (string, error) {
@@ -404,6 +414,7 @@ func (svc *Service) auditFailure(ctx context.Context, a *storedAccount, from net
 	if a.exists() {
 		object = auditObject(a.Number)
 	} else if reason == failNoMatchingGroup {
+		// The directory has authenticated this user, who has no account here. syncDirectoryUser has logged the name.
 		object = "user of the directory, named in the node's log"
 	}
 	svc.cfg.Audit.RecordFailedLogin(ctx, from, object, string(reason))

@@ -21,9 +21,9 @@ const (
 	maxPendingCommands = 1 << 14
 )
 
-// pendingCommand is an uncommitted command that revokes something: it uses up a code, ends a session or locks an
-// account. It takes effect on this node immediately, and on the others once it is committed. key identifies the revoked
-// thing, so that duplicates are detected.
+// pendingCommand is an uncommitted command that revokes something: it uses up a one-time code, ends a session or locks
+// an account. It takes effect on this node immediately, and on the others once it is committed. key identifies the
+// revoked thing, so that duplicates are detected.
 type pendingCommand struct {
 	key  string
 	kind uint16
@@ -31,8 +31,9 @@ type pendingCommand struct {
 }
 
 type pendingQueue struct {
-	mu    sync.Mutex
-	list  []pendingCommand
+	mu   sync.Mutex
+	list []pendingCommand
+	// added wakes Service.Run when a command has been queued.
 	added chan struct{}
 }
 
@@ -78,7 +79,8 @@ func (svc *Service) tryPropose(ctx context.Context, kind uint16, body any) (answ
 	return true, err
 }
 
-// isDefinitive reports whether err is the ledger's final answer (success or refusal), so that a retry would not help.
+// isDefinitive reports whether err is the ledger's final answer, so that a retry would not help. That is a success, a
+// refusal, an unknown account (ErrUnknown) or an invalid command.
 func isDefinitive(err error) bool {
 	var refusal *ledger.Refusal
 	return err == nil || errors.As(err, &refusal) || errors.Is(err, ErrUnknown) || errors.Is(err, ledger.ErrInvalid)
@@ -121,6 +123,7 @@ func (svc *Service) flushPending(ctx context.Context) bool {
 			return false
 		}
 		svc.pending.mu.Lock()
+		// Other goroutines only append to the list, so cmd is still its first element.
 		svc.pending.list = svc.pending.list[1:]
 		svc.pending.mu.Unlock()
 	}

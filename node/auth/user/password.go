@@ -32,8 +32,8 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, oldPassword, ne
 	if a.Source != "" {
 		return "", invalidf("this account has no password here: change it where it comes from")
 	}
-	// Verify the old password, unless the user must set a new one and has logged in with a login link instead of a
-	// password. attemptAuthentication runs the check as one throttled authentication attempt.
+	// Verify the old password. That is skipped only if the user must set a new password and has logged in with a login
+	// link. attemptAuthentication runs the check as one throttled authentication attempt.
 	if !a.MustChangePassword || !s.ByLink() {
 		from, _ := netip.ParseAddr(s.From) // without an address, failures count only against the account
 		if _, err := svc.attemptAuthentication(ctx, a, from, StepPassword, svc.passwordCheck(s.Account.Name, oldPassword)); err != nil {
@@ -44,7 +44,8 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, oldPassword, ne
 	if reason := rules.PasswordProblem(newPassword, s.Account.Name); reason != "" {
 		return "", &WeakPasswordError{reason}
 	}
-	// The new password must differ from the current one and from the last PasswordHistory before it.
+	// The new password must differ from the current one, and from the PasswordHistory passwords before that. A verifier
+	// is the stored hash of a password.
 	verifiers := append([][]byte{a.Password}, a.PastPasswords...)
 	for i, v := range verifiers {
 		if i <= rules.PasswordHistory && svc.verifyPassword(newPassword, v) {
@@ -163,14 +164,15 @@ const (
 	verifierVersion  = 1
 )
 
-// These argon2id costs, 32 MiB and three passes, take a quarter of a second on an old county machine.
+// These argon2id costs, 32 MiB and three passes, take a quarter of a second on the old hardware of a small site.
 const (
 	argonPasses = 3
 	argonKiB    = 32 << 10
 )
 
-// newVerifier returns the stored form of a password: version, passes, HashMemoryKiB, salt, and the hash keyed with the
-// site's pepper. An attacker who steals the ledger also needs the site's key to test any guess.
+// newVerifier returns the stored form of a password. It consists of the version and the number of passes in one byte
+// each, HashMemoryKiB in four bytes, the salt, and the hash. The hash is keyed with a secret of the site. An attacker
+// who steals the ledger therefore also needs the site's key to test any guess.
 func (svc *Service) newVerifier(password string) []byte {
 	salt := make([]byte, saltBytes)
 	_, _ = rand.Read(salt) // never fails
@@ -201,5 +203,6 @@ func (svc *Service) hashPassword(password string, salt []byte, passes, kib uint3
 	defer func() { <-svc.hashSlots }()
 	const threads = 1
 	hash := argon2.IDKey([]byte(password), salt, passes, kib, threads, verifierBytes)
+	// BlindIndex computes a keyed hash with the site's secret.
 	return svc.cfg.Sealer.BlindIndex("password", hash)
 }

@@ -10,7 +10,8 @@ import (
 // Rules are a site's password and login requirements.
 type Rules struct {
 	Length int `json:"length"` // minimum number of characters
-	// required character classes, of lower case, upper case, digits and others
+	// Classes is the number of character classes that a password must use. The four classes are lower case, upper case,
+	// digits and others.
 	Classes         int             `json:"classes"`
 	PasswordHistory int             `json:"past"`     // earlier passwords that may not be reused
 	PasswordDays    int             `json:"days"`     // maximum age of a password
@@ -43,7 +44,7 @@ func DefaultRules() Rules {
 	}
 }
 
-// Bound is the allowed range of one numeric rule.
+// Bound is the allowed range of one numeric rule. Value points to the rule's field in Rules.
 type Bound struct {
 	Name  string `json:"name"`
 	Min   int    `json:"least"`
@@ -80,7 +81,8 @@ const (
 	ApproveRules    ApprovalClass = "rules"    // the login rules themselves; see NeedsApproval
 )
 
-// ApprovalClasses lists the classes that a site can choose from.
+// ApprovalClasses lists the classes that a site can choose from. ApproveRules is not among them, because it applies
+// automatically once any other class is chosen.
 func ApprovalClasses() []ApprovalClass {
 	return []ApprovalClass{ApprovePolicies, ApproveSites, ApproveSystem, ApproveUsers, ApproveRaw}
 }
@@ -102,6 +104,8 @@ func invalidf(format string, args ...any) error { return &InvalidError{fmt.Sprin
 // Rules returns the current password and login requirements.
 func (svc *Service) Rules() Rules {
 	r := svc.cfg.Rules
+	// svc.cfg.Rules holds the defaults, which the stored rules overwrite. Copy the slice, so that decoding does not
+	// modify the defaults.
 	r.RequireApproval = append([]ApprovalClass{}, r.RequireApproval...)
 	if err := svc.loadSetting(keyRules, &r); err != nil {
 		svc.log.Error("the site's login rules cannot be read: using the defaults and requiring two-person approval",
@@ -124,7 +128,10 @@ func (svc *Service) SetRules(ctx context.Context, r Rules) error {
 				joinWithCommas(ApprovalClasses()))
 		}
 	}
+	// Sort the classes and remove duplicates. Appending to an empty slice makes JSON encode no classes as [] and not as
+	// null.
 	r.RequireApproval = append([]ApprovalClass{}, union(r.RequireApproval)...)
+	// KindRules is the kind of the ledger command that stores the rules under keyRules.
 	return svc.setSetting(ctx, KindRules, r, r.auditText())
 }
 

@@ -26,18 +26,19 @@ type Config struct {
 	Issuer string       // the site's name, as authenticators show it
 	Rules  Rules        // used until the site sets its own
 	Logger *slog.Logger // nil = discard
-	// waits until this node has applied committed writes (read-your-writes); nil = no wait is needed
+	// WaitApplied waits until this node has applied the committed writes, so that it can read them. It is nil if no
+	// wait is needed.
 	WaitApplied   func(ctx context.Context)
 	HashMemoryKiB uint32 // memory cost of a password hash; 0 = 32 MiB
 
 	Documents *docstore.Store // stores site-defined roles; nil = the site has none
 
 	Site     identity.Site
-	Signer   assertion.Signer        // signs the passes, assertions that log this site's users in at sites below
-	Trust    assertion.Trust         // verifies the passes that users from a site above present
+	Signer   assertion.Signer        // signs the assertions that log this site's users in at sites below
+	Trust    assertion.Trust         // verifies the assertions that users from a site above present
 	Tree     *topology.Lineage       // the tree of sites
 	Audit    Audit                   // nil = only commands are audited
-	ReadOnly func() *ledger.ReadOnly // returns why the ledger is read-only, or nil; if unset, only a proposal finds out
+	ReadOnly func() *ledger.ReadOnly // returns why the ledger is read-only, or nil; optional, lets writes fail early
 }
 
 // Audit records the events that are not ledger commands.
@@ -119,7 +120,8 @@ type Profile struct {
 	Phone    string `json:"phone,omitempty"`
 }
 
-// Account is the decrypted view of a user's account.
+// Account is the decrypted view of a user's account. Number identifies the account within the site, and Made is the
+// time at which it was created.
 type Account struct {
 	Number, Revision uint32
 	Profile
@@ -136,7 +138,7 @@ type Account struct {
 	Password time.Time // when the password was set; zero: none yet
 	Factors  []Factor
 	Recovery int // unused recovery codes
-	// Seen and From are the time and the source address of the last login.
+	// Seen is the time of the last login, and From is its source address.
 	Seen     time.Time
 	From     string
 	Sessions int
@@ -153,6 +155,7 @@ type Factor struct {
 // ErrUnknown means that there is no such account.
 var ErrUnknown = errors.New("there is no such account")
 
+// profileAAD is the additional authenticated data with which profiles are encrypted.
 const profileAAD = "fengsui user profile v1"
 
 // nameIndex returns the blind index of a login name: a keyed hash by which the account is found without storing the
@@ -171,6 +174,7 @@ func (svc *Service) decryptAccount(a *storedAccount) (Account, error) {
 		Stopped:  a.DisabledReason,
 		Locked:   timeFromNanos(a.LockedUntil),
 		Fresh:    a.MustChangePassword,
+		// a.Set is the time at which the password was set.
 		Password: timeFromNanos(a.Set),
 		Recovery: len(a.RecoveryCodes),
 		Seen:     timeFromNanos(a.LastLoginAt),
@@ -274,10 +278,11 @@ func (svc *Service) addAccount(
 	}
 	password := firstPassword()
 	c := accountCommand{
-		NameIndex:     svc.nameIndex(p.Name),
-		Profile:       svc.encryptProfile(p),
-		Roles:         roles,
-		Groups:        groups,
+		NameIndex: svc.nameIndex(p.Name),
+		Profile:   svc.encryptProfile(p),
+		Roles:     roles,
+		Groups:    groups,
+		// A verifier is the stored hash of a password.
 		FirstPassword: svc.newVerifier(password),
 		Constraints:   constraints,
 	}
@@ -326,8 +331,8 @@ func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Accoun
 	if err = errors.Join(err, rolesErr); err != nil {
 		return old, err
 	}
-	// The roles and groups of an external account come from its source. For a user from a site above, so does the
-	// expiry.
+	// The roles and groups of an external account come from its source, such as a directory server, and cannot be
+	// changed here. For a user from a site above, the same applies to the expiry.
 	changesExternalRoles := old.Source != "" && (c.Roles != nil || c.Groups != nil)
 	changesExternalExpiry := old.Source == SourceAbove && c.Until != nil
 	if changesExternalRoles || changesExternalExpiry {
@@ -349,6 +354,7 @@ func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Accoun
 		cmd.Profile = svc.encryptProfile(*c.Profile)
 	}
 	if c.Until != nil {
+		// 0 means that the account never expires.
 		ns := int64(0)
 		if !c.Until.IsZero() {
 			ns = c.Until.UnixNano()
@@ -368,7 +374,7 @@ func (svc *Service) Reset(ctx context.Context, number uint32) (password string, 
 	if err != nil {
 		return "", err
 	}
-	// A proof command changes an account's password and other credentials.
+	// This command removes the account's second factors, recovery codes and locks.
 	c := credentialCommand{Number: number, Reset: true}
 	if a.Source == "" {
 		password = firstPassword()
@@ -407,7 +413,8 @@ func (svc *Service) Unlock(ctx context.Context, number uint32) error {
 	return err
 }
 
-// propose commits a command and returns the number of the affected account.
+// propose commits a command to the ledger, the site's replicated database, and returns the number of the affected
+// account.
 func (svc *Service) propose(ctx context.Context, kind uint16, body any) (uint32, error) {
 	if readOnlyErr := svc.cfg.ReadOnly(); readOnlyErr != nil {
 		return 0, readOnlyErr

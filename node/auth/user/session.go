@@ -58,8 +58,9 @@ const (
 	secretLen   = 32
 )
 
-// localSessions is the session state that only this node has: the activity of each session, and the sessions that could
-// not be committed for lack of a quorum.
+// localSessions is the session state that only this node has. Sessions are normally stored in the ledger, the site's
+// replicated state. uncommitted holds those that could not be stored there for lack of a quorum. activity holds the
+// activity of each session. Both maps are keyed by the digest of the session's token.
 type localSessions struct {
 	mu          sync.Mutex
 	activity    map[[32]byte]sessionActivity
@@ -140,7 +141,8 @@ func (l *localSessions) addUncommitted(digest [32]byte, s sessionRecord) error {
 	return nil
 }
 
-// markActive resets a session's idle timer, unless the session was locked meanwhile.
+// markActive resets a session's idle timer. It does nothing if the session was locked meanwhile, because Lock deletes
+// the session's activity.
 func (l *localSessions) markActive(digest [32]byte, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -205,8 +207,9 @@ func (svc *Service) Session(token string, isActivity bool) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The account's SessionEpoch increases to end all of its sessions. A pending command under the session's ID is a logout
-	// that is not yet committed.
+	// An account's SessionEpoch is a counter that is increased to end all of its sessions. A session is valid only
+	// while its SessionEpoch equals that counter. A pending command under the session's ID is a logout that is not yet
+	// committed.
 	if record.SessionEpoch != a.SessionEpoch || record.Until <= now.UnixNano() || checkActive(a, now) != nil ||
 		svc.pending.has(sessionID(digest)) {
 		return nil, ErrNoSession
@@ -243,7 +246,8 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 	if from, err := svc.cfg.Sealer.Open(nil, s.From, []byte(addressAAD)); err == nil {
 		out.From = string(from)
 	}
-	// Only local passwords expire. account.Password is the time when the password was set.
+	// Source names the account's external authenticator, and is empty for a local password. Only local passwords
+	// expire. account.Password is the time when the password was set.
 	expired := a.Source == "" && now.Sub(account.Password) > time.Duration(svc.Rules().PasswordDays)*day
 	// An expired password need not be changed while the ledger is read-only.
 	if a.MustChangePassword || (expired && svc.cfg.ReadOnly() == nil) {
@@ -264,7 +268,8 @@ func checkActive(a *storedAccount, now time.Time) error {
 	return nil
 }
 
-// tokenSession returns the session of an API token or a granted certificate.
+// tokenSession returns the session of a program that authenticates with an API token or with a certificate. Both are
+// stored as a tokenRecord.
 func (svc *Service) tokenSession(digest [32]byte) (*Session, error) {
 	now := time.Now()
 	r, a, err := loadCredential(svc, prefixToken, digest, nil, func(r *tokenRecord) uint32 { return r.User })
@@ -323,6 +328,7 @@ func (svc *Service) endSession(ctx context.Context, digest [32]byte) error {
 		kind: KindSession,
 		body: sessionCommand{Digest: digest[:]},
 	})
+	// The ledger did not answer and the logout was only queued, so record it in the audit trail here.
 	if queued {
 		svc.cfg.Audit.RecordEvent(ctx, "", "logged out")
 	}
@@ -424,6 +430,8 @@ func (svc *Service) createToken(ctx context.Context, digest [32]byte, t tokenRec
 	if err != nil {
 		return err
 	}
+	// An externally authenticated account gets no token, because the token would stay valid after the external source
+	// had disabled the account.
 	if a.Source != "" {
 		return invalidf("tokens are for the site's own accounts: one of this would outlast the word of who vouches for it")
 	}

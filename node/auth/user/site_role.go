@@ -12,8 +12,9 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Site-defined roles are kept in the document store, and accounts and groups hold only their names. A node of an
-// earlier release therefore applies every command identically, and grants nothing for a name that it does not know.
+// Site-defined roles are kept in the document store. Accounts and groups hold only the names of their roles. A node
+// that runs an earlier release can therefore apply the replicated account commands like any other node. It grants no
+// rights for a role name that it does not know.
 
 // SiteRole is a role that a site has defined itself.
 type SiteRole struct {
@@ -97,6 +98,7 @@ func (r *SiteRole) check() error {
 	return nil
 }
 
+// roleDocuments returns the site-defined roles by name. A service without a document store has none.
 func (svc *Service) roleDocuments() (map[string]*roleDocument, error) {
 	if svc.roles == nil {
 		return nil, nil
@@ -122,6 +124,7 @@ func (svc *Service) SetRole(ctx context.Context, r SiteRole) error {
 	if err := r.check(); err != nil {
 		return err
 	}
+	// With a single list, union sorts it and removes duplicates.
 	r.Rights = union(r.Rights)
 	err := docstore.Retry(func() error {
 		all, err := svc.roles.All()
@@ -182,7 +185,8 @@ func siteRolesOf(roles []Role) []Role { return slices.DeleteFunc(slices.Clone(ro
 // SiteRoles returns those of the account's roles that its site has defined.
 func (a *Account) SiteRoles() []Role { return siteRolesOf(a.Roles) }
 
-// HasRight reports whether one of the account's roles grants right.
+// HasRight reports whether one of the account's roles grants right. RolesGrant covers the built-in roles, and a.granted
+// holds the rights from site-defined roles.
 func (a *Account) HasRight(right Right) bool {
 	return RolesGrant(a.Roles, right) || slices.Contains(a.granted, right)
 }

@@ -75,7 +75,7 @@ var keyLastNumber = []byte{'l'}
 type storedAccount struct {
 	Number         uint32 `json:"number"`
 	Revision       uint32 `json:"revision"` // incremented on each write, for optimistic locking
-	SessionEpoch   uint32 `json:"epoch"`    // a counter; incrementing it invalidates all existing sessions
+	SessionEpoch   uint32 `json:"epoch"`    // A session or token is valid only while it holds the same value, so incrementing this counter invalidates them.
 	NameIndex      []byte `json:"index"`    // blind index (keyed hash) of the name, for lookup
 	Profile        []byte `json:"profile"`  // encrypted
 	Roles          []Role `json:"roles"`
@@ -83,7 +83,7 @@ type storedAccount struct {
 	ExpiresAt      int64  `json:"until,omitempty"`   // when the account expires
 	DisabledReason string `json:"stopped,omitempty"` // the reason that it is disabled
 	Password       []byte `json:"password,omitempty"`
-	Set            int64  `json:"set,omitempty"` // when the password was set, in Unix nanoseconds
+	Set            int64  `json:"set,omitempty"` // Set is the time at which the password was set, in Unix nanoseconds.
 	// the password was set by another person and must be changed first
 	MustChangePassword bool           `json:"fresh,omitempty"`
 	PastPasswords      [][]byte       `json:"past,omitempty"`
@@ -126,7 +126,8 @@ type storedFactor struct {
 	LastStep int64  `json:"used,omitempty"` // last accepted time step or counter, to prevent replay
 }
 
-// sessionRecord is a session as stored in the ledger.
+// sessionRecord is a session as stored in the ledger. User is the account number, and SessionEpoch is the account's
+// SessionEpoch for which the session is valid. Factors names the ways in which the user authenticated.
 type sessionRecord struct {
 	User         uint32 `json:"user"`
 	SessionEpoch uint32 `json:"epoch"`
@@ -148,7 +149,8 @@ type tokenRecord struct {
 	Certificate bool `json:"certificate,omitempty"` // the credential is a certificate instead of a secret
 }
 
-// Bodies of the commands.
+// These are the bodies of the commands. In accountCommand, Constraints holds the rules about roles that the table
+// enforces. The rules travel in the command, so that nodes of different releases apply it identically.
 type (
 	accountCommand struct {
 		Number         uint32          `json:"number,omitempty"` // 0: create an account
@@ -177,7 +179,7 @@ type (
 		Keep             []byte   `json:"keep,omitempty"`
 		RecoveryCodes    [][]byte `json:"recovery,omitempty"`
 		UsedRecoveryCode []byte   `json:"spent,omitempty"` // a recovery code that was used
-		UsedFactorID     string   `json:"used,omitempty"`  // ID of a factor that was used at Step
+		UsedFactorID     string   `json:"used,omitempty"`  // ID of a factor that was used; Step is the time step or counter value of that use
 		Step             int64    `json:"step,omitempty"`
 		SigningKey       []byte   `json:"key,omitempty"` // encrypted signing key
 	}
@@ -185,7 +187,7 @@ type (
 		Digest []byte         `json:"digest"`
 		Begin  *sessionRecord `json:"begin,omitempty"` // nil: end the session
 		User   uint32         `json:"user,omitempty"`  // end all sessions of this account
-		// replaces the session that changed the password; not a new login
+		// the session replaces the one in which the password was changed, and does not count as a new login
 		Renewed bool `json:"renewed,omitempty"`
 	}
 	lockCommand struct {
@@ -252,6 +254,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, fmt.Errorf("command kind %d does not belong to user", c.Kind)
 }
 
+// apply decodes the command's body and passes it to f. It returns the account number from f as four bytes.
 func apply[T any](
 	b *bbolt.Bucket, c *ledger.Command, f func(*bbolt.Bucket, time.Time, *T) (uint32, error),
 ) ([]byte, error) {
@@ -263,7 +266,8 @@ func apply[T any](
 	return binary.BigEndian.AppendUint32(nil, n), err
 }
 
-// applyExpiring is apply for a command that also deletes the entries which have expired by the command's expiry time.
+// applyExpiring is like apply, for a command that also deletes expired sessions, tokens or admissions. f may delete
+// those that have expired by the time expiry.
 func applyExpiring[T any](
 	b *bbolt.Bucket,
 	c *ledger.Command,
@@ -289,6 +293,7 @@ func applyAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, err
 		return 0, refuse(codeStale, "somebody else changed the account meanwhile")
 	}
 	wasManager := c.Constraints.isManager(a)
+	// union sorts the roles, so that the lists can be compared.
 	oldRoles := union(a.roles())
 	if err := c.applyTo(b, a); err != nil {
 		return 0, err
@@ -386,8 +391,8 @@ func applyCredentials(b *bbolt.Bucket, at time.Time, c *credentialCommand) (uint
 		a.UnlockedAt = at.UnixNano()
 		a.SessionEpoch = a.SessionEpoch + 1
 	}
-	// A reset carries no key, so it removes the stored one: an administrator who resets an account must not gain its
-	// signing key.
+	// A reset has no SigningKey, so this removes the stored key. An administrator who resets an account must not gain
+	// its signing key.
 	if c.Reset || c.SigningKey != nil {
 		a.SigningKey = c.SigningKey
 	}
@@ -418,8 +423,8 @@ func applyCredentials(b *bbolt.Bucket, at time.Time, c *credentialCommand) (uint
 			return 0, errAlreadyUsed
 		}
 	}
-	// Binding the first factor ends the other password-only sessions, which must not gain full access. The session that
-	// bound it moves to the new epoch, and so stays valid.
+	// Adding the first factor ends the other password-only sessions, which must not gain full access. The session that
+	// added the factor gets the new SessionEpoch, and so stays valid.
 	if c.Add != nil && len(a.Factors) == 1 {
 		oldEpoch := a.SessionEpoch
 		a.SessionEpoch++

@@ -9,13 +9,15 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// roleConstraints holds the rules about roles that the ledger's user table enforces. They are sent in each command that
-// needs them, because during an upgrade the nodes of a site run different code but must apply a command identically.
+// roleConstraints holds the rules about roles that the user table enforces. The table is part of the ledger, the site's
+// replicated state. The rules are sent in each command that needs them, because during an upgrade the nodes of a site
+// run different code but must apply a command identically.
 type roleConstraints struct {
 	Exclusive [][2]Role `json:"apart"`    // pairs of roles that no account may hold together
 	Managers  []Role    `json:"managers"` // at least one local account must keep one of these
 }
 
+// findConflict returns the first mutually exclusive pair among roles, or two empty roles if there is none.
 func (c *roleConstraints) findConflict(roles []Role) (a, b Role) {
 	for _, pair := range c.Exclusive {
 		if slices.Contains(roles, pair[0]) && slices.Contains(roles, pair[1]) {
@@ -33,8 +35,8 @@ func (c *roleConstraints) check(roles []Role) error {
 	return nil
 }
 
-// isManager reports whether the site can rely on this account to manage its accounts. Externally authenticated accounts
-// never count.
+// isManager reports whether the site can rely on this account to manage its accounts. Disabled accounts never count.
+// Neither do accounts with a Source, which an external system such as LDAP authenticates.
 func (c *roleConstraints) isManager(a *storedAccount) bool {
 	return a.DisabledReason == "" && a.Source == "" &&
 		slices.ContainsFunc(a.Roles, func(r Role) bool { return slices.Contains(c.Managers, r) })
@@ -97,6 +99,7 @@ func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
 	case groups[name] == nil && len(groups) >= groupsMax:
 		return 0, refuse(codeFull, "%d groups are as many as a site may have", groupsMax)
 	}
+	// Compute and check the new roles of all members first, so that a conflict is found before anything is written.
 	groups[name] = &c.Group
 	members := slices.DeleteFunc(readAccounts(b), func(a *storedAccount) bool {
 		return !slices.Contains(a.Groups, name)
@@ -125,8 +128,10 @@ func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
 	return 0, putJSON(b, textKey(prefixGroup, name), c.Group)
 }
 
-// applyAdmission stores or ends an admission. at is the command's time. When it stores an admission, it also deletes
-// those that have expired by the time expiry.
+// applyAdmission stores or ends an admission. at is the command's time.
+//
+// When it stores an admission, it also deletes those that have expired by the time deleteBefore. That time normally
+// equals at. If the command asks to keep expired entries, it is so early that nothing is deleted.
 func applyAdmission(b *bbolt.Bucket, at, deleteBefore time.Time, c *admissionCommand) (uint32, error) {
 	if c.End {
 		return 0, endAdmission(b, at, c.Admission.ID)

@@ -19,8 +19,10 @@ import (
 // Otherwise it ends the one session with c.Digest.
 //
 // An account's epoch is a counter, and its sessions are valid only while they carry the current value. Incrementing the
-// epoch therefore ends them all. at is the time of the command. Sessions that have expired by the time expiry are
-// deleted.
+// epoch therefore ends them all.
+//
+// at is the time of the command, and is recorded as the time of the login. When a session is stored, all sessions that
+// expire at or before expiryCutoff are deleted.
 func applySession(b *bbolt.Bucket, at, expiryCutoff time.Time, c *sessionCommand) (uint32, error) {
 	if c.Begin == nil {
 		if c.User != 0 {
@@ -75,9 +77,9 @@ func applyToken(b *bbolt.Bucket, _, expiryCutoff time.Time, c *tokenCommand) (ui
 	return a.Number, putByDigest(b, prefixToken, c.Digest, c.Create)
 }
 
-// pruneRecords deletes the sessions or tokens under prefix that have expired by the time expiry. It also deletes
-// account a's records from an earlier epoch, and then a's oldest records until at most keep remain. fieldsOf extracts
-// the needed fields from a record.
+// pruneRecords deletes the sessions or tokens under prefix that expire at or before expiryCutoff. It also deletes
+// account a's records from an earlier epoch; tokens carry the same epoch as sessions. It then deletes a's oldest
+// records until at most keep remain. fieldsOf extracts the needed fields from a record.
 func pruneRecords[T any](
 	b *bbolt.Bucket,
 	prefix byte,

@@ -8,12 +8,12 @@ import (
 )
 
 // loginThrottle counts failed logins by account and by source address. It is local to this node. Account locks, which
-// every node must know, are stored in the ledger.
+// every node must know, are stored in the ledger, the site's replicated state.
 type loginThrottle struct {
 	mu                sync.Mutex
-	byAccount         map[uint32]*failureCount // by account number; unknown names use the first bytes of their blind index
+	byAccount         map[uint32]*failureCount // by account number; for an unknown name, by the first bytes of its keyed hash
 	bySource          map[netip.Prefix]*failureCount
-	attemptInProgress map[uint32]chan struct{} // closed when the attempt in progress has been counted
+	attemptInProgress map[uint32]chan struct{} // by account; the channel is closed when the attempt in progress has been counted
 }
 
 // acquire serializes the login attempts on one account. Concurrent guesses would otherwise all pass the throttle before
@@ -48,7 +48,7 @@ func (l *loginThrottle) acquire(ctx context.Context, account uint32) (release fu
 type failureCount struct {
 	count       int
 	lastFailure time.Time
-	lockedUntil time.Time // locked until then
+	lockedUntil time.Time // end of the lockout
 }
 
 // maxTrackedFailures limits each of the throttle's failure maps. The entry with the oldest last failure is evicted.

@@ -10,7 +10,8 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// view reads the table, and converts a refusal for an unknown account to ErrUnknown.
+// view calls f with the table of users in the ledger, the site's replicated database. It converts the ledger's refusal
+// for an unknown account to ErrUnknown.
 func (svc *Service) view(f func(bucket *bbolt.Bucket) error) error {
 	err := svc.cfg.Ledger.View(f)
 	var r *ledger.Refusal
@@ -38,9 +39,10 @@ func (svc *Service) loadAccountByName(name string) (a *storedAccount, err error)
 	return a, err
 }
 
-// loadAllAccounts returns all accounts, and the number of valid sessions of each. A session is valid if it has not
-// expired and has its account's current SessionEpoch, a counter that is incremented to invalidate all earlier sessions and
-// tokens.
+// loadAllAccounts returns all accounts, and the number of valid sessions of each, by account number.
+//
+// A session is valid if it has not expired and its SessionEpoch equals its account's SessionEpoch. Incrementing
+// SessionEpoch invalidates all earlier sessions and tokens of the account.
 func (svc *Service) loadAllAccounts(now time.Time) (list []*storedAccount, sessions map[uint32]int, err error) {
 	sessions = map[uint32]int{}
 	err = svc.view(func(bucket *bbolt.Bucket) error {
@@ -69,9 +71,9 @@ func (svc *Service) NumbersUsed() (n uint64) {
 	return n
 }
 
-// loadCredential returns the session or token with the given digest, and its account. If uncommitted is not nil, it is
-// a record that exists only in memory, and is used instead of the stored one. user returns the account number of a
-// record.
+// loadCredential returns the session or token with the given digest, and its account. prefix is the key prefix of
+// sessions or of tokens. If uncommitted is not nil, it is a record that exists only in memory, and is used instead of
+// the stored one. accountNumberOf returns the account number of a record.
 func loadCredential[T any](
 	svc *Service, prefix byte, digest [32]byte, uncommitted *T, accountNumberOf func(*T) uint32,
 ) (r T, a *storedAccount, err error) {
@@ -97,7 +99,7 @@ type sessionEntry struct {
 	sessionRecord
 }
 
-// sessionsOf returns the valid sessions of an account that are stored in the ledger.
+// sessionsOf returns an account, and those of its valid sessions that are stored in the ledger.
 func (svc *Service) sessionsOf(accountNumber uint32, now time.Time) (a *storedAccount, list []sessionEntry, err error) {
 	err = svc.view(func(bucket *bbolt.Bucket) (err error) {
 		a, err = readAccount(bucket, accountNumber)

@@ -45,10 +45,11 @@ func (svc *Service) Admit(ctx context.Context, a Admission) (Admission, error) {
 		return a, invalidf("an admission needs a role")
 	}
 	a.ID = randomText(8)
+	// union sorts the roles and removes duplicates.
 	a.Roles = union(a.Roles)
 	record := admissionRecord{ID: a.ID, Site: site.String(), Roles: a.Roles, Until: a.Until.UnixNano()}
 	if err = checkRoles(a.Roles); err == nil && a.Name != "" {
-		// The constraints forbid one user to hold conflicting roles.
+		// An admission for one user must not give that user conflicting roles. The user's name is stored encrypted.
 		constraints := defaultConstraints()
 		record.Name = svc.cfg.Sealer.Seal(nil, []byte(a.Name), []byte(admissionContext))
 		err = cmp.Or(checkName(a.Name), constraints.check(a.Roles))
@@ -109,6 +110,7 @@ func (svc *Service) IssuePass(ctx context.Context, s *Session, to string) (strin
 	switch {
 	case err != nil || !svc.cfg.Tree.Above(svc.cfg.Site, site):
 		return "", invalidf("%q is no site below %s", to, svc.cfg.Site)
+	// The account is itself a visitor's. Only the user's home site can issue a pass.
 	case s.Account.Source == SourceAbove:
 		return "", invalidf("a visitor fetches passes at home")
 	}
@@ -153,6 +155,8 @@ func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from n
 		Roles:     admissions[i].rolesFor(p),
 		Until:     new(admissions[i].Until.UnixNano()),
 	}
+	// Create or update the visitor's account, and then check that it is not inactive, locked or otherwise barred. An
+	// empty denialReason means that the login may proceed.
 	account, denialReason := svc.syncExternalAccount(ctx, Profile{Name: visitorName(p), FullName: p.Full, Unit: p.Unit},
 		visitorName(p), cmd)
 	if denialReason == "" {
@@ -161,7 +165,8 @@ func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from n
 	if denialReason != "" {
 		return LoginResult{}, svc.denyWithReason(ctx, account, from, denialReason)
 	}
-	// Record the pass as used, so that it cannot be replayed.
+	// Run passCheck as a throttled authentication attempt. The check records the pass as used, so that it cannot be
+	// replayed. StepExternal names the stage of the login that a denial refers to.
 	if _, err := svc.attemptAuthentication(ctx, account, from, StepExternal, svc.passCheck(encodedPass)); err != nil {
 		return LoginResult{}, err
 	}
@@ -173,14 +178,15 @@ func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from n
 func visitorName(p *assertion.Pass) string { return p.Name + "@" + p.From.String() }
 
 // passCheck returns a check that accepts a pass only if it names the account's user and is newer than the last pass
-// used. The check returns passFactor if it accepts the pass, and "" otherwise. It records the pass's issue time as the
-// Step of the used proof.
+// used. The check returns passFactor if it accepts the pass, and "" otherwise.
 func (svc *Service) passCheck(encodedPass string) factorCheck {
 	return func(ctx context.Context, account *storedAccount, now time.Time) (string, error) {
 		p, err := assertion.Verify(encodedPass, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
 		namesThisUser := err == nil && account.Source == SourceAbove &&
 			slices.Equal(account.NameIndex, svc.nameIndex(visitorName(p)))
 		if namesThisUser && p.Issued.UnixNano() > account.LastPassIssuedAt {
+			// consumeProof records that a one-time credential was used. Its Step field is a value that must increase
+			// with each use, which for a pass is the issue time.
 			return svc.consumeProof(ctx, passFactor, credentialCommand{
 				Number:       account.Number,
 				UsedFactorID: passFactor,
