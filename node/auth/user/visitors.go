@@ -115,10 +115,10 @@ func (svc *Service) IssuePass(ctx context.Context, s *Session, to string) (strin
 		return "", invalidf("a visitor fetches passes at home")
 	}
 	p := assertion.Pass{
-		From: svc.cfg.Site,
-		To:   site,
-		Name: s.Account.Name,
-		Full: s.Account.FullName,
+		From:     svc.cfg.Site,
+		To:       site,
+		Name:     s.Account.Name,
+		FullName: s.Account.FullName,
 		// Issuer is this site's name, which becomes the visitor's organisation.
 		Unit:   svc.cfg.Issuer,
 		Issued: time.Now(),
@@ -157,7 +157,7 @@ func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from n
 	}
 	// Create or update the visitor's account, and then check that it is not inactive, locked or otherwise barred. An
 	// empty denialReason means that the login may proceed.
-	account, denialReason := svc.syncExternalAccount(ctx, Profile{Name: visitorName(p), FullName: p.Full, Unit: p.Unit},
+	account, denialReason := svc.syncExternalAccount(ctx, Profile{Name: visitorName(p), FullName: p.FullName, Unit: p.Unit},
 		visitorName(p), cmd)
 	if denialReason == "" {
 		denialReason = svc.checkBarred(account, now)
@@ -171,7 +171,7 @@ func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from n
 		return LoginResult{}, err
 	}
 	token, err := svc.beginSession(ctx, account, from.String(), passFactor+" of "+p.From.String(), now)
-	return LoginResult{Token: token, FullName: p.Full}, err
+	return LoginResult{Token: token, FullName: p.FullName}, err
 }
 
 // visitorName returns the name of a visitor's account.

@@ -27,13 +27,13 @@ const (
 // Pass holds the signed claims with which a user of one site, From, logs in at a site below it, To. Name is the account
 // name, Full the person's full name, and Unit their department.
 type Pass struct {
-	From   identity.Site `json:"from"`
-	To     identity.Site `json:"to"`
-	Name   string        `json:"name"`
-	Full   string        `json:"full,omitempty"`
-	Unit   string        `json:"unit,omitempty"`
-	Roles  []string      `json:"roles"` // held at the home site
-	Issued time.Time     `json:"issued"`
+	From     identity.Site `json:"from"`
+	To       identity.Site `json:"to"`
+	Name     string        `json:"name"`
+	FullName string        `json:"full,omitempty"`
+	Unit     string        `json:"unit,omitempty"`
+	Roles    []string      `json:"roles"` // held at the home site
+	Issued   time.Time     `json:"issued"`
 }
 
 // Signer signs with a site's key.
