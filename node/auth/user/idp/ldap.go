@@ -72,13 +72,13 @@ func (l *LDAP) Login(ctx context.Context, name, password string) (Person, error)
 	} else if err != nil {
 		return Person{}, fmt.Errorf("try a password at %s: %w", l.URL, err)
 	}
-	value := entry.GetEqualFoldAttributeValue
+	attributeValue := entry.GetEqualFoldAttributeValue
 	return Person{
-		Subject: cmp.Or(value("entryUUID"), hex.EncodeToString([]byte(value("objectGUID"))),
+		Subject: cmp.Or(attributeValue("entryUUID"), hex.EncodeToString([]byte(attributeValue("objectGUID"))),
 			strings.ToLower(entry.DN)),
-		Name:     value(l.attribute()),
-		FullName: cmp.Or(value("displayName"), value("cn")),
-		Unit:     cmp.Or(value("department"), value("ou")),
+		Name:     attributeValue(l.attribute()),
+		FullName: cmp.Or(attributeValue("displayName"), attributeValue("cn")),
+		Unit:     cmp.Or(attributeValue("department"), attributeValue("ou")),
 		Groups:   entry.GetEqualFoldAttributeValues("memberOf"),
 	}, nil
 }
