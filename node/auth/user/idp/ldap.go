@@ -22,7 +22,9 @@ type LDAP struct {
 	BindDN   string `json:"reader,omitempty" maxLength:"512" doc:"DN of the account that searches; empty: anybody may"`
 	Password string `json:"password,omitempty" maxLength:"256" doc:"of that account; never shown again"`
 	// Base is the DN under which users are searched.
-	Base      string `json:"base" maxLength:"512" doc:"DN below which people stand"`
+	Base string `json:"base" maxLength:"512" doc:"DN below which people stand"`
+	// Attribute names the LDAP attribute that holds the login name: uid by default, or sAMAccountName in Active
+	// Directory.
 	Attribute string `json:"attribute,omitempty" maxLength:"64" doc:"holds the name to log in with: uid, or sAMAccountName in Active Directory"`
 }
 
@@ -74,6 +76,8 @@ func (l *LDAP) Login(ctx context.Context, name, password string) (Person, error)
 	}
 	attributeValue := entry.GetEqualFoldAttributeValue
 	return Person{
+		// Subject identifies the user. The entry's UUID or GUID is preferred, because the DN changes when the entry is
+		// renamed.
 		Subject: cmp.Or(attributeValue("entryUUID"), hex.EncodeToString([]byte(attributeValue("objectGUID"))),
 			strings.ToLower(entry.DN)),
 		Name:     attributeValue(l.attribute()),
@@ -97,7 +101,7 @@ func (l *LDAP) dial(ctx context.Context) (*ldap.Conn, error) {
 		return nil, err
 	}
 	conn.SetTimeout(loginTimeout)
-	context.AfterFunc(ctx, func() { _ = conn.Close() }) // no written data can be lost
+	context.AfterFunc(ctx, func() { _ = conn.Close() }) // the error is ignored, because no written data can be lost
 	// Only a loopback server without configured root certificates is used without TLS.
 	if u.Scheme == "ldap" && (l.RootCAs != "" || !isLoopback(u.Hostname())) {
 		err = conn.StartTLS(tlsConfig)
@@ -112,6 +116,7 @@ func (l *LDAP) find(conn *ldap.Conn, name string) (*ldap.Entry, error) {
 			return nil, fmt.Errorf("log in at %s as %s: %w", l.URL, l.BindDN, err)
 		}
 	}
+	// A limit of two entries is enough to detect an ambiguous name.
 	found, err := conn.Search(&ldap.SearchRequest{
 		BaseDN:           l.Base,
 		Scope:            ldap.ScopeWholeSubtree,
