@@ -105,13 +105,13 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 			if changed {
 				rules.RequireApproval = parseListFlag[user.ApprovalClass](approvalClasses)
 			}
-			var shown []any
+			var labelsAndValues []any
 			for _, rule := range rules.Bounds() {
 				if given[rule.Name] {
 					*rule.Value = *flagValues[rule.Name]
 					changed = true
 				}
-				shown = append(shown, ruleName(f, rule.Name),
+				labelsAndValues = append(labelsAndValues, ruleLabel(f, rule.Name),
 					f.Sprintf("%d (%d to %d)", *rule.Value, rule.Min, rule.Max))
 			}
 			if changed {
@@ -123,13 +123,13 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 				return command.PrintJSON(f.Env.Stdout, rules)
 			}
 			return command.PrintPairs(f.Env.Stdout,
-				append(shown, ruleName(f, "second"), joinTranslated(f, rules.RequireApproval))...)
+				append(labelsAndValues, ruleLabel(f, "second"), joinTranslated(f, rules.RequireApproval))...)
 		}
 	})
 }
 
-// ruleName returns the label of a login rule. In Chinese, the flag's name follows the translation.
-func ruleName(f *command.Flags, name string) string {
+// ruleLabel returns the label of a login rule. In Chinese, the flag's name follows the translation.
+func ruleLabel(f *command.Flags, name string) string {
 	if f.Env.Lang() == "en" {
 		return name
 	}

@@ -69,14 +69,14 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 	}
 	word := args[len(args)-1]
 	// args[0] is cobra's request command. The words after it are those already typed.
-	leading, typedWords := leadingFlags(args[1 : len(args)-1])
+	globalFlags, typedWords := leadingFlags(args[1 : len(args)-1])
 	e.Terminal = true // the shell displays the output, so use the locale's language
 	e = e.Begin(ctx, "")
 	// The common flags are parsed only so that --lang takes effect.
-	_, _ = command.CommonFlags(e, slices.Concat(leading, typedWords), false /* streaming */)
+	_, _ = command.CommonFlags(e, slices.Concat(globalFlags, typedWords), false /* streaming */)
 	t.setSummaries(e.Lang())
-	for node, c := range t.commandOf {
-		node.ValidArgsFunction = func(
+	for cobraCmd, c := range t.commandOf {
+		cobraCmd.ValidArgsFunction = func(
 			_ *cobra.Command, args []string, word string,
 		) ([]string, cobra.ShellCompDirective) {
 			if c.Name == "help" {
@@ -85,7 +85,7 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 			if c.Hidden {
 				return nil, cobra.ShellCompDirectiveNoFileComp
 			}
-			return completeCommand(ctx, e, *c, slices.Concat(leading, args), word)
+			return completeCommand(ctx, e, *c, slices.Concat(globalFlags, args), word)
 		}
 	}
 	t.root.ValidArgsFunction = func(_ *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
@@ -109,20 +109,20 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 
 // setSummaries sets the summary of every command group (noun) and command (verb), in the given language.
 func (t commandTree) setSummaries(lang string) {
-	for _, node := range t.root.Commands() {
-		node.Short = nounSummary(node.Name(), lang)
+	for _, cobraCmd := range t.root.Commands() {
+		cobraCmd.Short = nounSummary(cobraCmd.Name(), lang)
 	}
-	for node, c := range t.commandOf {
-		node.Short = summaryIn(*c, lang)
+	for cobraCmd, c := range t.commandOf {
+		cobraCmd.Short = summaryIn(*c, lang)
 	}
 }
 
 func (t commandTree) helpTopics(args []string, word string) (candidates []string) {
-	node, _, rest := t.find(args)
+	cobraCmd, _, rest := t.find(args)
 	if len(args) == 0 {
 		candidates = []string{"--all", "exit-codes", "output", "remote"}
 	}
-	for _, sub := range node.Commands() {
+	for _, sub := range cobraCmd.Commands() {
 		if !sub.Hidden && len(rest) == 0 {
 			candidates = append(candidates, sub.Name()+"\t"+sub.Short)
 		}

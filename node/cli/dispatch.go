@@ -108,9 +108,9 @@ func leadingFlags(args []string) (leading, rest []string) {
 	return leading, args
 }
 
-// withoutNodeFlags drops the flags that select the server to contact, so that a shell alias such as "fengsui --data
+// withoutServerFlags drops the flags that select the server to contact, so that a shell alias such as "fengsui --data
 // DIR" also works for commands such as help and version.
-func withoutNodeFlags(leading []string) (remaining []string) {
+func withoutServerFlags(leading []string) (remaining []string) {
 	for len(leading) > 0 {
 		name, n := flagNameAndLength(leading[0])
 		if name != "data" && name != "config" && name != "server" {
@@ -146,11 +146,11 @@ func run(ctx context.Context, args []string, e command.Env) int {
 	c := t.commandOf[node]
 	switch {
 	case c == nil:
-		return t.runNoun(e.Begin(ctx, node.Name()), node, typed, slices.Concat(withoutNodeFlags(leading), rest))
+		return t.runNoun(e.Begin(ctx, node.Name()), node, typed, slices.Concat(withoutServerFlags(leading), rest))
 	case c.Hidden: // an internal command, which the server runs as a child process
 		return report(e, typed, c.Run(ctx, e, rest))
 	case slices.Contains([]string{"help", "version", "completion", "man", "api"}, c.Name):
-		leading = withoutNodeFlags(leading)
+		leading = withoutServerFlags(leading)
 	}
 	e = e.Begin(ctx, c.Name)
 	err := c.Run(ctx, e, slices.Concat(leading, rest))
@@ -164,21 +164,21 @@ func run(ctx context.Context, args []string, e command.Env) int {
 func (t commandTree) runNoun(e command.Env, node *cobra.Command, typed string, args []string) int {
 	args, err := command.CommonFlags(e, args, false /* streaming */)
 	args = slices.DeleteFunc(args, func(a string) bool { return a == "--json" })
-	page := rootHelp(e)
+	helpPage := rootHelp(e)
 	if node != t.root {
-		page = nounHelp(e, node.Name())
+		helpPage = nounHelp(e, node.Name())
 	}
 	switch {
 	// The error is printed below.
 	case err != nil:
 	case len(args) > 0 && isHelpFlag(args[0]):
-		return report(e, typed, e.End(printText(e, page)))
+		return report(e, typed, e.End(printText(e, helpPage)))
 	case len(args) > 0 && (node == t.root || !strings.HasPrefix(args[0], "-")):
 		err = t.unknownCommandError(node, args[0])
 	case e.Format() != "":
 		err = command.Usagef("want a command")
 	default:
-		e.Notef("%s", page)
+		e.Notef("%s", helpPage)
 		return command.ExitUsage
 	}
 	printError(e, typed, err, false /* pointToHelp */)

@@ -140,9 +140,9 @@ func nounHelp(e command.Env, noun string) string {
 
 // olderNamesNote returns a note with the former name of a renamed command or noun, or "" if there is none. listed is
 // the current name.
-func olderNamesNote(e command.Env, listed string) string {
+func olderNamesNote(e command.Env, currentName string) string {
 	// spellings returns all accepted names, with the former ones first.
-	if older := spellings(listed)[0]; older != listed {
+	if older := spellings(currentName)[0]; older != currentName {
 		return e.Sprintf("\nThe earlier name `%s` works too.\n", older)
 	}
 	return ""
@@ -178,12 +178,12 @@ func commandHelp(e command.Env, c command.Command) string {
 
 // printCommandHelp prints the help of one command, followed by the text in more. If the command's name is also a noun,
 // it also lists that noun's commands.
-func printCommandHelp(e command.Env, c command.Command, more string) error {
+func printCommandHelp(e command.Env, c command.Command, suffix string) error {
 	text := commandHelp(e, c)
 	if others := commandsOf(c.Name); len(others) > 0 {
 		text += e.T("\nRelated commands:\n") + commandList(e.Lang(), others)
 	}
-	return printText(e, text+olderNamesNote(e, c.Name)+more)
+	return printText(e, text+olderNamesNote(e, c.Name)+suffix)
 }
 
 func printConfigHelp(e command.Env) error {

@@ -25,8 +25,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// tokenBytesMax bounds the file that holds an invite.
-const tokenBytesMax = 64 << 10
+// inviteBytesMax bounds the file that holds an invite.
+const inviteBytesMax = 64 << 10
 
 func nodeInitCommand() command.Command {
 	return command.Command{
@@ -58,8 +58,8 @@ other key (` + "`fengsui help config`" + `).
 
 func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
-	data := f.String("data", cmp.Or(e.Getenv("FENGSUI_DATA"), command.DefaultDataDir), "data directory")
-	invite := f.String("invite", "", "file with the token")
+	dataDir := f.String("data", cmp.Or(e.Getenv("FENGSUI_DATA"), command.DefaultDataDir), "data directory")
+	invitePath := f.String("invite", "", "file with the token")
 	// The wait is unlimited unless --wait or --timeout gives a duration.
 	wait := f.WaitFor(0, 0)
 	builtin := f.Bool("builtin", true, "a new site has built-in detection on")
@@ -68,14 +68,14 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if *data == "" {
+	if *dataDir == "" {
 		return command.Usagef("want --data DIR")
 	}
-	token, defaults, err := readToken(e, *invite)
+	token, defaults, err := readInvite(e, *invitePath)
 	if err != nil {
 		return err
 	}
-	cfg, err := initConfig(e, *data, configFlags.Values, defaults)
+	cfg, err := initConfig(e, *dataDir, configFlags.Values, defaults)
 	if err != nil {
 		return err
 	}
@@ -133,13 +133,13 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	return nil
 }
 
-// readToken reads an invitation. It also returns the settings that the invitation implies for the new node, so that the
+// readInvite reads an invitation. It also returns the settings that the invitation implies for the new node, so that the
 // user need not enter them.
-func readToken(e command.Env, path string) (token string, defaults map[string]string, err error) {
+func readInvite(e command.Env, path string) (token string, defaults map[string]string, err error) {
 	if path == "" {
 		return "", nil, nil
 	}
-	b, err := command.ReadText(e, path, tokenBytesMax)
+	b, err := command.ReadText(e, path, inviteBytesMax)
 	if err != nil {
 		return "", nil, err
 	}
@@ -161,7 +161,7 @@ func readToken(e command.Env, path string) (token string, defaults map[string]st
 // remaining keys. If there is one, values must agree with it, because conflicting settings are a mistake that the user
 // should see.
 func initConfig(e command.Env, dir string, values, defaults map[string]string) (*config.Config, error) {
-	values, err := withAbsoluteNames(values)
+	values, err := withAbsolutePaths(values)
 	if err != nil {
 		return nil, err
 	}
@@ -203,9 +203,9 @@ func initConfig(e command.Env, dir string, values, defaults map[string]string) (
 	return fromFile, nil
 }
 
-// withAbsoluteNames makes the file names in values absolute. On the command line they are relative to the working
+// withAbsolutePaths makes the file names in values absolute. On the command line they are relative to the working
 // directory, but in the configuration they would be relative to its directory.
-func withAbsoluteNames(values map[string]string) (map[string]string, error) {
+func withAbsolutePaths(values map[string]string) (map[string]string, error) {
 	values = maps.Clone(values)
 	for key, name := range values {
 		if name == "" || !config.NamesFile(key) {

@@ -66,21 +66,21 @@ it uses the defaults. A second run changes nothing that exists: it starts a stop
 
 // setup holds the state of one run of the setup command.
 type setup struct {
-	env     command.Env
-	flags   *command.Flags
-	values  map[string]string // configuration values, by key path
-	english bool
-	input   *bufio.Reader // the terminal; nil if setup is not interactive
+	env          command.Env
+	flags        *command.Flags
+	configValues map[string]string // configuration values, by key path
+	english      bool
+	input        *bufio.Reader // the terminal; nil if setup is not interactive
 
-	data, invite, user, homeNetworks string
-	interfaces                       command.List
-	timeout                          *time.Duration
-	foreground, separateDuties, yes  bool
-	builtin                          bool
+	dataDir, invitationPath, firstUserName, homeNetworks string
+	interfaces                                           command.List
+	timeout                                              *time.Duration
+	foreground, separateDuties, acceptDefaults           bool
+	builtinDetection                                     bool
 
-	token         string
-	tokenDefaults map[string]string // configuration values implied by the invitation
-	result        setupResult
+	invitationToken    string
+	invitationDefaults map[string]string // configuration values implied by the invitation
+	result             setupResult
 }
 
 // setupResult is the output for --json.
@@ -104,11 +104,11 @@ type setupAccount struct {
 }
 
 func runSetup(ctx context.Context, e command.Env, args []string) error {
-	s := &setup{env: e, flags: command.NewFlags(e), values: map[string]string{}}
+	s := &setup{env: e, flags: command.NewFlags(e), configValues: map[string]string{}}
 	if err := s.parse(args); err != nil {
 		return err
 	}
-	client := api.NewClient(filepath.Join(s.data, api.SocketName))
+	client := api.NewClient(filepath.Join(s.dataDir, api.SocketName))
 	defer func() { _ = client.Close() }() // closes only idle connections
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -131,21 +131,21 @@ func runSetup(ctx context.Context, e command.Env, args []string) error {
 
 func (s *setup) parse(args []string) error {
 	f := s.flags
-	(&command.ConfigFlags{Values: s.values}).Declare(f)
-	f.Func("console", "sets console.listen", func(v string) error { s.values["console.listen"] = v; return nil })
-	f.StringVar(&s.data, "data", s.env.Getenv("FENGSUI_DATA"), "data directory")
-	f.StringVar(&s.invite, "invite", "", "file with the token")
+	(&command.ConfigFlags{Values: s.configValues}).Declare(f)
+	f.Func("console", "sets console.listen", func(v string) error { s.configValues["console.listen"] = v; return nil })
+	f.StringVar(&s.dataDir, "data", s.env.Getenv("FENGSUI_DATA"), "data directory")
+	f.StringVar(&s.invitationPath, "invite", "", "file with the token")
 	// The wait is unlimited unless --wait or --timeout gives a duration.
 	s.timeout = f.WaitFor(0, 0)
 	// With --foreground, the command prints until it is interrupted.
 	f.Stream("foreground")
-	f.StringVar(&s.user, "user", "admin", "name of the first account")
+	f.StringVar(&s.firstUserName, "user", "admin", "name of the first account")
 	f.BoolVar(&s.separateDuties, "separate-duties", false, "three accounts")
 	f.Var(&s.interfaces, "interface", "to capture")
 	f.StringVar(&s.homeNetworks, "home", "", "home networks")
 	f.BoolVar(&s.foreground, "foreground", false, "run the node in this process")
-	f.BoolVar(&s.builtin, "builtin", true, "a new site has built-in detection on")
-	f.BoolVar(&s.yes, "yes", false, "ask nothing")
+	f.BoolVar(&s.builtinDetection, "builtin", true, "a new site has built-in detection on")
+	f.BoolVar(&s.acceptDefaults, "yes", false, "ask nothing")
 	lang := f.String("lang", "", "zh or en")
 	// The command takes no positional arguments.
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
@@ -154,27 +154,27 @@ func (s *setup) parse(args []string) error {
 	if *lang != "" && *lang != "zh" && *lang != "en" {
 		return command.Usagef("--lang %s: want zh or en", *lang)
 	}
-	if s.separateDuties && (s.user == "security" || s.user == "auditor") {
-		return command.Usagef("--user %s: with --separate-duties that is the name of another account", s.user)
+	if s.separateDuties && (s.firstUserName == "security" || s.firstUserName == "auditor") {
+		return command.Usagef("--user %s: with --separate-duties that is the name of another account", s.firstUserName)
 	}
 	s.english = strings.HasPrefix(cmp.Or(*lang, s.env.Getenv(config.EnvLanguage), s.env.Getenv("LC_ALL"),
 		s.env.Getenv("LC_MESSAGES"), s.env.Getenv("LANG")), "en")
-	mayPrompt := !s.yes && !*f.JSON
+	mayPrompt := !s.acceptDefaults && !*f.JSON
 	if in, ok := s.env.Stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) && mayPrompt {
 		s.input = bufio.NewReader(in)
 	}
-	if s.data == "" && os.Geteuid() == 0 {
-		s.data = command.DefaultDataDir
+	if s.dataDir == "" && os.Geteuid() == 0 {
+		s.dataDir = command.DefaultDataDir
 	}
-	if home := s.env.Getenv("HOME"); s.data == "" && home != "" {
-		s.data = filepath.Join(cmp.Or(s.env.Getenv("XDG_DATA_HOME"), filepath.Join(home, ".local", "share")), "fengsui")
+	if home := s.env.Getenv("HOME"); s.dataDir == "" && home != "" {
+		s.dataDir = filepath.Join(cmp.Or(s.env.Getenv("XDG_DATA_HOME"), filepath.Join(home, ".local", "share")), "fengsui")
 	}
 	var err error
-	s.data, err = filepath.Abs(cmp.Or(s.data, "fengsui-data"))
+	s.dataDir, err = filepath.Abs(cmp.Or(s.dataDir, "fengsui-data"))
 	if err != nil {
 		return fmt.Errorf("find the data directory: %w", err)
 	}
-	s.token, s.tokenDefaults, err = readToken(s.env, s.invite)
+	s.invitationToken, s.invitationDefaults, err = readInvite(s.env, s.invitationPath)
 	return err
 }
 
@@ -200,11 +200,11 @@ func (s *setup) printLine(zh, en string, args ...any) {
 // initAndStart creates the node if it does not exist, and starts it if it is not running. It returns the node if that
 // runs in this process, and nil otherwise.
 func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedNode, error) {
-	_, err := os.Stat(filepath.Join(s.data, config.FileName))
+	_, err := os.Stat(filepath.Join(s.dataDir, config.FileName))
 	isNewNode := errors.Is(err, fs.ErrNotExist)
 	if errors.Is(err, fs.ErrPermission) {
 		return nil, fmt.Errorf(
-			"%s belongs to another user: run this with sudo, or choose another directory with --data", s.data)
+			"%s belongs to another user: run this with sudo, or choose another directory with --data", s.dataDir)
 	}
 	if st, err := client.Status(ctx); err == nil {
 		s.result.Started = "before"
@@ -216,7 +216,7 @@ func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedN
 	if isNewNode {
 		// The joining marker is a file which shows that the node is waiting to join a parent. Remove a stale marker,
 		// left by a run that ended before it wrote the configuration.
-		_ = os.Remove(filepath.Join(s.data, joiningName))
+		_ = os.Remove(filepath.Join(s.dataDir, joiningName))
 		if err := s.promptForSettings(ctx); err != nil {
 			return nil, err
 		}
@@ -234,27 +234,27 @@ func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedN
 
 // checkRunning refuses flags that conflict with the node that is already running.
 func (s *setup) checkRunning(st api.Status) error {
-	if s.token != "" && !enrol.UsedToken(s.data, s.token) {
+	if s.invitationToken != "" && !enrol.UsedToken(s.dataDir, s.invitationToken) {
 		advice := "choose another directory with --data"
-		if s.tokenDefaults["site"] == st.Site {
+		if s.invitationDefaults["site"] == st.Site {
 			advice = fmt.Sprintf("to join a parent with it, stop the node (process %d) and run this again", st.PID)
 		}
-		return fmt.Errorf("%s holds %s/%s, which was not made by this invitation: %s", s.data, st.Site, st.Node, advice)
+		return fmt.Errorf("%s holds %s/%s, which was not made by this invitation: %s", s.dataDir, st.Site, st.Node, advice)
 	}
 	if s.foreground {
 		return fmt.Errorf("%s/%s runs already, as process %d: stop it first, or leave out --foreground", st.Site,
 			st.Node, st.PID)
 	}
-	if len(s.values) == 0 {
+	if len(s.configValues) == 0 {
 		return nil
 	}
-	_, err := initConfig(s.env, s.data, s.values, nil)
+	_, err := initConfig(s.env, s.dataDir, s.configValues, nil)
 	return err
 }
 
 // promptForSettings asks interactively for the settings that the flags did not give.
 func (s *setup) promptForSettings(ctx context.Context) error {
-	if s.input == nil || s.token != "" || s.values["site"] != "" {
+	if s.input == nil || s.invitationToken != "" || s.configValues["site"] != "" {
 		return nil
 	}
 	s.printLine("烽燧初始化。直接回车即采用方括号中的默认值。\n", "Fengsui setup. Enter takes the default in brackets.\n")
@@ -263,16 +263,16 @@ func (s *setup) promptForSettings(ctx context.Context) error {
 			if path == "-" {
 				return errors.New(s.localized("请输入文件路径", "give the path of a file"))
 			}
-			s.token, s.tokenDefaults, err = readToken(s.env, path)
+			s.invitationToken, s.invitationDefaults, err = readInvite(s.env, path)
 			return err
 		})
-	if err == nil && s.token == "" {
-		s.values["site"], err = s.prompt(ctx, "行政区划代码（6 位，如 440106；以后不能修改）",
+	if err == nil && s.invitationToken == "" {
+		s.configValues["site"], err = s.prompt(ctx, "行政区划代码（6 位，如 440106；以后不能修改）",
 			"Division code (6 digits, such as 440106; it cannot be changed later)", trialSite, s.configValidator("site",
 				s.localized("应为 6 位数字，如 440106", "want 6 digits, such as 440106")))
 	}
-	if err == nil && s.token == "" && s.values["name"] == "" {
-		s.values["name"], err = s.prompt(ctx, "站点名称", "Name of the site", s.defaultName(),
+	if err == nil && s.invitationToken == "" && s.configValues["name"] == "" {
+		s.configValues["name"], err = s.prompt(ctx, "站点名称", "Name of the site", s.defaultName(),
 			s.configValidator("name", s.localized("最多 64 个字", "want at most 64 characters")))
 	}
 	if err == nil && !s.separateDuties {
@@ -303,7 +303,7 @@ func (s *setup) configValidator(key, errorText string) func(string) error {
 		}
 		text, err := json.Marshal(values)
 		if err == nil {
-			_, err = config.Parse("answer", s.data, text)
+			_, err = config.Parse("answer", s.dataDir, text)
 		}
 		if err != nil {
 			return errors.New(errorText)
@@ -347,32 +347,32 @@ func (s *setup) prompt(ctx context.Context, zh, en, defaultAnswer string, check 
 }
 
 func (s *setup) defaultName() string {
-	if s.values["site"] == trialSite {
+	if s.configValues["site"] == trialSite {
 		return s.localized("试用站点", "Trial site")
 	}
-	return s.values["site"]
+	return s.configValues["site"]
 }
 
 // initNode runs `fengsui node init`.
 func (s *setup) initNode(ctx context.Context) error {
 	var out bytes.Buffer
-	joiningMarkerPath := filepath.Join(s.data, joiningName)
-	e := command.Env{Stdin: strings.NewReader(s.token), Stdout: &out, Stderr: io.Discard, Environ: s.env.Environ}
+	joiningMarkerPath := filepath.Join(s.dataDir, joiningName)
+	e := command.Env{Stdin: strings.NewReader(s.invitationToken), Stdout: &out, Stderr: io.Discard, Environ: s.env.Environ}
 	args := []string{
 		"--json",
 		"--data",
-		s.data,
+		s.dataDir,
 		"--timeout",
 		s.timeout.String(),
-		"--builtin=" + strconv.FormatBool(s.builtin),
+		"--builtin=" + strconv.FormatBool(s.builtinDetection),
 	}
-	for _, key := range slices.Sorted(maps.Keys(s.values)) {
-		args = append(args, "--set", key+"="+s.values[key])
+	for _, key := range slices.Sorted(maps.Keys(s.configValues)) {
+		args = append(args, "--set", key+"="+s.configValues[key])
 	}
-	if s.token != "" {
+	if s.invitationToken != "" {
 		s.printLine("正在加入。若邀请需要审批，请上级执行 fengsui site approve %s。",
 			"Joining. If the invitation needs approval, the parent runs: fengsui site approve %s",
-			s.tokenDefaults["site"])
+			s.invitationDefaults["site"])
 		args = append(args, "--invite", "-")
 		e.Stderr = s.env.Stderr
 		// Begin returns a stderr that carries setup's language, so that progress is printed in that language although
@@ -383,12 +383,12 @@ func (s *setup) initNode(ctx context.Context) error {
 				Environ: []string{config.EnvLanguage + "=" + s.localized("zh", "en")},
 			}.Begin(ctx, "node init").Stderr
 		}
-		if err := errors.Join(os.MkdirAll(s.data, 0o700), os.WriteFile(joiningMarkerPath, nil, 0o600)); err != nil {
+		if err := errors.Join(os.MkdirAll(s.dataDir, 0o700), os.WriteFile(joiningMarkerPath, nil, 0o600)); err != nil {
 			return fmt.Errorf("make the data directory: %w", err)
 		}
 		// An earlier run began to join a parent. Going on without its invitation would create a separate site.
-	} else if _, err := os.Stat(joiningMarkerPath); err == nil && !isEnrolled(s.data) {
-		return fmt.Errorf("%s is waiting to join its parent: run this again with the same --invite", s.data)
+	} else if _, err := os.Stat(joiningMarkerPath); err == nil && !isEnrolled(s.dataDir) {
+		return fmt.Errorf("%s is waiting to join its parent: run this again with the same --invite", s.dataDir)
 	}
 	if err := runNodeInit(ctx, e, args); err != nil {
 		return err
@@ -398,7 +398,7 @@ func (s *setup) initNode(ctx context.Context) error {
 	}
 	_ = os.Remove(joiningMarkerPath) // the marker is ignored once the node is enrolled
 	if key := s.result.RecoveryKey; key != "" {
-		s.printLine("已创建站点 %s，数据目录 %s\n", "Made the site %s in %s\n", s.result.Site, s.data)
+		s.printLine("已创建站点 %s，数据目录 %s\n", "Made the site %s in %s\n", s.result.Site, s.dataDir)
 		s.printLine("恢复密钥：%s\n  用于解密本站点的备份，只显示这一次。请抄写下来，不要保存在这台机器上。\n",
 			"Recovery key: %s\n  It opens the site's backups and is shown only now. Write it down and keep it away from this machine.\n",
 			key)
@@ -415,7 +415,7 @@ func (s *setup) finish(ctx context.Context, client *api.Client) error {
 	r := &s.result
 	r.Site = st.Site
 	r.Node = st.Node
-	r.Data = s.data
+	r.Data = s.dataDir
 	r.PID = st.PID
 	r.Console = s.consoleURL(st)
 	s.printStarted()
@@ -457,10 +457,10 @@ func (s *setup) configureCapture(ctx context.Context, client *api.Client) error 
 // createAccounts creates the first accounts of a site, and a login link for each administrator or auditor who has not
 // set a password yet.
 func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.Status) error {
-	wanted := []api.NewUser{{Name: s.user, SoleOfficer: true}}
+	wanted := []api.NewUser{{Name: s.firstUserName, SoleOfficer: true}}
 	if s.separateDuties {
 		wanted = []api.NewUser{
-			{Name: s.user, Roles: []user.Role{user.RoleSystem}},
+			{Name: s.firstUserName, Roles: []user.Role{user.RoleSystem}},
 			{Name: "security", Roles: []user.Role{user.RoleSecurity, user.RoleDuty, user.RoleAnalyst}},
 			{Name: "auditor", Roles: []user.Role{user.RoleAuditor}},
 		}
@@ -502,15 +502,15 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 
 func (s *setup) printConsoleAccess(st api.Status) {
 	r, dataFlag := &s.result, ""
-	if s.data != command.DefaultDataDir {
-		dataFlag = " --data " + shellQuote(s.data)
+	if s.dataDir != command.DefaultDataDir {
+		dataFlag = " --data " + shellQuote(s.dataDir)
 	}
 	if st.ConsoleNote != "" {
 		s.printLine("\n警告：本程序编译时未包含控制台，下面的地址打不开页面。请用 make build 重新编译。",
 			"\nWarning: this program was built without the console, so the address below opens no page. Build it with make build.")
 	}
 	switch {
-	case r.Console == "" && config.Peek(filepath.Join(s.data, config.FileName), config.Overrides{}).Probe:
+	case r.Console == "" && config.Peek(filepath.Join(s.dataDir, config.FileName), config.Overrides{}).Probe:
 		s.printLine("\n本节点是探针，没有控制台。添加采集网卡：fengsui capture add 网卡名%s",
 			"\nThis node is a probe and has no console. To capture: fengsui capture add INTERFACE%s", dataFlag)
 		return

@@ -35,10 +35,10 @@ const (
 
 // fillDefaults sets defaults for the values of a new configuration that the user has not given.
 func (s *setup) fillDefaults() (err error) {
-	v := s.values
+	v := s.configValues
 	// Without an invitation token, the node starts a new site, which needs a code and a name. trialSite is a
 	// placeholder code that no real site has.
-	if s.token == "" {
+	if s.invitationToken == "" {
 		v["site"], v["node"] = cmp.Or(v["site"], trialSite), cmp.Or(v["node"], "n1")
 		v["name"] = cmp.Or(v["name"], s.defaultName())
 	}
@@ -48,8 +48,8 @@ func (s *setup) fillDefaults() (err error) {
 			return err
 		}
 	}
-	if at, err := netip.ParseAddrPort(v["listen"]); err == nil && at.Addr().IsUnspecified() && v["advertise"] == "" {
-		v["advertise"] = netip.AddrPortFrom(ownAddress(), at.Port()).String()
+	if listen, err := netip.ParseAddrPort(v["listen"]); err == nil && listen.Addr().IsUnspecified() && v["advertise"] == "" {
+		v["advertise"] = netip.AddrPortFrom(ownAddress(), listen.Port()).String()
 	}
 	// A probe only monitors traffic, so it gets no console.
 	if _, given := v["console.listen"]; !given && v["probe"] != "true" {
@@ -59,8 +59,8 @@ func (s *setup) fillDefaults() (err error) {
 }
 
 // freeAddress returns the wildcard address with the first free port, starting at from.
-func freeAddress(network string, from int) (string, error) {
-	for port := from; port < from+maxPortAttempts; port++ {
+func freeAddress(network string, firstPort int) (string, error) {
+	for port := firstPort; port < firstPort+maxPortAttempts; port++ {
 		address := "0.0.0.0:" + strconv.Itoa(port)
 		var socket io.Closer
 		var err error
@@ -73,8 +73,8 @@ func freeAddress(network string, from int) (string, error) {
 			return address, socket.Close()
 		}
 	}
-	return "", fmt.Errorf("no %s port from %d to %d is free: give --listen and --console", network, from,
-		from+maxPortAttempts-1)
+	return "", fmt.Errorf("no %s port from %d to %d is free: give --listen and --console", network, firstPort,
+		firstPort+maxPortAttempts-1)
 }
 
 // ownAddress returns the address at which other machines most likely reach this one: that of the default route's
@@ -109,7 +109,7 @@ func (s *setup) consoleURL(st api.Status) string {
 		return st.Console
 	}
 	host := ownAddress().String()
-	if names := config.Peek(filepath.Join(s.data, config.FileName), config.Overrides{}).Console.Names; len(names) > 0 {
+	if names := config.Peek(filepath.Join(s.dataDir, config.FileName), config.Overrides{}).Console.Names; len(names) > 0 {
 		host = names[0]
 	}
 	u.Host = net.JoinHostPort(host, u.Port())
@@ -118,12 +118,12 @@ func (s *setup) consoleURL(st api.Status) string {
 
 // addConsole adds a console to the configuration of a node that `node init` created without one.
 func (s *setup) addConsole() error {
-	path := filepath.Join(s.data, config.FileName)
+	path := filepath.Join(s.dataDir, config.FileName)
 	cfg, err := config.Load(path, config.Overrides{Environ: command.ConfigEnviron(s.env)})
 	if err != nil || cfg.Probe || cfg.IsSet("console.listen") {
 		return err
 	}
-	address := s.values["console.listen"]
+	address := s.configValues["console.listen"]
 	if address == "" {
 		address, err = freeAddress("tcp", consolePort)
 		if err != nil {
@@ -135,7 +135,7 @@ func (s *setup) addConsole() error {
 		return err
 	}
 	consoleSection := fmt.Sprintf("\nconsole:\n  listen: %q\n", address)
-	if _, err := config.Parse(path, s.data, append(old, consoleSection...)); err != nil {
+	if _, err := config.Parse(path, s.dataDir, append(old, consoleSection...)); err != nil {
 		return fmt.Errorf("%s has no console, and one cannot be added to it: write `listen: %s` under console, and run this again",
 			path, address)
 	}
@@ -150,18 +150,18 @@ func (s *setup) addConsole() error {
 // unitFor returns the systemd unit that runs the node of a data directory. root is the root of the file system,
 // normally "/". It returns "" if systemd is not running, the fengsui package is not installed, or the package has no
 // unit for that data directory.
-func unitFor(root, data string) string {
+func unitFor(root, dataDir string) string {
 	exists := func(path string) bool {
 		_, err := os.Stat(filepath.Join(root, path))
 		return err == nil
 	}
 	unit, file := "fengsui", "fengsui.service"
 	// The directory DefaultDataDir-NAME belongs to the instance NAME of the template unit.
-	name, hasPrefix := strings.CutPrefix(data, command.DefaultDataDir+"-")
+	name, hasPrefix := strings.CutPrefix(dataDir, command.DefaultDataDir+"-")
 	if hasPrefix && name != "" && !strings.Contains(name, "/") {
 		unit = "fengsui@" + name
 		file = "fengsui@.service"
-	} else if data != command.DefaultDataDir {
+	} else if dataDir != command.DefaultDataDir {
 		return ""
 	}
 	installed := slices.ContainsFunc([]string{"etc", "usr/lib", "lib"}, func(dir string) bool {
@@ -177,32 +177,32 @@ func unitFor(root, data string) string {
 func (s *setup) checkOwner() error {
 	var st syscall.Stat_t
 	// There is no conflict if the node does not exist yet, the current user owns it, or systemd will run it.
-	nodeExists := syscall.Stat(filepath.Join(s.data, config.FileName), &st) == nil
+	nodeExists := syscall.Stat(filepath.Join(s.dataDir, config.FileName), &st) == nil
 	if !nodeExists || int(st.Uid) == os.Geteuid() {
 		return nil
 	}
-	if runBySystemd := !s.foreground && unitFor("/", s.data) != ""; runBySystemd {
+	if runBySystemd := !s.foreground && unitFor("/", s.dataDir) != ""; runBySystemd {
 		return nil
 	}
-	return fmt.Errorf("the node in %s belongs to the user with id %d: run this as that user", s.data, st.Uid)
+	return fmt.Errorf("the node in %s belongs to the user with id %d: run this as that user", s.dataDir, st.Uid)
 }
 
 // checkNotPackaged prevents root from manually running the node of the packaged service, because the service could not
 // open the files afterwards.
-func checkNotPackaged(root, data string) error {
-	data, err := filepath.Abs(data)
+func checkNotPackaged(root, dataDir string) error {
+	dataDir, err := filepath.Abs(dataDir)
 	if err != nil {
 		return fmt.Errorf("find the data directory: %w", err)
 	}
-	unit := unitFor(root, data)
+	unit := unitFor(root, dataDir)
 	if unit == "" || os.Geteuid() != 0 {
 		return nil
 	}
 	var st syscall.Stat_t
-	ownedByOtherUser := syscall.Stat(filepath.Join(root, data), &st) == nil && st.Uid != 0
+	ownedByOtherUser := syscall.Stat(filepath.Join(root, dataDir), &st) == nil && st.Uid != 0
 	if ownedByOtherUser {
 		return fmt.Errorf("the node in %s belongs to a service, which could not read what root writes there: start it with: systemctl start %s",
-			data, unit)
+			dataDir, unit)
 	}
 	return nil
 }
@@ -232,13 +232,13 @@ func (n *startedNode) wait() error {
 func (s *setup) start(ctx context.Context, client *api.Client) (*startedNode, error) {
 	if s.foreground {
 		s.result.Started = "foreground"
-		node := runInGoroutine(func() error { return runNodeRun(ctx, s.env, []string{"--data", s.data}) })
+		node := runInGoroutine(func() error { return runNodeRun(ctx, s.env, []string{"--data", s.dataDir}) })
 		if err := waitUntilReady(ctx, client, node.ended); !errors.Is(err, errNodeExited) {
 			return node, err
 		}
 		return nil, cmp.Or(node.wait(), ctx.Err(), errNodeExited)
 	}
-	if unit := unitFor("/", s.data); unit != "" {
+	if unit := unitFor("/", s.dataDir); unit != "" {
 		s.result.Started = "systemd"
 		if out, err := exec.CommandContext(ctx, "systemctl", "enable", "--now", unit).CombinedOutput(); err != nil {
 			return nil, fmt.Errorf("systemctl enable --now %s: %w: %s; see: journalctl -u %s", unit, err,
@@ -252,7 +252,7 @@ func (s *setup) start(ctx context.Context, client *api.Client) (*startedNode, er
 		return nil, err
 	}
 	if err = waitUntilReady(ctx, client, node.ended); errors.Is(err, errNodeExited) {
-		log, _ := os.ReadFile(filepath.Join(s.data, logName))
+		log, _ := os.ReadFile(filepath.Join(s.dataDir, logName))
 		lines := strings.Split(strings.TrimSpace(string(log)), "\n")
 		return nil, fmt.Errorf("%w: %s", err, strings.TrimPrefix(lines[len(lines)-1], "fengsui: node run: "))
 	}
@@ -265,15 +265,15 @@ func (s *setup) detach() (*startedNode, error) {
 	if err != nil {
 		return nil, fmt.Errorf("find this program: %w", err)
 	}
-	path := filepath.Join(s.data, logName)
+	path := filepath.Join(s.dataDir, logName)
 	_ = os.Rename(path, path+".1") // there is none at the first start
 	log, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("open the node's log: %w", err)
 	}
 	defer func() { _ = log.Close() }() // the node has its own copy
-	cmd := exec.Command(self, "node", "run", "--data", s.data)
-	cmd.Dir = s.data
+	cmd := exec.Command(self, "node", "run", "--data", s.dataDir)
+	cmd.Dir = s.dataDir
 	cmd.Env = s.env.Environ
 	cmd.Stdout = log
 	cmd.Stderr = log
@@ -290,7 +290,7 @@ var errNodeExited = errors.New("the node did not start")
 func waitUntilReady(ctx context.Context, client *api.Client, ended <-chan struct{}) error {
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
-	for end := time.Now().Add(startTimeout); time.Now().Before(end); {
+	for deadline := time.Now().Add(startTimeout); time.Now().Before(deadline); {
 		st, err := client.Status(ctx)
 		switch {
 		case err == nil && st.State == "running":
@@ -314,7 +314,7 @@ func waitUntilReady(ctx context.Context, client *api.Client, ended <-chan struct
 func (s *setup) printStarted() {
 	r := &s.result
 	r.Stop = "kill " + strconv.Itoa(r.PID)
-	unit := unitFor("/", s.data)
+	unit := unitFor("/", s.dataDir)
 	// Recommend systemctl if setup started the unit, or if the process belongs to the unit's cgroup.
 	cgroups, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", r.PID))
 	runsInUnit := r.Started == "systemd" || bytes.Contains(cgroups, []byte("/"+unit+".service"))
@@ -333,7 +333,7 @@ func (s *setup) printStarted() {
 	default:
 		s.printLine("节点已在后台运行，日志在 %s。\n  停止：%s\n  停止或重启机器后，再运行一次本命令即可启动。",
 			"The node runs in the background, and logs to %s.\n  To stop it: %s\n  After that, or after a reboot, this command starts it again.",
-			filepath.Join(s.data, logName), r.Stop)
+			filepath.Join(s.dataDir, logName), r.Stop)
 	}
 }
 
@@ -342,7 +342,7 @@ func (s *setup) printStarted() {
 const joiningName = "joining"
 
 // isEnrolled reports whether a node has its certificate.
-func isEnrolled(data string) bool {
-	_, err := os.Stat(filepath.Join(data, "node.crt"))
+func isEnrolled(dataDir string) bool {
+	_, err := os.Stat(filepath.Join(dataDir, "node.crt"))
 	return err == nil
 }

@@ -18,18 +18,18 @@ import (
 func TestSetupAsksUntilItUnderstands(t *testing.T) {
 	var out bytes.Buffer
 	e := command.Env{Stdout: &out}
-	s := &setup{env: e, flags: command.NewFlags(e), data: t.TempDir(), values: map[string]string{}}
+	s := &setup{env: e, flags: command.NewFlags(e), dataDir: t.TempDir(), configValues: map[string]string{}}
 	s.input = bufio.NewReader(strings.NewReader("/no/such/token\n\n4401\n４４０１０６\r\n天河区\n也许\n否\n"))
-	if err := s.promptForSettings(t.Context()); err != nil || s.values["site"] != "440106" ||
-		s.values["name"] != "天河区" || !s.separateDuties {
-		t.Fatalf("%v: %v, %s", err, s.values, &out)
+	if err := s.promptForSettings(t.Context()); err != nil || s.configValues["site"] != "440106" ||
+		s.configValues["name"] != "天河区" || !s.separateDuties {
+		t.Fatalf("%v: %v, %s", err, s.configValues, &out)
 	}
 	for _, want := range []string{"文件或目录不存在", "应为 6 位数字", "请输入 y 或 n"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is not in %s", want, &out)
 		}
 	}
-	s.values, s.input = map[string]string{}, bufio.NewReader(strings.NewReader("\n"))
+	s.configValues, s.input = map[string]string{}, bufio.NewReader(strings.NewReader("\n"))
 	if err := s.promptForSettings(t.Context()); err == nil {
 		t.Error("the end of input was taken for an answer")
 	}
