@@ -55,6 +55,7 @@ func userChangeCommand() command.Command {
 		var roles, groups command.List
 		f.Var(&roles, "role", "the account's own roles from now on")
 		f.Var(&groups, "group", "its groups from now on")
+		// --resume enables a disabled account again.
 		resume := f.Bool("resume", false, "let a stopped account go on")
 		return func(ctx context.Context, c *api.Client) error {
 			change := api.UserChange{Roles: parseListFlag[user.Role](roles), Groups: parseListFlag[string](groups)}
@@ -88,12 +89,13 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 		// --second lists the classes of action that need the approval of a second person.
 		f.Var(&approvalClasses, "second", "what takes a second person")
 		// Each numeric rule gets a flag of the same name. Bounds lists the rules with their ranges and pointers to
-		// their values.
+		// their values. Only the names and ranges are needed here, so an empty Rules is enough.
 		flagValues := map[string]*int{}
 		for _, rule := range new(user.Rules).Bounds() {
 			flagValues[rule.Name] = f.Int(rule.Name, 0, fmt.Sprintf("%d to %d", rule.Min, rule.Max))
 		}
 		return func(ctx context.Context, c *api.Client) error {
+			// The response that lists the roles also holds the current login rules.
 			roles, err := c.Roles(ctx)
 			if err != nil {
 				return err
@@ -185,6 +187,7 @@ func groupSetCommand() command.Command {
 		f.Var(&roles, "role", "what its members may do")
 		// The members of the group see the alerts of these networks as their own.
 		f.Var(&networks, "network", "whose alerts are their own")
+		// --external names a group in LDAP or at the OpenID provider. Its members become members of this group.
 		external := f.String("external",
 			"", "the group in LDAP (its DN) or at the OpenID provider whose members are members")
 		return func(ctx context.Context, c *api.Client) error {
@@ -243,8 +246,8 @@ func groupRemoveCommand() command.Command {
 	})
 }
 
-// visitorAdmitCommand returns the command that creates an admission: a temporary grant of roles at this site to users
-// of a site above, which the CLI calls visitors.
+// visitorAdmitCommand returns the command that creates an admission. Sites form a tree, and an admission temporarily
+// grants roles at this site to users of a higher site. The CLI calls those users visitors.
 func visitorAdmitCommand() command.Command {
 	return command.AtNode(command.Command{
 		Name:    "visitor admit",
@@ -326,6 +329,8 @@ func visitorEndCommand() command.Command {
 	})
 }
 
+// printRequests prints approval requests as a table. A request is an API call that needs the approval of a second
+// person.
 func printRequests(f *command.Flags, all ...api.Request) error {
 	return command.PrintAll(f, all, []string{"number", "asked", "by", "call", "state", "approver", "why"},
 		func(r api.Request) []any {

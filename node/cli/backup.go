@@ -58,13 +58,14 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	// The backup supplies default settings. If it cannot be read, the flags may still suffice, so readErr is examined
 	// only below.
 	defaults, readErr := node.RestoreDefaults(*from, string(key))
-	// The advertised address in the backup belongs to the old listen address.
+	// The backup's advertised address matches the old listen address, so it must not be used with a new one.
 	if configFlags.Values["listen"] != "" {
 		delete(defaults, "advertise")
 	}
 	cfg, err := initConfig(e, *data, configFlags.Values, defaults)
 	if err != nil {
-		// The site code should have come from the backup, so the failure to read the backup is the real cause.
+		// Without --site, the site code should have come from the backup. The failure to read the backup is then the
+		// real cause.
 		if configFlags.Values["site"] == "" && readErr != nil {
 			return readErr
 		}
@@ -86,6 +87,7 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	if *f.JSON {
 		return command.PrintJSON(e.Stdout, r)
 	}
+	// A segment is one file of archived records.
 	for _, d := range r.Damaged {
 		e.Notef("segment %s is damaged in this backup: its records are missing\n", d)
 	}

@@ -55,8 +55,9 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	b := node.LedgerBenchmark{
-		Records:  *records,
-		Dir:      dir,
+		Records: *records,
+		Dir:     dir,
+		// The demo's rules and capture are used unless --rules and --pcap are given.
 		Rules:    sampledata.Rules(),
 		Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(e.Message(step))) },
 	}
@@ -142,6 +143,7 @@ func runBenchStore(ctx context.Context, e command.Env, args []string) (err error
 		return fmt.Errorf("make a directory for the store: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	// The store's engine is this same program, started with a subcommand.
 	self, err := os.Executable()
 	if err != nil {
 		return fmt.Errorf("find this program: %w", err)

@@ -68,7 +68,8 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 		return command.ExitUsage
 	}
 	word := args[len(args)-1]
-	// args[0] is cobra's request command. The words after it are those already typed.
+	// args[0] is the hidden command by which cobra's script requests completions. The words after it are those already
+	// typed. Flags that precede the command name are split off.
 	globalFlags, typedWords := leadingFlags(args[1 : len(args)-1])
 	e.Terminal = true // the shell displays the output, so use the locale's language
 	e = e.Begin(ctx, "")
@@ -92,8 +93,8 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 		if len(args) == 0 && !strings.HasPrefix(word, "-") {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		// No command has been typed yet. Complete the flags of a dummy command, which has only the flags that are
-		// common to all commands that call a node.
+		// No command has been typed yet. Complete the flags of a dummy command. It has only the flags that are common
+		// to all commands that call a node (a Fengsui server).
 		declareNoFlags := func(*command.Flags) command.Action { return nil }
 		emptyCommand := command.ForNode("", "", 0, 0, "", "", declareNoFlags) // no name, arguments or help
 		return completeCommand(ctx, e, emptyCommand, args, word)
@@ -132,7 +133,8 @@ func (t commandTree) helpTopics(args []string, word string) (candidates []string
 
 var (
 	flagInHelp = regexp.MustCompile(`--[a-z][a-z0-9-]*`)
-	// flagInArgs matches a flag of a synopsis, and its placeholder if it has one.
+	// flagInArgs matches a flag in a command's synopsis, the usage line in Command.Args. It also matches the
+	// placeholder for the flag's value, if there is one.
 	flagInArgs    = regexp.MustCompile(`--([a-z][a-z0-9-]*)(?: ([^\s\]\[()|-][^\s\])]*))?`)
 	shellSafeWord = regexp.MustCompile(`^[\pL\pN_.,:/@+=-]+$`)
 )
@@ -142,7 +144,7 @@ func completeCommand(
 	ctx context.Context, e command.Env, c command.Command, args []string, word string,
 ) ([]string, cobra.ShellCompDirective) {
 	f := declaredFlags(ctx, c, e.Environ)
-	if f == nil { // another package parses this command's flags
+	if f == nil { // another package parses this command's flags, so find their names in the help text
 		if !strings.HasPrefix(word, "-") {
 			return nil, cobra.ShellCompDirectiveDefault
 		}
@@ -179,8 +181,8 @@ func completeCommand(
 	return filterCompletions(completions, word), cobra.ShellCompDirectiveNoFileComp
 }
 
-// parseTypedArgs returns the positional arguments, and the flag that still needs a value. It sets only the flags that
-// select the node.
+// parseTypedArgs returns the positional arguments, and the flag that still needs a value. As a side effect it sets the
+// flags of f that select the node, so that completions come from the node that the user means.
 func parseTypedArgs(f *command.Flags, args []string) (positional []string, pendingFlag string) {
 	for _, arg := range args {
 		name, value, hasValue := command.SplitFlag(arg)
@@ -203,8 +205,9 @@ func parseTypedArgs(f *command.Flags, args []string) (positional []string, pendi
 	return positional, pendingFlag
 }
 
-// expectedValues looks up in the synopsis which values a flag accepts or, if flagName is empty, the argument at index.
-// The results are placeholders such as SITE, or literal words.
+// expectedValues returns the values that the flag flagName accepts according to the synopsis. If flagName is empty, it
+// returns those of the positional argument at index. The results are placeholders such as SITE, or literal words. If
+// the flag has its own completer, the result is the completer's key, "--" + flagName.
 func expectedValues(c command.Command, f *command.Flags, flagName string, index int) []string {
 	switch {
 	case f.Completer("--"+flagName) != nil:
@@ -248,8 +251,9 @@ func expectedValues(c command.Command, f *command.Flags, flagName string, index 
 
 const completionTimeout = time.Second
 
-// valuesOf returns the completions for a placeholder. It returns none, without an error, if the node does not respond
-// in time. hasCompleter is false if the placeholder has no completer, or the command contacts no node.
+// valuesOf returns the completions for a placeholder. A completer is a function that asks the node for them. If the
+// node does not respond in time, there are no completions and no error. hasCompleter is false if the placeholder has no
+// completer, or the command contacts no node.
 func valuesOf(
 	ctx context.Context, c command.Command, f *command.Flags, placeholder string, args []string,
 ) (values []string, hasCompleter bool) {
@@ -339,8 +343,8 @@ func caseNumbers(kind cases.Kind) command.Completer {
 	}
 }
 
-// filterCompletions returns the candidates that start with word. Names come from other users, so candidates with shell
-// metacharacters are dropped.
+// filterCompletions returns the candidates that start with word. A candidate is a value, optionally followed by a tab
+// and a description. Values may be names that other users chose, so those with shell metacharacters are dropped.
 func filterCompletions(candidates []string, word string) (matches []string) {
 	for _, candidate := range candidates {
 		value, description, _ := strings.Cut(candidate, "\t")

@@ -11,8 +11,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// commandTree holds the commands as a cobra tree of nouns and verbs. Each command parses its own flags, because cobra
-// would read -data as -d -a -t -a and refuse it.
+// commandTree holds the commands as a cobra tree of nouns and verbs, as in "alert list". Each command parses its own
+// flags, because cobra would read -data as -d -a -t -a and refuse it.
 type commandTree struct {
 	root      *cobra.Command
 	commandOf map[*cobra.Command]*command.Command // no entry for a noun that is not itself a command
@@ -32,7 +32,8 @@ func newCommandTree() commandTree {
 	findOrAddChild := func(parent *cobra.Command, name, word string) *cobra.Command {
 		if byName[name] == nil {
 			byName[name] = &cobra.Command{
-				Use:                        word,
+				Use: word,
+				// Earlier spellings of the command still work.
 				Aliases:                    olderWordsFor(name),
 				SuggestionsMinimumDistance: 2,
 				DisableFlagParsing:         true,
@@ -133,6 +134,8 @@ func flagNameAndLength(arg string) (name string, argCount int) {
 
 func isHelpFlag(arg string) bool { return arg == "-h" || arg == "-help" || arg == "--help" }
 
+// run runs the command that args name, and returns the exit code. Env.Begin prepares a command's output, and Env.End
+// completes it. report prints any error and converts it to the exit code.
 func run(ctx context.Context, args []string, e command.Env) int {
 	t := newCommandTree()
 	if len(args) > 0 && (args[0] == cobra.ShellCompRequestCmd || args[0] == cobra.ShellCompNoDescRequestCmd) {
@@ -154,6 +157,7 @@ func run(ctx context.Context, args []string, e command.Env) int {
 	}
 	e = e.Begin(ctx, c.Name)
 	err := c.Run(ctx, e, slices.Concat(leading, rest))
+	// A command asks for its help page by returning a HelpRequest. More is additional text to print after the page.
 	if helpRequest := (command.HelpRequest{}); errors.As(err, &helpRequest) {
 		err = printCommandHelp(e, *c, helpRequest.More)
 	}
@@ -163,6 +167,7 @@ func run(ctx context.Context, args []string, e command.Env) int {
 // runNoun handles a command line that names no command. It prints the noun's help page, or a suggestion.
 func (t commandTree) runNoun(e command.Env, node *cobra.Command, typed string, args []string) int {
 	args, err := command.CommonFlags(e, args, false /* streaming */)
+	// Ignore --json, which CommonFlags adds for some -o formats, so that it is not taken for the first argument.
 	args = slices.DeleteFunc(args, func(a string) bool { return a == "--json" })
 	helpPage := rootHelp(e)
 	if node != t.root {
@@ -175,6 +180,7 @@ func (t commandTree) runNoun(e command.Env, node *cobra.Command, typed string, a
 		return report(e, typed, e.End(printText(e, helpPage)))
 	case len(args) > 0 && (node == t.root || !strings.HasPrefix(args[0], "-")):
 		err = t.unknownCommandError(node, args[0])
+	// The user chose a machine-readable format with -o, and a help page cannot be printed in one.
 	case e.Format() != "":
 		err = command.Usagef("want a command")
 	default:

@@ -70,11 +70,13 @@ func runHelp(_ context.Context, e command.Env, args []string) error {
 		return printText(e, topicIn(topic, e.Lang()))
 	}
 	t := newCommandTree()
+	// node is the noun or command that the arguments begin with, and rest holds the remaining arguments.
 	switch node, _, rest := t.find(f.Args); {
 	case len(rest) > 0 && node.HasSubCommands():
 		return t.unknownCommandError(node, rest[0])
 	case len(rest) > 0:
 		return command.Usagef("unexpected argument %q", rest[0])
+	// The node is only a noun.
 	case t.commandOf[node] == nil:
 		return printText(e, nounHelp(e, node.Name()))
 	default:
@@ -115,7 +117,7 @@ func rootHelp(e command.Env) string {
 	return b.String()
 }
 
-// commandsOf returns the commands of two words that begin with a noun.
+// commandsOf returns the commands whose name consists of the given noun and a verb.
 func commandsOf(noun string) []command.Command {
 	return slices.DeleteFunc(commands(), func(c command.Command) bool { return !strings.HasPrefix(c.Name, noun+" ") })
 }
@@ -138,8 +140,7 @@ func nounHelp(e command.Env, noun string) string {
 		e.Sprintf("`fengsui help %s COMMAND` explains one.\n", noun) + olderNamesNote(e, noun)
 }
 
-// olderNamesNote returns a note with the former name of a renamed command or noun, or "" if there is none. listed is
-// the current name.
+// olderNamesNote returns a note with the former name of a renamed command or noun, or "" if there is none.
 func olderNamesNote(e command.Env, currentName string) string {
 	// spellings returns all accepted names, with the former ones first.
 	if older := spellings(currentName)[0]; older != currentName {
@@ -176,8 +177,8 @@ func commandHelp(e command.Env, c command.Command) string {
 		strings.TrimSpace(c.Name+" "+c.Args), bodyIn(c, e.Lang()))
 }
 
-// printCommandHelp prints the help of one command, followed by the text in more. If the command's name is also a noun,
-// it also lists that noun's commands.
+// printCommandHelp prints the help of one command, followed by suffix. If the command's name is also a noun, it also
+// lists that noun's commands.
 func printCommandHelp(e command.Env, c command.Command, suffix string) error {
 	text := commandHelp(e, c)
 	if others := commandsOf(c.Name); len(others) > 0 {

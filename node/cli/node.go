@@ -25,7 +25,7 @@ import (
 	"fengsui/node/module/command"
 )
 
-// inviteBytesMax bounds the file that holds an invite.
+// inviteBytesMax limits the size of an invite file. An invite is the token with which a new node enrols.
 const inviteBytesMax = 64 << 10
 
 func nodeInitCommand() command.Command {
@@ -60,7 +60,8 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	dataDir := f.String("data", cmp.Or(e.Getenv("FENGSUI_DATA"), command.DefaultDataDir), "data directory")
 	invitePath := f.String("invite", "", "file with the token")
-	// The wait is unlimited unless --wait or --timeout gives a duration.
+	// WaitFor declares --wait and --timeout. Its arguments are the limits without either flag and with a bare --wait.
+	// Both are 0, which means that the wait is unlimited unless a flag gives a duration.
 	wait := f.WaitFor(0, 0)
 	builtin := f.Bool("builtin", true, "a new site has built-in detection on")
 	configFlags := command.ConfigFlags{Values: map[string]string{}}
@@ -133,8 +134,8 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	return nil
 }
 
-// readInvite reads an invitation. It also returns the settings that the invitation implies for the new node, so that the
-// user need not enter them.
+// readInvite reads the invite token from a file. It also returns the settings that the invite implies for the new node,
+// so that the user need not enter them.
 func readInvite(e command.Env, path string) (token string, defaults map[string]string, err error) {
 	if path == "" {
 		return "", nil, nil
@@ -149,7 +150,7 @@ func readInvite(e command.Env, path string) (token string, defaults map[string]s
 	}
 	defaults = map[string]string{"site": t.GetSite(), "node": cmp.Or(t.GetNode(), "n1")}
 	if t.GetPurpose() == wire.PurposeNode && t.GetNode() == "" {
-		delete(defaults, "node") // the site already has an n1, so the user must choose a name
+		delete(defaults, "node") // the invite adds a node to an existing site, which already has an n1
 	}
 	if t.GetName() != "" {
 		defaults["name"] = t.GetName()
@@ -203,8 +204,8 @@ func initConfig(e command.Env, dir string, values, defaults map[string]string) (
 	return fromFile, nil
 }
 
-// withAbsolutePaths makes the file names in values absolute. On the command line they are relative to the working
-// directory, but in the configuration they would be relative to its directory.
+// withAbsolutePaths returns a copy of values in which all file paths are absolute. A relative path on the command line
+// starts at the working directory, but in the configuration file it would start at that file's directory.
 func withAbsolutePaths(values map[string]string) (map[string]string, error) {
 	values = maps.Clone(values)
 	for key, name := range values {
@@ -224,10 +225,14 @@ func withAbsolutePaths(values map[string]string) (map[string]string, error) {
 func writeConfig(e command.Env, dir, path string, values map[string]string) error {
 	var b strings.Builder
 	b.WriteString("# Written by `fengsui node init`. `fengsui help config` shows every key with its meaning and default.\n")
+	// unwritten holds the settings that are still to be written. By default, the data directory is the directory of the
+	// configuration file.
 	unwritten := map[string]string{"data": "."}
 	for k, v := range values {
 		unwritten[k] = v
 	}
+	// Unless the user chose a value, set capture.external_net to "any", because attackers may have private addresses
+	// too.
 	if _, ok := unwritten["capture.external_net"]; !ok {
 		b.WriteString(config.NewSiteDefaultsYAML)
 	}
@@ -258,7 +263,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 		}
 		fmt.Fprintf(&b, "%s: %s\n", name, v)
 	}
-	// Any key that is still left is unknown.
+	// Any key that is still left is unknown. Report one of them.
 	for k := range unwritten {
 		return command.Usagef("unknown key %q; `fengsui help config` lists the keys", k)
 	}
@@ -266,6 +271,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 	if err != nil {
 		return fmt.Errorf("find %s: %w", dir, err)
 	}
+	// Validate the text before writing it. "settings" stands in for the file name in error messages.
 	if _, err := config.Parse("settings", abs, []byte(b.String())); err != nil {
 		var problems config.Problems
 		if errors.As(err, &problems) {

@@ -24,10 +24,14 @@ import (
 	"fengsui/node/site/migrate"
 )
 
-// supervise runs the program of the node's installed upgrade bundle as a child process. If it does not start such a
-// program, it returns upgrade.ErrSwitch, and the caller runs the node in this process.
+// supervise runs the node as a child process if the node has been upgraded. An upgrade leaves the originally installed
+// program in place, and stores a bundle with the new release in the data directory. The installed program then acts as
+// the supervisor: it starts the release's program and watches it.
 //
-// It does not validate the configuration, which may hold keys that only the bundle's newer version knows. It only peeks
+// upgrade.ErrSwitch means that a different program must run next. supervise returns it to tell the caller to run the
+// node in this process.
+//
+// supervise does not validate the configuration, which may hold keys that only the newer release knows. It only peeks
 // at the few settings that it needs, such as the data directory.
 func supervise(
 	ctx context.Context,
@@ -65,7 +69,8 @@ func supervise(
 	if err := checkNotPackaged("/", cfg.Data); err != nil {
 		return err
 	}
-	// Fall back to the installed program if the bundle's program is damaged.
+	// If the bundle's program is damaged, CheckRelease discards the upgrade, so that the installed program runs
+	// instead.
 	if err := damagemod.CheckRelease(cfg.Data); err != nil {
 		return err
 	}
@@ -89,7 +94,8 @@ func supervise(
 	} else {
 		err = upgrade.In(cfg.Data).Supervise(ctx, supervisor)
 	}
-	// This exit code asks this process's own supervisor to start the release that is to run next.
+	// This process has supervised a trial while it has a supervisor of its own. After the trial, it must not run the
+	// node. It exits with ExitSwitch, which asks its supervisor to select and start the next release.
 	if supervised && errors.Is(err, upgrade.ErrSwitch) {
 		return command.Exit(upgrade.ExitSwitch)
 	}
@@ -101,8 +107,8 @@ func supervise(
 }
 
 // mustSuperviseTrial reports whether this program, which came in a bundle, has to supervise the next upgrade's trial
-// itself. That is so if a trial is pending, and the current supervisor is too old to check that the new release has
-// kept all sources and rules. Newer supervisors set EnvChecksCoverage.
+// itself. That is so if a trial is pending and the current supervisor is too old to check coverage. That check verifies
+// that the new release has kept all traffic sources, log sources and rules. Newer supervisors set EnvChecksCoverage.
 func mustSuperviseTrial(e command.Env, data string) bool {
 	return e.Getenv(upgrade.EnvChecksCoverage) == "" && upgrade.In(data).HasUnstartedTrial()
 }
@@ -111,7 +117,7 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	configFlags := command.ConfigFlags{Values: map[string]string{}}
 	configFlags.DeclareSet(f)
-	// The command prints until it is interrupted.
+	// Stream declares that the command prints until it is interrupted. The command takes no positional arguments.
 	f.Stream()
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
@@ -144,8 +150,9 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 		// ExecTied is like Exec, but the new program still dies with the existing supervisor.
 		execProgram = upgrade.ExecTied
 	}
-	signal.Ignore(syscall.SIGHUP) // until the next program listens for it
-	// Re-execute this process as the supervisor, which releases the node's memory. execProgram returns only on failure.
+	signal.Ignore(syscall.SIGHUP) // ignored until the re-executed program listens for it
+	// This process becomes the supervisor. It re-executes itself, which frees the node's memory and leads to supervise
+	// again. execProgram returns only on failure.
 	return fmt.Errorf("start %s again: %w", self, execProgram(self, argv, e.Environ))
 }
 

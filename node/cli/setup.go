@@ -64,7 +64,9 @@ it uses the defaults. A second run changes nothing that exists: it starts a stop
 	}
 }
 
-// setup holds the state of one run of the setup command.
+// setup holds the state of one run of the setup command. An invitation is a token from an existing site, with which
+// this node joins that site or creates a site below it. separateDuties asks for three accounts (system administrator,
+// security administrator and auditor) instead of one.
 type setup struct {
 	env          command.Env
 	flags        *command.Flags
@@ -116,10 +118,13 @@ func runSetup(ctx context.Context, e command.Env, args []string) error {
 	if err == nil {
 		err = s.finish(ctx, client)
 	}
-	// The JSON result is not printed after an error, and the recovery key can never be shown again.
+	// After an error, the JSON result is not printed. Print the recovery key anyway, because it can never be shown
+	// again.
 	if err != nil && *s.flags.JSON && s.result.RecoveryKey != "" {
 		fmt.Fprintf(e.Stderr, "recovery key: %s\n", s.result.RecoveryKey)
 	}
+	// node is set only if the node runs in this process (--foreground). In that case, wait until it ends, and stop it
+	// first if the setup has failed.
 	if node == nil {
 		return err
 	}
@@ -135,9 +140,10 @@ func (s *setup) parse(args []string) error {
 	f.Func("console", "sets console.listen", func(v string) error { s.configValues["console.listen"] = v; return nil })
 	f.StringVar(&s.dataDir, "data", s.env.Getenv("FENGSUI_DATA"), "data directory")
 	f.StringVar(&s.invitationPath, "invite", "", "file with the token")
-	// The wait is unlimited unless --wait or --timeout gives a duration.
+	// WaitFor declares --wait and --timeout. Its two arguments are the defaults for when no duration is given, and zero
+	// means no limit.
 	s.timeout = f.WaitFor(0, 0)
-	// With --foreground, the command prints until it is interrupted.
+	// Declare that, with --foreground, the command keeps printing until it is interrupted.
 	f.Stream("foreground")
 	f.StringVar(&s.firstUserName, "user", "admin", "name of the first account")
 	f.BoolVar(&s.separateDuties, "separate-duties", false, "three accounts")
@@ -163,6 +169,8 @@ func (s *setup) parse(args []string) error {
 	if in, ok := s.env.Stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) && mayPrompt {
 		s.input = bufio.NewReader(in)
 	}
+	// Unless a data directory is given, root uses the system default, and other users use their XDG data directory. The
+	// last resort is ./fengsui-data.
 	if s.dataDir == "" && os.Geteuid() == 0 {
 		s.dataDir = command.DefaultDataDir
 	}
@@ -185,7 +193,7 @@ func (s *setup) localized(zh, en string) string {
 	return zh
 }
 
-// translate translates a message from the node into setup's language.
+// translate returns an English message from the node in the language that setup uses.
 func (s *setup) translate(text string) string {
 	return s.localized(i18n.Printer{Language: i18n.Chinese}.Message(text), text)
 }
@@ -248,6 +256,7 @@ func (s *setup) checkRunning(st api.Status) error {
 	if len(s.configValues) == 0 {
 		return nil
 	}
+	// The configuration exists already, so initConfig only checks that the flags agree with it.
 	_, err := initConfig(s.env, s.dataDir, s.configValues, nil)
 	return err
 }
@@ -291,7 +300,8 @@ func (s *setup) promptForSettings(ctx context.Context) error {
 	return err
 }
 
-// configValidator returns a function that checks a value for key by parsing it as configuration.
+// configValidator returns a function that checks an answer for the configuration key. The function parses a minimal
+// configuration that contains the answer, and returns errorText as the error if that fails.
 func (s *setup) configValidator(key, errorText string) func(string) error {
 	return func(answer string) error {
 		values := map[string]string{
@@ -320,7 +330,7 @@ func (s *setup) prompt(ctx context.Context, zh, en, defaultAnswer string, check 
 		fmt.Fprintf(s.env.Stdout, "%s: ", label)
 		var line string
 		read := make(chan error, 1)
-		go func() { // a terminal read cannot be interrupted; the program exits when ctx ends
+		go func() { // a terminal read cannot be interrupted, so cancelling ctx abandons this goroutine
 			var err error
 			line, err = s.input.ReadString('\n')
 			read <- err
@@ -375,8 +385,8 @@ func (s *setup) initNode(ctx context.Context) error {
 			s.invitationDefaults["site"])
 		args = append(args, "--invite", "-")
 		e.Stderr = s.env.Stderr
-		// Begin returns a stderr that carries setup's language, so that progress is printed in that language although
-		// `node init` runs with --json.
+		// Progress messages should appear in setup's language, although `node init` runs with --json. Env.Begin wraps
+		// Stderr in a writer that carries the language from Environ, so borrow that writer from a temporary Env.
 		if !*s.flags.JSON {
 			e.Stderr = command.Env{
 				Stderr:  s.env.Stderr,
@@ -386,7 +396,8 @@ func (s *setup) initNode(ctx context.Context) error {
 		if err := errors.Join(os.MkdirAll(s.dataDir, 0o700), os.WriteFile(joiningMarkerPath, nil, 0o600)); err != nil {
 			return fmt.Errorf("make the data directory: %w", err)
 		}
-		// An earlier run began to join a parent. Going on without its invitation would create a separate site.
+		// Without an invitation, check whether an earlier run began to join a parent. Continuing would then create a
+		// separate site by mistake.
 	} else if _, err := os.Stat(joiningMarkerPath); err == nil && !isEnrolled(s.dataDir) {
 		return fmt.Errorf("%s is waiting to join its parent: run this again with the same --invite", s.dataDir)
 	}
@@ -457,6 +468,7 @@ func (s *setup) configureCapture(ctx context.Context, client *api.Client) error 
 // createAccounts creates the first accounts of a site, and a login link for each administrator or auditor who has not
 // set a password yet.
 func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.Status) error {
+	// A sole officer holds the roles of system administrator, security administrator, duty officer and analyst.
 	wanted := []api.NewUser{{Name: s.firstUserName, SoleOfficer: true}}
 	if s.separateDuties {
 		wanted = []api.NewUser{
@@ -505,11 +517,13 @@ func (s *setup) printConsoleAccess(st api.Status) {
 	if s.dataDir != command.DefaultDataDir {
 		dataFlag = " --data " + shellQuote(s.dataDir)
 	}
+	// ConsoleNote is set if the console's address serves the API but no pages.
 	if st.ConsoleNote != "" {
 		s.printLine("\n警告：本程序编译时未包含控制台，下面的地址打不开页面。请用 make build 重新编译。",
 			"\nWarning: this program was built without the console, so the address below opens no page. Build it with make build.")
 	}
 	switch {
+	// A probe is a kind of node that has no console by design.
 	case r.Console == "" && config.Peek(filepath.Join(s.dataDir, config.FileName), config.Overrides{}).Probe:
 		s.printLine("\n本节点是探针，没有控制台。添加采集网卡：fengsui capture add 网卡名%s",
 			"\nThis node is a probe and has no console. To capture: fengsui capture add INTERFACE%s", dataFlag)

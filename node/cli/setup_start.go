@@ -48,17 +48,18 @@ func (s *setup) fillDefaults() (err error) {
 			return err
 		}
 	}
+	// Other nodes cannot connect to a wildcard address, so advertise this machine's own address instead.
 	if listen, err := netip.ParseAddrPort(v["listen"]); err == nil && listen.Addr().IsUnspecified() && v["advertise"] == "" {
 		v["advertise"] = netip.AddrPortFrom(ownAddress(), listen.Port()).String()
 	}
-	// A probe only monitors traffic, so it gets no console.
+	// A probe is a node that only monitors traffic, so it gets no web console.
 	if _, given := v["console.listen"]; !given && v["probe"] != "true" {
 		v["console.listen"], err = freeAddress("tcp", consolePort)
 	}
 	return err
 }
 
-// freeAddress returns the wildcard address with the first free port, starting at from.
+// freeAddress returns the wildcard address with the first free port, starting at firstPort.
 func freeAddress(network string, firstPort int) (string, error) {
 	for port := firstPort; port < firstPort+maxPortAttempts; port++ {
 		address := "0.0.0.0:" + strconv.Itoa(port)
@@ -227,8 +228,9 @@ func (n *startedNode) wait() error {
 	return n.err
 }
 
-// start starts the node and waits until it accepts changes. It returns a startedNode only in foreground mode, in which
-// the node runs in this process.
+// start starts the node and waits until it accepts changes. The node runs in this process if foreground mode is on,
+// under systemd if there is a unit for it, and otherwise as a background process. Only in foreground mode is a
+// startedNode returned.
 func (s *setup) start(ctx context.Context, client *api.Client) (*startedNode, error) {
 	if s.foreground {
 		s.result.Started = "foreground"
@@ -252,6 +254,7 @@ func (s *setup) start(ctx context.Context, client *api.Client) (*startedNode, er
 		return nil, err
 	}
 	if err = waitUntilReady(ctx, client, node.ended); errors.Is(err, errNodeExited) {
+		// The last line of the node's log says why it has exited.
 		log, _ := os.ReadFile(filepath.Join(s.dataDir, logName))
 		lines := strings.Split(strings.TrimSpace(string(log)), "\n")
 		return nil, fmt.Errorf("%w: %s", err, strings.TrimPrefix(lines[len(lines)-1], "fengsui: node run: "))
@@ -286,7 +289,8 @@ func (s *setup) detach() (*startedNode, error) {
 
 var errNodeExited = errors.New("the node did not start")
 
-// waitUntilReady waits until the node responds and its site has a leader.
+// waitUntilReady waits until the node responds and its site has a leader. It returns errNodeExited if ended, which may
+// be nil, is closed first.
 func waitUntilReady(ctx context.Context, client *api.Client, ended <-chan struct{}) error {
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()

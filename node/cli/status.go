@@ -52,8 +52,10 @@ func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 }
 
 // alertsLine formats the alert counters. "folded" counts the repeats that were aggregated, and "shed" counts the alerts
-// that were dropped. Spooled alerts wait on disk, usually because the site has no quorum. They can also be spooled
-// while the site has a leader, for example if its disk is full, and the line then does not mention the quorum.
+// that were dropped.
+//
+// Spooled alerts wait on disk, usually because the site has no quorum. They can also be spooled while the site has a
+// leader, for example if its disk is full. The line then does not mention the quorum.
 func alertsLine(e command.Env, s api.Status) string {
 	p := s.Pipeline
 	disk := e.T("on disk without quorum")
@@ -67,6 +69,8 @@ func alertsLine(e command.Env, s api.Status) string {
 		p.Queued, p.Spooled, disk, p.Shed)
 }
 
+// printStatus prints the status as pairs of a label and a text, followed by a table. e.T translates a fixed text into
+// the user's language, and e.Message translates a message from the node.
 func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	leader := cmp.Or(s.Cluster.Leader, e.T("none"))
 	lines := []any{
@@ -91,6 +95,8 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		}
 		lines = append(lines, name, e.Sprintf("%s, trusted until %s", r.Fingerprint, command.FormatTime(r.Until)))
 	}
+	// ConsoleNote, ReadOnly, KeyProblem, ClockProblem and Revoked each hold a message about a problem, or "" if there
+	// is none.
 	if s.ConsoleNote != "" {
 		lines = append(lines,
 			"console", e.Sprintf("no pages, only the API at %s; %s", s.Console, e.Message(s.ConsoleNote)))
@@ -113,6 +119,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		if s.Parent.Advice != nil {
 			lines = append(lines, "to do", s.Parent.Advice.In(e.Lang()))
 		}
+		// Each entry names a class of records that the parent is not accepting, and gives the reason.
 		for _, reason := range s.Parent.BlockedClasses {
 			lines = append(lines, "waits", e.Message(reason))
 		}
@@ -161,6 +168,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	err := t.Print(w)
 	printRefused(w, s.Inputs)
 	printUnreadable(w, s.Inputs)
+	// Blind spots are the reasons why this node may miss attacks.
 	command.PrintBlindSpots(w, s.BlindSpots, e.Lang())
 	return err
 }
@@ -200,6 +208,7 @@ func inputNotes(e command.Env, in api.InputStatus) string {
 // historyLine formats the size of the archived history, and how many days fit in its quota.
 func historyLine(e command.Env, h api.HistoryStatus) string {
 	line := e.Sprintf("%d segments, %d of %d MB", h.Segments, h.Bytes>>20, h.Quota>>20)
+	// Days is -1 while it is too early for an estimate.
 	if h.Days >= 0 {
 		line += e.Sprintf(", %d days fit", h.Days)
 	}
@@ -225,7 +234,11 @@ func messageSuffix(e command.Env, message string) string {
 	return e.T("; ") + e.Message(message)
 }
 
-// eventLines formats the event counters.
+// eventLines formats the event counters. The node first writes the events that it has accepted ("taken") to a journal
+// on its disk, and delivers them from there to the event store.
+//
+// "shed" events were dropped for lack of space, and "refused" events were rejected by the store. "missed" events were
+// lost from the journal through disk damage. "lost" events were lost by the store after it had accepted them.
 func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 	var waiting, shed uint64
 	for _, class := range s.Classes {
@@ -252,6 +265,7 @@ func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 		}
 		out = append(out, "stored", line+messageSuffix(e, class.Error)+messageSuffix(e, class.Loss))
 	}
+	// In a site of several nodes, each node's logs are copied to a second node.
 	if c := s.Copies; c != nil {
 		line := e.Sprintf("%d logs wait for a second node, %d were never copied, %d MB here", c.Waiting, c.Uncopied,
 			c.Bytes>>20)
@@ -260,7 +274,8 @@ func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 	return out
 }
 
-// loadLines formats the load, memory and evidence status, where there is any to report.
+// loadLines formats the load, memory and evidence status, where there is any to report. The load level is the degree of
+// load shedding. At level 0, all traffic is inspected.
 func loadLines(e command.Env, s api.Status) (out []any) {
 	if l := s.Load; l.CPULimit > 0 || l.MemoryLimit > 0 || l.Level > 0 {
 		percent := func(v, limit float64) string {
@@ -272,11 +287,13 @@ func loadLines(e command.Env, s api.Status) (out []any) {
 		out = append(out, "load", e.Sprintf("level %d, processors %s, memory %s, shed %d bytes of payload and %d flows",
 			l.Level, percent(l.CPU, l.CPULimit), percent(l.Memory, l.MemoryLimit), l.ShedPayloadBytes, l.ShedFlows))
 	}
+	// Evictions counts the times that a flow had to release memory because the limit was reached.
 	if l := s.Load; l.Evictions > 0 {
 		out = append(out,
 			"memory", e.Sprintf("%d of %d MB held for traffic; it was full: flows gave way %d times, with %d MB",
 				l.TrafficMemory>>20, l.TrafficMemoryMax>>20, l.Evictions, l.EvictedBytes>>20))
 	}
+	// Evidence files hold the packets behind alerts.
 	if ev := s.Evidence; ev != nil {
 		out = append(out,
 			"evidence", strings.TrimSpace(e.Sprintf("%d files, %d of %d MiB, the oldest of %s, %d not kept %s",

@@ -78,6 +78,8 @@ officer: system, security, duty and analyst in one account, which the compliance
 	}
 }
 
+// printPassword prints an account's initial password. For an account that has no password at this site, the password is
+// empty and only a note is printed.
 func printPassword(f *command.Flags, p api.FirstPassword) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, p)
@@ -278,6 +280,7 @@ func siteRootCommand() command.Command {
     fengsui site root > site.pem` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
+			// TLCP is the Chinese national variant of TLS, which uses SM2 certificates.
 			sm2 := f.Bool("sm2", false, "the root for TLCP")
 			c, err := f.ParseAndDial(args, 0, 0, "")
 			if err != nil {
