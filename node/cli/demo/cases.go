@@ -49,10 +49,10 @@ func openCaseWithEntries(
 //
 // In an entry, What is an event of the emergency plan, By is the role that acted, and DecidedBy is the person on whose
 // behalf the entry is recorded. The plan names its events and fields in Chinese.
-func phoneReport(office, caller, answeredBy string, at time.Time) cases.Entry {
+func phoneReport(reportingOffice, caller, answeredBy string, at time.Time) cases.Entry {
 	return cases.Entry{
 		What:      "报告",
-		By:        office,
+		By:        reportingOffice,
 		DecidedBy: caller,
 		At:        at,
 		Attrs:     formFields{"via": "电话", "answered": answeredBy},
@@ -104,7 +104,7 @@ func createBreachIncident(ctx context.Context, c *api.Client) error {
 	}); err != nil {
 		return err
 	}
-	shell := found.Groups[0]
+	reverseShellGroup := found.Groups[0]
 	// member returns an entry that adds a person to the incident's response team.
 	member := func(duty, name, office, phone string) cases.Entry {
 		return cases.Entry{
@@ -118,7 +118,7 @@ func createBreachIncident(ctx context.Context, c *api.Client) error {
 		cases.OpenRequest{
 			Kind:   cases.KindIncident,
 			Title:  "政务服务网服务器被控制，向外反弹 Shell",
-			Groups: []string{string(shell.ID)},
+			Groups: []string{string(reverseShellGroup.ID)},
 		},
 		phoneReport("事发单位", "何俊杰", "陈志远", time.Time{}),
 		cases.Entry{What: "核实", Attrs: formFields{"class": "失陷主机事件", "影响对象": "其他重要网络和信息系统", "系统损失": "较大"}},

@@ -77,7 +77,7 @@ func grow(t *testing.T) *tree {
 	tr.must(s.prepare())
 	tr.must(s.start(ctx))
 	tr.must(s.startTails(life, ctx))
-	tr.must(s.policy(ctx))
+	tr.must(s.issueRulesStep(ctx))
 	return tr
 }
 
@@ -186,7 +186,7 @@ func (tr *tree) settled(ctx context.Context) ledgerComparison {
 		held[r.ID] = true
 	}
 	tr.must(tr.watcher.wait(ctx, tierProvince, len(own)))
-	for _, c := range tr.watcher.since(0) {
+	for _, c := range tr.watcher.alertsFrom(0) {
 		if !held[c.alert.ID] {
 			t.Errorf("record %s was committed and is gone", c.alert.ID)
 		}
@@ -211,7 +211,7 @@ func TestFrozenChildSlowsNobody(t *testing.T) {
 		tr.must(err)
 		tr.settled(ctx)
 		var all []time.Duration
-		for _, c := range tr.watcher.since(from) {
+		for _, c := range tr.watcher.alertsFrom(from) {
 			all = append(all, c.latency(tierProvince))
 		}
 		return quantile(all, 0.5), quantile(all, 0.99)

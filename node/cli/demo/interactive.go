@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	dayRules = "day" // name of the rule set
+	dayRuleSetName = "day" // name of the rule set
 	// mean time between simulated events: frequent enough to see, rare enough to be cheap
 	trafficInterval = 4 * time.Second
 )
@@ -68,7 +68,7 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 	commands := readLines(ctx, s.opts.Stdin)
 	tick := time.NewTicker(trafficInterval)
 	defer tick.Stop()
-	for turn := 0; err == nil; turn++ {
+	for iteration := 0; err == nil; iteration++ {
 		select {
 		case <-ctx.Done():
 			err = context.Cause(ctx)
@@ -81,7 +81,7 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 		case now := <-tick.C:
 			tick.Reset(trafficInterval/2 + rand.N(trafficInterval))
 			// Each site in turn gets one simulated scan or attack (an episode).
-			site := sites[turn%len(sites)]
+			site := sites[iteration%len(sites)]
 			if err = s.feedTraces(ctx, site.node, site.RandomEpisode(now)); isTransient(err) {
 				err = nil
 			}
@@ -94,7 +94,7 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 func (s *scenario) startDay(ctx context.Context) (sites []trafficSite, err error) {
 	if _, err := s.lab.RunningNode(province).Client().IssuePolicy(ctx, api.PolicyRequest{
 		Kind: kindRules,
-		Name: dayRules,
+		Name: dayRuleSetName,
 		Body: day.Rules(),
 	}); err != nil {
 		return nil, fmt.Errorf("issue the demo's rules: %w", err)
@@ -122,7 +122,7 @@ func (s *scenario) startSiteDay(ctx context.Context, code string, peakEventsPerH
 		}
 	}
 	site := trafficSite{Site: day.New(code, siteName(code), peakEventsPerHour), node: s.lab.Site(code)[0]}
-	if err := site.node.awaitPolicy(ctx, dayRules); err != nil {
+	if err := site.node.awaitPolicy(ctx, dayRuleSetName); err != nil {
 		return site, err
 	}
 	return site, s.feedTraces(ctx, site.node, site.PastDay(time.Now()))

@@ -22,11 +22,11 @@ const socketPathMax = 107
 
 // LabConfig configures a Lab.
 type LabConfig struct {
-	Binary  string   // the fengsui binary; "" = this program
-	Environ []string // added to every child's environment
-	Root    string   // parent of the lab's directory; "" = the system's temporary directory
-	Seed    uint64   // random seed of the relays
-	Small   bool     // BuildTree gives every site one node
+	Binary         string   // the fengsui binary; "" = this program
+	Environ        []string // added to every child's environment
+	Root           string   // parent of the lab's directory; "" = the system's temporary directory
+	Seed           uint64   // random seed of the relays
+	OneNodePerSite bool     // BuildTree gives every site one node
 }
 
 // Lab is a set of nodes that run as processes on this machine, and the relays between their sites. Failed signals when
@@ -39,7 +39,7 @@ type Lab struct {
 	binary         string
 	environ        []string
 	seed           uint64
-	lastPort       int // offset of the last port assigned
+	lastPortOffset int // offset of the last port assigned
 	spawner        *spawner
 	wg             sync.WaitGroup
 	oneNodePerSite bool
@@ -79,8 +79,8 @@ func NewLab(c LabConfig) (*Lab, error) {
 		binary:         c.Binary,
 		environ:        c.Environ,
 		seed:           c.Seed,
-		lastPort:       rand.N(portCount),
-		oneNodePerSite: c.Small,
+		lastPortOffset: rand.N(portCount),
+		oneNodePerSite: c.OneNodePerSite,
 		spawner:        newSpawner(),
 		failed:         make(chan struct{}),
 	}, nil
@@ -118,8 +118,8 @@ const portFirst, portCount = 12000, 20000
 // freePort returns the next loopback address whose UDP port is unused.
 func (l *Lab) freePort() (addr string, err error) {
 	for range portCount {
-		l.lastPort++
-		addr = fmt.Sprintf("127.0.0.1:%d", portFirst+l.lastPort%portCount)
+		l.lastPortOffset++
+		addr = fmt.Sprintf("127.0.0.1:%d", portFirst+l.lastPortOffset%portCount)
 		var c net.PacketConn
 		c, err = net.ListenPacket("udp", addr)
 		if err == nil {
@@ -174,13 +174,13 @@ func (l *Lab) startRelay(site string) error {
 // Init creates a node with `fengsui node init`. invite is a token, or "" for the first node of a root site. Init
 // returns when the node is enrolled, which for a site's first node requires approval. Built-in detection is off,
 // because the scenarios count the alerts of the rules that they issue.
-func (l *Lab) Init(ctx context.Context, n *Node, name, invite string, settings ...string) error {
+func (l *Lab) Init(ctx context.Context, n *Node, siteName, invite string, settings ...string) error {
 	args := []string{
 		"node", "init", "--json", "--builtin=false", "--data", n.Data,
 		"--site", n.Site, "--node", n.Name, "--listen", n.Addr,
 	}
-	if name != "" {
-		args = append(args, "--name", name)
+	if siteName != "" {
+		args = append(args, "--name", siteName)
 	}
 	if invite != "" {
 		args = append(args, "--invite", "-")
@@ -193,21 +193,21 @@ func (l *Lab) Init(ctx context.Context, n *Node, name, invite string, settings .
 }
 
 // InviteNode asks a running node for an invitation token for another node of its site.
-func (l *Lab) InviteNode(ctx context.Context, at *Node, name string) (string, error) {
-	out, err := l.runBinary(ctx, "" /* stdin */, "node", "invite", name, "--data", at.Data)
+func (l *Lab) InviteNode(ctx context.Context, inviter *Node, name string) (string, error) {
+	out, err := l.runBinary(ctx, "" /* stdin */, "node", "invite", name, "--data", inviter.Data)
 	return strings.TrimSpace(string(out)), err
 }
 
 // InviteSite asks a running node for an invitation token for a child site.
-func (l *Lab) InviteSite(ctx context.Context, at *Node, site, name string) (string, error) {
-	out, err := l.runBinary(ctx, "" /* stdin */, "site", "invite", site, "--name", name, "--data", at.Data)
+func (l *Lab) InviteSite(ctx context.Context, inviter *Node, site, name string) (string, error) {
+	out, err := l.runBinary(ctx, "" /* stdin */, "site", "invite", site, "--name", name, "--data", inviter.Data)
 	return strings.TrimSpace(string(out)), err
 }
 
 // Approve waits until site has asked to join, and admits it.
-func (l *Lab) Approve(ctx context.Context, at *Node, site string) error {
+func (l *Lab) Approve(ctx context.Context, parent *Node, site string) error {
 	err := poll(ctx, func() (bool, error) {
-		sites, err := at.Client().Sites(ctx)
+		sites, err := parent.Client().Sites(ctx)
 		if err != nil {
 			return false, err
 		}
@@ -221,7 +221,7 @@ func (l *Lab) Approve(ctx context.Context, at *Node, site string) error {
 	if err != nil {
 		return fmt.Errorf("wait for the request of %s: %w", site, err)
 	}
-	_, err = l.runBinary(ctx, "" /* stdin */, "site", "approve", site, "--data", at.Data)
+	_, err = l.runBinary(ctx, "" /* stdin */, "site", "approve", site, "--data", parent.Data)
 	return err
 }
 

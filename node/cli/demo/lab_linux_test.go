@@ -35,7 +35,7 @@ func built(t *testing.T, target string) *tree {
 	if binary == "" {
 		t.Skip("takes minutes: make " + target)
 	}
-	l, err := NewLab(LabConfig{Binary: binary, Small: true})
+	l, err := NewLab(LabConfig{Binary: binary, OneNodePerSite: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -276,13 +276,13 @@ func (l *Lab) runBinary(ctx context.Context, stdin string, args ...string) ([]by
 	return l.runBinaryOn(ctx, l.spawner, stdin, args...)
 }
 
-func (l *Lab) runBinaryOn(ctx context.Context, host *spawner, stdin string, args ...string) ([]byte, error) {
+func (l *Lab) runBinaryOn(ctx context.Context, spawnerThread *spawner, stdin string, args ...string) ([]byte, error) {
 	cmd := l.command(args...)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdin = strings.NewReader(stdin)
 	cmd.Stdout = &stdout
 	cmd.Stderr = &stderr
-	if err := host.do(cmd.Start); err != nil {
+	if err := spawnerThread.do(cmd.Start); err != nil {
 		return nil, fmt.Errorf("run fengsui %s: %w", strings.Join(args, " "), err)
 	}
 	stop := context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() }) // Wait below reports the failure

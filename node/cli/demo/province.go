@@ -44,7 +44,7 @@ func (s *scenario) provinceSteps() []step {
 		{"policy", p.issuePolicies},
 		{"alerts", p.attack},
 		{"dark", p.killCounties},
-		{"account", p.reconcile},
+		{"account", p.compareLedgers},
 	}
 	// Wrap each step to give it a timeout and to sample the memory in use.
 	for i, st := range steps {
@@ -85,7 +85,7 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 	tierNames := []string{"province", "cities", "counties"}
 	tierCodes := [][]string{{province}, cities()[:shape.Cities], counties(shape.Cities)[:shape.Counties]}
 	for i, codes := range tierCodes {
-		before := len(l.Nodes)
+		firstOfTier := len(l.Nodes)
 		for _, code := range codes {
 			if _, err := l.ReserveNodes(code, "n1"); err != nil {
 				return err
@@ -93,8 +93,8 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 		}
 		p.provinceNode = l.Nodes[0]
 		// The counties are added last, so this ends up as their nodes.
-		p.counties = l.Nodes[before:]
-		err := forEachNode(ctx, l.Nodes[before:], func(ctx context.Context, n *Node) error {
+		p.counties = l.Nodes[firstOfTier:]
+		err := forEachNode(ctx, l.Nodes[firstOfTier:], func(ctx context.Context, n *Node) error {
 			if n == p.provinceNode {
 				return l.startFirstNode(ctx, n, nil /* parent */)
 			}
@@ -206,17 +206,17 @@ func (p *provinceScenario) attack(ctx context.Context) error {
 	if err := forEachNode(ctx, p.counties, p.detect); err != nil {
 		return err
 	}
-	b, err := p.reconciler.reconcile(ctx)
+	totals, err := p.reconciler.reconcile(ctx)
 	if err != nil {
 		return err
 	}
-	p.out.row(fmt.Sprintf("%d alerts", b.Detected), "found in the traffic, and all at the province after",
+	p.out.row(fmt.Sprintf("%d alerts", totals.Detected), "found in the traffic, and all at the province after",
 		formatDuration(time.Since(p.out.stepStart)))
 	queryTime, err := p.querySubtree(ctx, len(p.lab.Nodes))
 	if err != nil {
 		return err
 	}
-	p.out.endStep(map[string]any{"alerts": b.Detected, "query_ms": ms(queryTime)})
+	p.out.endStep(map[string]any{"alerts": totals.Detected, "query_ms": ms(queryTime)})
 	return nil
 }
 
@@ -288,10 +288,10 @@ func (p *provinceScenario) killCounties(ctx context.Context) error {
 	return nil
 }
 
-// reconcile compares every county's ledger with its city's and the province's, record by record.
-func (p *provinceScenario) reconcile(ctx context.Context) error {
+// compareLedgers compares every county's ledger with its city's and the province's, record by record.
+func (p *provinceScenario) compareLedgers(ctx context.Context) error {
 	p.out.beginStep("account", "账", "They are back, and the books are closed", "对账：产生 = 已上报")
-	b, err := p.reconciler.reconcile(ctx)
+	totals, err := p.reconciler.reconcile(ctx)
 	if err != nil {
 		return err
 	}
@@ -304,6 +304,6 @@ func (p *provinceScenario) reconcile(ctx context.Context) error {
 		"total_ms":  ms(time.Since(p.began)),
 	})
 	// b is both the text summary and the JSON summary.
-	p.out.printSummary(b, b)
+	p.out.printSummary(totals, totals)
 	return nil
 }

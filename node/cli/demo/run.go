@@ -77,30 +77,30 @@ func Run(ctx context.Context, o Options) (err error) {
 	if o.Cities < 0 || o.Cities > len(cities()) {
 		return fmt.Errorf("the province has 1 to %d cities, not %d", len(cities()), o.Cities)
 	}
-	l, err := NewLab(LabConfig{Small: o.Small, Binary: o.Binary, Environ: o.Environ, Seed: o.Seed})
+	lab, err := NewLab(LabConfig{OneNodePerSite: o.Small, Binary: o.Binary, Environ: o.Environ, Seed: o.Seed})
 	if err != nil {
 		return err
 	}
 	defer func() {
-		l.keepDir = l.keepDir || o.Keep
-		err = errors.Join(err, l.Close())
+		lab.keepDir = lab.keepDir || o.Keep
+		err = errors.Join(err, lab.Close())
 		if o.Keep {
-			fmt.Fprintf(o.Stderr, "kept %s\n", l.Dir)
+			fmt.Fprintf(o.Stderr, "kept %s\n", lab.Dir)
 		}
 	}()
 	if o.OnLab != nil {
-		o.OnLab(l)
+		o.OnLab(lab)
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	go func() { // ends with ctx, which ends with Run
 		select {
-		case <-l.Failed():
-			cancel(l.Failure())
+		case <-lab.Failed():
+			cancel(lab.Failure())
 		case <-ctx.Done():
 		}
 	}()
-	s := &scenario{opts: o, lab: l, out: newPrinter(o.Stdout, o.JSON, o.Getenv), watcher: newWatcher()}
+	s := &scenario{opts: o, lab: lab, out: newPrinter(o.Stdout, o.JSON, o.Getenv), watcher: newWatcher()}
 	// Deferred calls run in reverse order, so the second cancel below stops the background goroutines before this waits
 	// for them.
 	defer s.wg.Wait() // the alert tails end with ctx

@@ -57,7 +57,7 @@ func (s *scenario) startSamples(demoCtx context.Context) <-chan error {
 
 func (s *sampleLoader) fill(ctx context.Context) error {
 	parts := []step{
-		{"province", s.province},
+		{"province", s.loadProvinceNetwork},
 		{"websites", s.websites},
 		{"honeypots", s.honeypots},
 		{"hosts", s.hosts},

@@ -209,9 +209,9 @@ func (s *sampleLoader) files(ctx context.Context) error {
 	)
 }
 
-// business issues a business system's policy and sends its log. It needs the syslog input that sampleLoader.province
+// loadBusinessSystem issues a business system's policy and sends its log. It needs the syslog input that sampleLoader.province
 // adds.
-func (s *sampleLoader) business(ctx context.Context) error {
+func (s *sampleLoader) loadBusinessSystem(ctx context.Context) error {
 	const name = "benefits"
 	if _, err := s.provinceNode.Client().IssuePolicy(ctx, api.PolicyRequest{
 		Kind: "business",

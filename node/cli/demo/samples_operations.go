@@ -37,25 +37,25 @@ import (
 // hour.
 func provinceDay() *day.Site { return day.New(province, "省", 6) }
 
-// province gives the province its own network: assets in a cloud, a day of traffic and logs, a scanner's report, and
+// loadProvinceNetwork gives the province its own network: assets in a cloud, a day of traffic and logs, a scanner's report, and
 // tickets from that report.
-func (s *sampleLoader) province(ctx context.Context) error {
-	c, site := s.provinceNode.Client(), provinceDay()
+func (s *sampleLoader) loadProvinceNetwork(ctx context.Context) error {
+	c, simulatedSite := s.provinceNode.Client(), provinceDay()
 	tenant := cloud.Tenant{Name: "政务服务中心", Platform: "省政务云", Unit: "政务服务中心", VPCs: []cloud.VPC{
 		{ID: "portal", Name: "门户网站", Networks: []string{"10.0.8.0/24"}},
 		{ID: "business", Name: "业务系统", Networks: []string{"10.0.9.0/24"}},
 	}}
 	tenant.ID = "service-centre"
-	input := api.CollectRequest{
+	syslogInput := api.CollectRequest{
 		Settings: config.Values{"type": "syslog", "name": "hosts", "listen": "127.0.0.1:0", "protocol": "tcp"},
 	}
 	if err := errors.Join(
 		errorOnly(dispatchmod.ImportEntries("assets").Call(ctx, c,
-			api.BodyOf(dispatchmod.TableImport{Content: []byte(site.Inventory())}))),
+			api.BodyOf(dispatchmod.TableImport{Content: []byte(simulatedSite.Inventory())}))),
 		cloudmod.SaveTenant.Do(ctx, c, api.BodyOf(tenant)),
-		collectormod.InputEndpoints.Add.Do(ctx, c, api.BodyOf(input)),
-		errorOnly(vulnmgmtmod.ImportVulnerabilities.Call(ctx, c, api.BodyOf(vulnmgmt.Upload{Content: site.Scan()}))),
-		s.provinceNode.awaitPolicy(ctx, dayRules),
+		collectormod.InputEndpoints.Add.Do(ctx, c, api.BodyOf(syslogInput)),
+		errorOnly(vulnmgmtmod.ImportVulnerabilities.Call(ctx, c, api.BodyOf(vulnmgmt.Upload{Content: simulatedSite.Scan()}))),
+		s.provinceNode.awaitPolicy(ctx, dayRuleSetName),
 	); err != nil {
 		return err
 	}
@@ -72,10 +72,10 @@ func (s *sampleLoader) province(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
-	past := site.PastDay(time.Now())
-	return errors.Join(s.replay(ctx, s.provinceNode, "province", past.Pcap()),
-		s.provinceNode.sendSyslog(ctx, past.Syslog),
-		s.business(ctx), remediate(ctx, c), remediate(ctx, s.countyNode.Client()))
+	pastDay := simulatedSite.PastDay(time.Now())
+	return errors.Join(s.replay(ctx, s.provinceNode, "province", pastDay.Pcap()),
+		s.provinceNode.sendSyslog(ctx, pastDay.Syslog),
+		s.loadBusinessSystem(ctx), remediate(ctx, c), remediate(ctx, s.countyNode.Client()))
 }
 
 // remediate works on the vulnerabilities from a site's Nessus scan. It opens a ticket for those of the unit
@@ -124,7 +124,7 @@ http://subsidy.example/login,stealer,补贴申领钓鱼页面,仿冒政务服务
 // its closed incident.
 func (s *sampleLoader) intelligence(ctx context.Context) error {
 	countyClient := s.countyNode.Client()
-	finding := threatintel.Decision{
+	sharedIndicator := threatintel.Decision{
 		Act:   threatintel.Add,
 		Share: true,
 		Claim: claim.Claim{Value: "198.19.77.21", Profile: claim.Profile{Name: "网页后门控制端"}},
@@ -135,7 +135,7 @@ func (s *sampleLoader) intelligence(ctx context.Context) error {
 			File:    "indicators.csv",
 			Content: []byte(indicators),
 		}))),
-		errorOnly(threatintelmod.DecideIntel.Call(ctx, countyClient, api.BodyOf(finding))),
+		errorOnly(threatintelmod.DecideIntel.Call(ctx, countyClient, api.BodyOf(sharedIndicator))),
 		errorOnly(threatintelmod.AddLesson.Call(ctx, countyClient, api.BodyOf(sharing.Lesson{
 			Case: s.closedIncident, Summary: "一台办公终端持续连接矿池，运行明显变慢。", Cause: "安装了捆绑挖矿程序的软件。",
 			Handling: "断网后重装系统，并排查同网段终端。", Advice: "办公终端仅从软件仓库安装程序，并在出口封禁矿池地址。",

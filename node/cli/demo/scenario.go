@@ -21,7 +21,7 @@ type scenario struct {
 	rules   []byte
 
 	mu            sync.Mutex
-	raised        uint64 // alert records that the replays wrote to the county's ledger
+	raisedAlerts  uint64 // alert records that the replays wrote to the county's ledger
 	alertsPerPass int    // alert records from one replay of the capture
 
 	blocked []string // entries of the county's kernel block list, as read back from it
@@ -56,17 +56,17 @@ func (s *scenario) steps(demoCtx context.Context) []step {
 		buildTree := func(ctx context.Context) error { _, err := s.lab.BuildTree(ctx); return err }
 		return []step{
 			{"start", withTimeout(buildTree)},
-			{"policy", withTimeout(s.policy)},
-			{"block", withTimeout(s.block)},
+			{"policy", withTimeout(s.issueRulesStep)},
+			{"block", withTimeout(s.blockAttackersStep)},
 		}
 	}
 	return []step{
 		{"start", withTimeout(s.start)},
 		{"follow", withTimeout(func(ctx context.Context) error { return s.startTails(demoCtx, ctx) })},
-		{"policy", withTimeout(s.policy)},
+		{"policy", withTimeout(s.issueRulesStep)},
 		{"alerts", withTimeout(s.alerts)},
 		{"logs", withTimeout(s.logs)},
-		{"block", withTimeout(s.block)},
+		{"block", withTimeout(s.blockAttackersStep)},
 		{"cut", withTimeout(s.cutLink)},
 		{"heal", withTimeout(s.restoreLink)},
 		{"leader", withTimeout(s.killLeader)},
@@ -82,7 +82,7 @@ func (s *scenario) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	sites := map[string]float64{}
+	millisBySite := map[string]float64{}
 	for _, site := range []struct{ branch, code, what string }{
 		{"", province, "root of trust; three nodes vote"},
 		{"└ ", city, "invited, asked, approved by the province; three nodes vote"},
@@ -90,9 +90,9 @@ func (s *scenario) start(ctx context.Context) error {
 		{"  └ ", siblingCounty, "invited, asked, approved by the city"},
 	} {
 		s.out.row(site.branch+siteLabel(site.code), site.what, formatDuration(durations[site.code]))
-		sites[site.code] = ms(durations[site.code])
+		millisBySite[site.code] = ms(durations[site.code])
 	}
-	s.out.endStep(map[string]any{"processes": len(s.lab.Nodes), "dir": s.lab.Dir, "sites_ms": sites})
+	s.out.endStep(map[string]any{"processes": len(s.lab.Nodes), "dir": s.lab.Dir, "sites_ms": millisBySite})
 	return nil
 }
 
@@ -128,7 +128,7 @@ func (s *scenario) replay(ctx context.Context, passes int, speed float64) (int, 
 			return total, err
 		}
 		s.mu.Lock()
-		s.raised += r.Alerts
+		s.raisedAlerts += r.Alerts
 		s.mu.Unlock()
 		total += int(r.Alerts)
 	}
@@ -151,14 +151,14 @@ func (s *scenario) countyAlertIDs(ctx context.Context, n *Node) ([]api.AlertID, 
 
 // awaitEqualLedgers waits until the county's records are at all three tiers, and compares the ledgers by record ID.
 func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, error) {
-	own, err := s.countyAlertIDs(ctx, s.lab.Node(county+"/n1"))
+	countyIDs, err := s.countyAlertIDs(ctx, s.lab.Node(county+"/n1"))
 	if err != nil {
 		return ledgerComparison{}, err
 	}
 	for _, tier := range []int{tierCounty, tierCity, tierProvince} {
-		if err := s.watcher.wait(ctx, tier, len(own)); err != nil {
+		if err := s.watcher.wait(ctx, tier, len(countyIDs)); err != nil {
 			n, _ := s.watcher.count(tier)
-			return ledgerComparison{}, fmt.Errorf("wait for the county's %d records at %s, %d are there: %w", len(own),
+			return ledgerComparison{}, fmt.Errorf("wait for the county's %d records at %s, %d are there: %w", len(countyIDs),
 				[]string{county, city, province}[tier], n, err)
 		}
 	}
@@ -170,9 +170,9 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 	if err != nil {
 		return ledgerComparison{}, err
 	}
-	diff := compareLedgers(own, cityIDs, provinceIDs)
+	diff := compareLedgers(countyIDs, cityIDs, provinceIDs)
 	s.mu.Lock()
-	raised := int(s.raised)
+	raised := int(s.raisedAlerts)
 	s.mu.Unlock()
 	// The county's own ledger must hold exactly the alerts that the replays raised.
 	if raised != diff.county {
@@ -180,7 +180,7 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 		diff.duplicated += max(0, diff.county-raised)
 	}
 	// An alert that a tail delivered more than once at one tier is a duplicate too.
-	for _, tracked := range s.watcher.since(0) {
+	for _, tracked := range s.watcher.alertsFrom(0) {
 		for _, n := range tracked.seenCount {
 			if n > 1 {
 				diff.duplicated++

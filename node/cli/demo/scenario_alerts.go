@@ -46,7 +46,7 @@ func (s *scenario) alerts(ctx context.Context) error {
 	}
 	s.alertsPerPass = n
 	var toCity, toProvince []time.Duration
-	for _, tracked := range s.watcher.since(0) {
+	for _, tracked := range s.watcher.alertsFrom(0) {
 		if !tracked.alert.Detected.IsZero() {
 			toCity = append(toCity, tracked.latency(tierCity))
 			toProvince = append(toProvince, tracked.latency(tierProvince))
@@ -71,7 +71,7 @@ func (s *scenario) printAlerts(ctx context.Context) {
 	printed := map[string]bool{}
 	for len(printed) < maxAlertsShown {
 		_, changed := s.watcher.count(tierProvince)
-		for _, tracked := range s.watcher.since(0) {
+		for _, tracked := range s.watcher.alertsFrom(0) {
 			// Print an alert only after it has reached both the city and the province, once per message, and up to the
 			// limit.
 			if tracked.seenCount[tierProvince] == 0 || tracked.seenCount[tierCity] == 0 || printed[tracked.alert.Msg] ||
@@ -94,7 +94,7 @@ func (s *scenario) printAlerts(ctx context.Context) {
 // cutLink cuts the link between county and city, and checks that the county continues to work.
 func (s *scenario) cutLink(ctx context.Context) error {
 	s.out.beginStep("cut", "断", "The line between county and city is cut; the county goes on alone", "断链：县区自治，检测与封禁不停")
-	before, _ := s.watcher.count(tierCity)
+	cityCountBefore, _ := s.watcher.count(tierCity)
 	s.lab.Relays[county].Cut()
 	began := time.Now()
 	// Replay the capture once, at full speed.
@@ -102,16 +102,16 @@ func (s *scenario) cutLink(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	own, err := s.countyAlertIDs(ctx, s.lab.Node(county+"/n1"))
+	countyAlerts, err := s.countyAlertIDs(ctx, s.lab.Node(county+"/n1"))
 	if err != nil {
 		return err
 	}
-	if seen, _ := s.watcher.count(tierCity); seen != before {
-		return fmt.Errorf("%d records arrived while the link was cut", seen-before)
+	if seen, _ := s.watcher.count(tierCity); seen != cityCountBefore {
+		return fmt.Errorf("%d records arrived while the link was cut", seen-cityCountBefore)
 	}
-	s.summary.OfflineDetected = len(own) - before
+	s.summary.OfflineDetected = len(countyAlerts) - cityCountBefore
 	s.out.row(siteLabel(county),
-		fmt.Sprintf("detects alone: %d alerts in its ledger, %d at the city", len(own), before),
+		fmt.Sprintf("detects alone: %d alerts in its ledger, %d at the city", len(countyAlerts), cityCountBefore),
 		fmt.Sprintf("+%d", s.summary.OfflineDetected))
 	if s.summary.OfflineDetected != n {
 		return fmt.Errorf("%d alerts were raised while cut off, %d are in the ledger", n, s.summary.OfflineDetected)
@@ -132,7 +132,7 @@ func (s *scenario) cutLink(ctx context.Context) error {
 	}
 	offlineAfter := time.Since(began)
 	s.out.row(siteLabel(city), "marks "+siteLabel(county)+" offline", formatDuration(offlineAfter))
-	q, err := s.queryWhileCut(ctx)
+	siteAnswers, err := s.queryWhileCut(ctx)
 	if err != nil {
 		return err
 	}
@@ -140,7 +140,7 @@ func (s *scenario) cutLink(ctx context.Context) error {
 		"offline_detected": s.summary.OfflineDetected,
 		"offline_seen_ms":  ms(offlineAfter),
 		"enforced":         len(s.blocked),
-		"query":            q,
+		"query":            siteAnswers,
 	})
 	return nil
 }
@@ -166,8 +166,8 @@ func (s *scenario) queryWhileCut(ctx context.Context) ([]api.SiteAnswer, error) 
 	for _, status := range slices.Sorted(maps.Keys(sitesByStatus)) {
 		parts = append(parts, status+" "+strings.Join(sitesByStatus[status], " "))
 	}
-	what := strings.Join(parts, " · ")
-	s.out.row("query the subtree", what, formatDuration(r.Elapsed))
+	statusText := strings.Join(parts, " · ")
+	s.out.row("query the subtree", statusText, formatDuration(r.Elapsed))
 	// Of the demo's four sites, the county that is cut off must be offline, and the other three must answer.
 	if r.Complete || s.summary.Query.Offline != 1 || s.summary.Query.Answered != 3 {
 		return nil, fmt.Errorf("query the subtree: %d answered, %d offline, complete %v; want 3, 1, false",
@@ -190,27 +190,27 @@ func (s *scenario) restoreLink(ctx context.Context) error {
 		return fmt.Errorf("wait for the records created while the link was cut: %w", err)
 	}
 	catchUpTime := time.Since(began)
-	diff, err := s.awaitEqualLedgers(ctx)
+	ledgers, err := s.awaitEqualLedgers(ctx)
 	if err != nil {
 		return err
 	}
 	s.summary.CatchUpMS = ms(catchUpTime)
 	s.out.row("first record", "at the province after", formatDuration(firstDelay))
 	s.out.row(fmt.Sprintf("all %d", s.summary.OfflineDetected), "at the province after", formatDuration(catchUpTime))
-	s.printLedgersEqual(diff)
+	s.printLedgersEqual(ledgers)
 	s.out.endStep(map[string]any{
 		"first_ms":    ms(firstDelay),
 		"catch_up_ms": ms(catchUpTime),
-		"county":      diff.county,
-		"city":        diff.city,
-		"province":    diff.province,
+		"county":      ledgers.county,
+		"city":        ledgers.city,
+		"province":    ledgers.province,
 	})
 	return nil
 }
 
 // printLedgersEqual prints that the three ledgers hold the same records.
-func (s *scenario) printLedgersEqual(diff ledgerComparison) {
+func (s *scenario) printLedgersEqual(ledgers ledgerComparison) {
 	s.out.row("three ledgers",
-		fmt.Sprintf("county %d = city %d = province %d, record by record", diff.county, diff.city, diff.province),
+		fmt.Sprintf("county %d = city %d = province %d, record by record", ledgers.county, ledgers.city, ledgers.province),
 		"lost 0")
 }

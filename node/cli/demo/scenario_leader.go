@@ -15,35 +15,35 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	passes := min(maxBurstPasses, minBurstAlerts/max(1, s.alertsPerPass)+1)
 	countBefore, _ := s.watcher.count(tierProvince)
 	began := time.Now()
-	burst := make(chan error, 1)
+	burstResult := make(chan error, 1)
 	// speed 0: as fast as possible; the result is awaited below
-	go func() { _, err := s.replay(ctx, passes, 0); burst <- err }()
+	go func() { _, err := s.replay(ctx, passes, 0); burstResult <- err }()
 	// Let a quarter of the burst arrive before killing the leader.
 	err := s.watcher.wait(ctx, tierProvince, countBefore+max(1, passes*s.alertsPerPass/4))
 	if err != nil {
-		return errors.Join(fmt.Errorf("wait for the burst to reach the province: %w", err), <-burst)
+		return errors.Join(fmt.Errorf("wait for the burst to reach the province: %w", err), <-burstResult)
 	}
 	leader, err := s.leaderOf(ctx, province, nil)
 	if err != nil {
-		return errors.Join(err, <-burst)
+		return errors.Join(err, <-burstResult)
 	}
 	countAtKill, _ := s.watcher.count(tierProvince)
 	if err := leader.Kill(); err != nil {
-		return errors.Join(err, <-burst)
+		return errors.Join(err, <-burstResult)
 	}
 	killed := time.Now()
-	next, err := s.leaderOf(ctx, province, leader)
+	newLeader, err := s.leaderOf(ctx, province, leader)
 	if err != nil {
-		return errors.Join(err, <-burst)
+		return errors.Join(err, <-burstResult)
 	}
 	electionTime := time.Since(killed)
 	s.out.row(leader.ID(),
 		fmt.Sprintf("killed (-9) with %d of the burst's alerts at the province", countAtKill-countBefore), "")
-	s.out.row(next.ID(), "leads after", formatDuration(electionTime))
+	s.out.row(newLeader.ID(), "leads after", formatDuration(electionTime))
 	if err := s.watcher.wait(ctx, tierProvince, countAtKill+1); err != nil {
-		return errors.Join(fmt.Errorf("wait for records after the election: %w", err), <-burst)
+		return errors.Join(fmt.Errorf("wait for records after the election: %w", err), <-burstResult)
 	}
-	if err := <-burst; err != nil {
+	if err := <-burstResult; err != nil {
 		return err
 	}
 	ledgers, err := s.awaitEqualLedgers(ctx)
@@ -75,7 +75,7 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	s.out.row(leader.ID(), "started again, and holds everything after", formatDuration(catchUpTime))
 	s.out.endStep(map[string]any{
 		"killed":      leader.ID(),
-		"leads":       next.ID(),
+		"leads":       newLeader.ID(),
 		"election_ms": ms(electionTime),
 		"burst":       burstAlerts,
 		"burst_ms":    ms(burstTime),

@@ -40,7 +40,7 @@ func (s *scenario) logs(ctx context.Context) error {
 		}
 	}
 	s.mu.Lock()
-	s.raised++ // the attack raises one alert
+	s.raisedAlerts++ // the attack raises one alert
 	s.mu.Unlock()
 	alertDelay, err := s.awaitLogAlert(ctx, began)
 	if err != nil {
@@ -60,7 +60,7 @@ func (s *scenario) logs(ctx context.Context) error {
 func (s *scenario) awaitLogAlert(ctx context.Context, began time.Time) (time.Duration, error) {
 	for {
 		_, changed := s.watcher.count(tierProvince)
-		for _, tracked := range s.watcher.since(0) {
+		for _, tracked := range s.watcher.alertsFrom(0) {
 			if strings.Contains(tracked.alert.Msg, attackTitle) && tracked.seenCount[tierProvince] > 0 {
 				return tracked.seen[tierProvince].Sub(began), nil
 			}

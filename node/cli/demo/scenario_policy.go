@@ -20,8 +20,8 @@ const (
 	policyName     = "demo"
 )
 
-// policy issues rules and indicators at the province, and waits until every node has applied them.
-func (s *scenario) policy(ctx context.Context) error {
+// issueRulesStep issues rules and indicators at the province, and waits until every node has applied them.
+func (s *scenario) issueRulesStep(ctx context.Context) error {
 	s.out.beginStep("policy", "令", "The province issues rules; every node of the tree applies them", "政令下达：签发、中继、生效")
 	rules, err := s.issue(ctx, kindRules, s.rules, nil, "applied")
 	if err != nil {
@@ -104,7 +104,7 @@ func (p *issuedPolicy) delaysMS() map[string]float64 {
 // issue issues a policy at the province and waits until every targeted node has reported its outcome. want is the state
 // that all must reach; "" accepts any final state.
 func (s *scenario) issue(
-	ctx context.Context, kind string, body []byte, targets []string, want string,
+	ctx context.Context, kind string, body []byte, targets []string, requiredState string,
 ) (*issuedPolicy, error) {
 	client := s.lab.Node(province + "/n1").Client()
 	issued := &issuedPolicy{kind: kind, began: time.Now()}
@@ -128,7 +128,7 @@ func (s *scenario) issue(
 			if n.Version == p.Version && (n.State == "applied" || n.State == "refused") {
 				issued.states = append(issued.states, n)
 			}
-			if n.Version == p.Version && n.State == "refused" && want == "applied" {
+			if n.Version == p.Version && n.State == "refused" && requiredState == "applied" {
 				return false, fmt.Errorf("%s/%s refused it: %s", n.Site, n.Node, n.Reason)
 			}
 		}
@@ -143,15 +143,15 @@ func (s *scenario) issue(
 	return issued, nil
 }
 
-// block issues a block list against the attackers. Nodes with the necessary privileges enforce it, and the others
+// blockAttackersStep issues a block list against the attackers. Nodes with the necessary privileges enforce it, and the others
 // refuse it with a reason.
-func (s *scenario) block(ctx context.Context) error {
+func (s *scenario) blockAttackersStep(ctx context.Context) error {
 	s.out.beginStep("block", "禁", "The province blocks the attackers; who may, enforces", "封禁：有权者执行，无权者说明理由")
 	issued, err := s.issue(ctx, kindBlock, sampledata.BlockList(), []string{county, siblingCounty}, "")
 	if err != nil {
 		return err
 	}
-	type line struct {
+	type nodeOutcome struct {
 		Site   string   `json:"site"`
 		Node   string   `json:"node"`
 		State  string   `json:"state"`
@@ -159,25 +159,25 @@ func (s *scenario) block(ctx context.Context) error {
 		MS     float64  `json:"ms"`
 		Kernel []string `json:"kernel,omitempty"` // as read back
 	}
-	var lines []line
+	var outcomes []nodeOutcome
 	for _, n := range issued.states {
-		l := line{n.Site, n.Node, n.State, n.Reason, ms(n.At.Sub(issued.began)), nil}
+		outcome := nodeOutcome{n.Site, n.Node, n.State, n.Reason, ms(n.At.Sub(issued.began)), nil}
 		if n.State == "applied" {
-			l.Kernel, err = s.blockedEntries(ctx, n.Site+"/"+n.Node)
+			outcome.Kernel, err = s.blockedEntries(ctx, n.Site+"/"+n.Node)
 			if err != nil {
 				return err
 			}
-			s.out.row(siteLabel(n.Site), fmt.Sprintf("enforced; the kernel holds %d entries", len(l.Kernel)),
+			s.out.row(siteLabel(n.Site), fmt.Sprintf("enforced; the kernel holds %d entries", len(outcome.Kernel)),
 				formatDuration(n.At.Sub(issued.began)))
-			s.out.note("%s", strings.Join(l.Kernel, "  "))
-			s.blocked = l.Kernel
+			s.out.note("%s", strings.Join(outcome.Kernel, "  "))
+			s.blocked = outcome.Kernel
 		} else {
 			s.out.row(siteLabel(n.Site), "refused, and the province knows why:", formatDuration(n.At.Sub(issued.began)))
 			s.out.note("%s", n.Reason)
 		}
-		lines = append(lines, l)
+		outcomes = append(outcomes, outcome)
 	}
-	s.out.endStep(map[string]any{"nodes": lines})
+	s.out.endStep(map[string]any{"nodes": outcomes})
 	return nil
 }
 

@@ -30,8 +30,8 @@ const (
 	unitGroup  = "service-centre"
 )
 
-// units is a CSV table of organizational units. The placeholder takes the duty room's roles in the emergency plan.
-const units = `id,name,roles,group
+// unitsCSVFormat is a CSV table of organizational units. The placeholder takes the duty room's roles in the emergency plan.
+const unitsCSVFormat = `id,name,roles,group
 duty-room,网络安全应急办,%s,` + staffGroup + `
 service-centre,政务服务中心,成员单位;资产管理单位,` + unitGroup + `
 education,教育局,成员单位;资产管理单位,
@@ -41,10 +41,10 @@ archives,档案馆,资产管理单位,
 finance,财政局,成员单位;资产管理单位,
 `
 
-// persons is a CSV table of staff. The column "filed" gives the capacity, leader or responder, in which a person is
+// personsCSVFormat is a CSV table of staff. The column "filed" gives the capacity, leader or responder, in which a person is
 // registered as a contact of the unit. The two placeholders take the account names of the duty officer and of the
 // unit's responder. The phone numbers begin with 100, which no carrier assigns.
-const persons = `name,unit,title,phone,filed,deputy,account
+const personsCSVFormat = `name,unit,title,phone,filed,deputy,account
 罗文斌,duty-room,副主任,10000000101,leader,许静,
 许静,duty-room,科长,10000000102,,罗文斌,
 陈志远,duty-room,值班员,10000000103,responder,江晨,%s
@@ -132,13 +132,13 @@ func importDirectory(ctx context.Context, c *api.Client, code string, linkRoleAc
 			return err
 		}
 	}
-	personsCSV := fmt.Sprintf(persons, officer, responder)
+	personsCSV := fmt.Sprintf(personsCSVFormat, officer, responder)
 	if code == province && linkRoleAccounts {
 		personsCSV = withAccounts(personsCSV)
 	}
 	type table struct{ name, csv string }
 	tables := []table{
-		{name: "units", csv: fmt.Sprintf(units, strings.Join(planRoles, ";"))},
+		{name: "units", csv: fmt.Sprintf(unitsCSVFormat, strings.Join(planRoles, ";"))},
 		{name: "persons", csv: personsCSV},
 	}
 	if code == county || code == siblingCounty {

@@ -46,7 +46,7 @@ func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 	began := time.Now()
 	var mu sync.Mutex
 	durations := map[string]time.Duration{}
-	done := func(site string, err error) error {
+	recordStarted := func(site string, err error) error {
 		mu.Lock()
 		defer mu.Unlock()
 		durations[site] = time.Since(began)
@@ -56,19 +56,19 @@ func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 		return nil, err
 	}
 	g, groupCtx := errgroup.WithContext(ctx)
-	g.Go(func() error { return done(province, l.startOtherNodes(groupCtx, province)) })
+	g.Go(func() error { return recordStarted(province, l.startOtherNodes(groupCtx, province)) })
 	g.Go(func() error {
 		if err := l.startFirstNode(groupCtx, l.Site(city)[0], l.Site(province)[0]); err != nil {
 			return err
 		}
-		g.Go(func() error { return done(city, l.startOtherNodes(groupCtx, city)) })
+		g.Go(func() error { return recordStarted(city, l.startOtherNodes(groupCtx, city)) })
 		g.Go(func() error {
-			return done(county,
+			return recordStarted(county,
 				l.startFirstNode(groupCtx, l.Site(county)[0], l.Site(city)[0],
 					enforcementSettings(l.Site(county)[0])...))
 		})
 		g.Go(func() error {
-			return done(siblingCounty, l.startFirstNode(groupCtx, l.Site(siblingCounty)[0], l.Site(city)[0]))
+			return recordStarted(siblingCounty, l.startFirstNode(groupCtx, l.Site(siblingCounty)[0], l.Site(city)[0]))
 		})
 		return nil
 	})
@@ -206,7 +206,7 @@ func (l *Lab) startOtherNodes(ctx context.Context, site string) error {
 
 // AwaitHealthy waits until a node is running, sees all nodes of its site alive and voting, and knows a leader.
 func (l *Lab) AwaitHealthy(ctx context.Context, n *Node) error {
-	size := len(l.Site(n.Site))
+	nodeCount := len(l.Site(n.Site))
 	err := poll(ctx, func() (bool, error) {
 		st, err := n.Client().Status(ctx)
 		if err != nil {
@@ -218,7 +218,7 @@ func (l *Lab) AwaitHealthy(ctx context.Context, n *Node) error {
 				voters++
 			}
 		}
-		return st.State == "running" && voters == size && st.Cluster.Leader != "", nil
+		return st.State == "running" && voters == nodeCount && st.Cluster.Leader != "", nil
 	})
 	if err != nil {
 		return fmt.Errorf("wait until %s is a full member of its site: %w", n.ID(), err)

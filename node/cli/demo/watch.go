@@ -101,8 +101,8 @@ func (w *watcher) wait(ctx context.Context, tier, n int) error {
 	}
 }
 
-// since returns copies of the tracked alerts from index i on.
-func (w *watcher) since(i int) []trackedAlert {
+// alertsFrom returns copies of the tracked alerts from index i on.
+func (w *watcher) alertsFrom(i int) []trackedAlert {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	out := make([]trackedAlert, 0, len(w.order)-i)
@@ -147,14 +147,14 @@ func compareLedgers(county, city, province []api.AlertID) ledgerComparison {
 	for i, ledger := range [][]api.AlertID{county, city, province} {
 		isUpperTier := i != tierCounty
 		ids := map[string]bool{}
-		type place struct {
+		type streamPosition struct {
 			origin, class string
 			epoch         uint32
 			seq           uint64
 		}
-		seenPositions := map[place]bool{}
+		seenPositions := map[streamPosition]bool{}
 		for _, r := range ledger {
-			p := place{r.Origin, r.Class, r.Epoch, r.Seq}
+			p := streamPosition{r.Origin, r.Class, r.Epoch, r.Seq}
 			if ids[r.ID] || seenPositions[p] {
 				diff.duplicated++
 			}

@@ -65,7 +65,7 @@ func TestWatcherCountsARecordOncePerTier(t *testing.T) {
 	if n, _ := w.count(tierCity); n != 1 || w.len() != 2 {
 		t.Errorf("%d at the city, %d in all", n, w.len())
 	}
-	if c := w.since(0)[0]; c.seenCount != [numTiers]int{1, 2, 0} {
+	if c := w.alertsFrom(0)[0]; c.seenCount != [numTiers]int{1, 2, 0} {
 		t.Errorf("%v", c.seenCount)
 	}
 	if err := w.wait(t.Context(), tierProvince, 1); err != nil {
