@@ -44,8 +44,9 @@ func openCaseWithEntries(
 	return v, nil
 }
 
-// phoneReport returns a case entry that records a report by telephone. caller made the call for office, and answeredBy
-// answered it. A zero time means now.
+// phoneReport returns a case entry for the event "report" (报告), made by telephone (电话) at the given time. caller is the
+// person who called on behalf of reportingOffice, and answeredBy is the person who took the call. A zero time means
+// now.
 //
 // In an entry, What is an event of the emergency plan, By is the role that acted, and DecidedBy is the person on whose
 // behalf the entry is recorded. The plan names its events and fields in Chinese.
@@ -59,7 +60,9 @@ func phoneReport(reportingOffice, caller, answeredBy string, at time.Time) cases
 	}
 }
 
-// createClosedIncident creates a closed incident in which one telephone report was late.
+// createClosedIncident creates a closed incident about an office computer that was infected with a cryptocurrency
+// miner. Its source, "unit", means that the affected organization (事发单位) reported it. One of its telephone reports is
+// late.
 func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error) {
 	minutesAgo := func(minutes int) time.Time { return time.Now().Add(-time.Duration(minutes) * time.Minute) }
 	reportForm := formFields{"form": "事件信息报告"} // the incident report form
@@ -76,8 +79,8 @@ func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error
 			},
 		},
 		phoneReport("事发单位", "谭敏", "陈志远", minutesAgo(62)),
-		// The incident is verified, three offices report it by telephone, the report form is approved, two offices
-		// report in writing, and the incident is resolved and closed.
+		// The incident is verified (核实), and three offices report it by telephone. Two people approve the report form,
+		// and two offices report in writing (书面). Finally the incident is resolved (处置完成) and closed (结案).
 		cases.Entry{What: "核实", At: minutesAgo(48), Attrs: formFields{"class": "失陷主机事件", "系统损失": "较小"}},
 		phoneReport("县委网信办", "许静", "周敏", minutesAgo(45)),
 		phoneReport("县政府", "刘建国", "周敏", minutesAgo(37)),
@@ -93,8 +96,8 @@ func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error
 	)
 }
 
-// createBreachIncident creates an incident that has just been verified, so its time limits are running while the user
-// explores the console.
+// createBreachIncident creates an incident from the alerts about a reverse shell on a web server. The incident has just
+// been verified, so its deadlines are running while the user explores the console.
 func createBreachIncident(ctx context.Context, c *api.Client) error {
 	var found triage.Listing
 	if err := poll(ctx, func() (ok bool, err error) {
@@ -112,8 +115,8 @@ func createBreachIncident(ctx context.Context, c *api.Client) error {
 			Attrs: formFields{"duty": duty, "name": name, "office": office, "phone": phone},
 		}
 	}
-	// The affected organization reports the incident, it is verified, and two offices report it by telephone. Then two
-	// people join the response team, the first step of the procedure is completed, and a task is added.
+	// The affected organization reports the incident, it is verified (核实), and two offices report it by telephone. Then
+	// two people join the response team, the first step of the procedure is completed (步骤完成), and a task is added.
 	_, err := openCaseWithEntries(ctx, c,
 		cases.OpenRequest{
 			Kind:   cases.KindIncident,

@@ -24,7 +24,8 @@ const (
 	trafficInterval = 4 * time.Second
 )
 
-// trafficSite is a site with simulated traffic.
+// trafficSite is a site with simulated traffic. The embedded day.Site generates the packets and log lines (day.Traces)
+// of an ordinary day, and node receives them.
 type trafficSite struct {
 	*day.Site
 	node *Node
@@ -64,6 +65,7 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// Load the demo's sample data in the background.
 	samplesDone := s.startSamples(ctx)
 	commands := readLines(ctx, s.opts.Stdin)
 	tick := time.NewTicker(trafficInterval)
@@ -79,6 +81,7 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 		case line := <-commands:
 			s.printCommandResult(line, s.runCommand(ctx, line))
 		case now := <-tick.C:
+			// Choose a random delay that averages trafficInterval.
 			tick.Reset(trafficInterval/2 + rand.N(trafficInterval))
 			// Each site in turn gets one simulated scan or attack (an episode).
 			site := sites[iteration%len(sites)]
@@ -90,7 +93,8 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 	return err
 }
 
-// startDay adds the extra cities, and feeds them and the counties the traffic of the past day.
+// startDay starts the simulated day at the two counties and at the extra cities, which it first adds to the demo. It
+// feeds each site the traffic of the past day, and then feeds the first county a simulated breach.
 func (s *scenario) startDay(ctx context.Context) (sites []trafficSite, err error) {
 	if _, err := s.lab.RunningNode(province).Client().IssuePolicy(ctx, api.PolicyRequest{
 		Kind: kindRules,
@@ -158,7 +162,8 @@ func (s *scenario) feedTraces(ctx context.Context, n *Node, t *day.Traces) error
 	return errors.Join(appendTo(s.lab.accessLog(), t.Access), n.sendSyslog(ctx, t.Syslog))
 }
 
-// replay runs a capture through the node's detection, and returns when its alerts are in the ledger.
+// replay runs a capture through the node's detection, and returns when its alerts are stored in the ledger (the site's
+// replicated state).
 func (n *Node) replay(ctx context.Context, request api.ReplayRequest) (api.Replay, error) {
 	request.Wait = true
 	r, err := n.Client().StartReplay(ctx, request)
@@ -213,6 +218,7 @@ func (s *scenario) runCommand(ctx context.Context, command string) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	verb, site, _ := strings.Cut(command, " ")
+	// Each site below the province reaches its parent through a relay, with which the demo can cut the link.
 	if relay := s.lab.Relays[site]; relay != nil {
 		switch verb {
 		case "cut":
@@ -252,7 +258,7 @@ func (l *Lab) awaitLinkOnBothSides(ctx context.Context, site, want string) error
 	}
 	return poll(ctx, func() (bool, error) {
 		for _, n := range l.Site(site) {
-			// A node is online if it has no disconnection time. Keep polling while any node differs from want.
+			// Keep polling while the link state of any node differs from want.
 			st, err := n.Client().Status(ctx)
 			if err != nil {
 				return false, err

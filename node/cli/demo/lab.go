@@ -29,8 +29,9 @@ type LabConfig struct {
 	OneNodePerSite bool     // BuildTree gives every site one node
 }
 
-// Lab is a set of nodes that run as processes on this machine, and the relays between their sites. Failed signals when
-// one of them exits unexpectedly.
+// Lab is a set of nodes that run as processes on this machine, and the relays between their sites. A relay is a proxy
+// between a site and its parent that can simulate network faults. Failed signals when a node or relay exits
+// unexpectedly.
 type Lab struct {
 	Dir    string // temporary directory, removed by Close
 	Nodes  []*Node
@@ -39,7 +40,7 @@ type Lab struct {
 	binary         string
 	environ        []string
 	seed           uint64
-	lastPortOffset int // offset of the last port assigned
+	lastPortOffset int // the last port assigned, as an offset from portFirst
 	spawner        *spawner
 	wg             sync.WaitGroup
 	oneNodePerSite bool
@@ -67,7 +68,8 @@ func NewLab(c LabConfig) (*Lab, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make a directory for the demo: %w", err)
 	}
-	// Every node's directory name has the same length as this example.
+	// A node's directory is named after its site code and node name. All such names have the same length as this
+	// example.
 	if longest := filepath.Join(dir, "440106-n1", api.SocketName); len(longest) > socketPathMax {
 		return nil, errors.Join(fmt.Errorf(
 			"make a directory for the demo: %s is too long for a socket; set TMPDIR to a shorter one", dir),
@@ -129,7 +131,7 @@ func (l *Lab) freePort() (addr string, err error) {
 	return "", err
 }
 
-// Node returns the node with the given full name, or nil.
+// Node returns the node whose ID method returns id, or nil.
 func (l *Lab) Node(id string) *Node {
 	for _, n := range l.Nodes {
 		if n.ID() == id {
@@ -171,8 +173,10 @@ func (l *Lab) startRelay(site string) error {
 	return nil
 }
 
-// Init creates a node with `fengsui node init`. invite is a token, or "" for the first node of a root site. Init
-// returns when the node is enrolled, which for a site's first node requires approval. Built-in detection is off,
+// Init creates a node with `fengsui node init`. siteName is the site's display name, and may be empty. invite is a
+// token, or "" for the first node of a root site. Each of settings is passed with --set.
+//
+// Init returns when the node is enrolled, which for a site's first node requires approval. Built-in detection is off,
 // because the scenarios count the alerts of the rules that they issue.
 func (l *Lab) Init(ctx context.Context, n *Node, siteName, invite string, settings ...string) error {
 	args := []string{
@@ -183,6 +187,7 @@ func (l *Lab) Init(ctx context.Context, n *Node, siteName, invite string, settin
 		args = append(args, "--name", siteName)
 	}
 	if invite != "" {
+		// "-" makes the command read the token from its standard input.
 		args = append(args, "--invite", "-")
 	}
 	for _, s := range settings {
@@ -280,7 +285,7 @@ func (l *Lab) Close() error {
 		}
 		for _, n := range l.Nodes {
 			errs = append(errs, n.Kill())
-			_ = n.client.Close() // only idle connections
+			_ = n.client.Close() // the error does not matter, because this only closes idle connections
 		}
 		for _, stop := range l.stopRelays {
 			stop()

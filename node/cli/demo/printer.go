@@ -109,8 +109,8 @@ func wrap(s string, columns int) []string {
 	return append(out, s)
 }
 
-// fittingPrefix returns the longest prefix of line that fits the width, ending at a space where possible. It returns at
-// least one character.
+// fittingPrefix returns the longest prefix of line that fits the width. It ends the prefix at a space if there is one
+// in its second half. It returns at least one character.
 func fittingPrefix(line string, columns int) string {
 	width, end := 0, 0
 	for i, r := range line {
@@ -157,6 +157,7 @@ func formatDuration(d time.Duration) string {
 	switch {
 	case d < 0:
 		return "-"
+	// From 9.95 ms on, the value would round to 10.0, so it is shown without a decimal.
 	case d < 9950*time.Microsecond:
 		return fmt.Sprintf("%.1f ms", ms(d))
 	case d < time.Second:
@@ -165,8 +166,9 @@ func formatDuration(d time.Duration) string {
 	return fmt.Sprintf("%.1f s", d.Seconds())
 }
 
-// printSummary prints the last line: balance in text mode, or summary in JSON mode. balance counts the alerts that the
-// counties detected and those that arrived at the sites above.
+// printSummary prints the last line: balance in text mode, or summary in JSON mode. The demo has three tiers of sites:
+// counties, a city and a province. balance counts the alerts that the counties detected, and those that arrived at the
+// city and the province.
 func (p *printer) printSummary(balance Balance, summary any) {
 	if p.json {
 		p.writeJSON(summary)

@@ -122,6 +122,8 @@ func (n *Node) Start(ctx context.Context) error {
 	}
 }
 
+// exitError describes how a process exited. A clean exit also yields an error, for callers that did not expect any
+// exit.
 func exitError(err error) error {
 	if err == nil {
 		return errors.New("exit code 0")
@@ -246,6 +248,7 @@ func newSpawner() *spawner {
 	return s
 }
 
+// do runs f on the spawner's thread, and returns its error.
 func (s *spawner) do(f func() error) error {
 	result := make(chan error, 1)
 	s.work <- func() { result <- f() }

@@ -18,13 +18,16 @@ import (
 
 const (
 	queryDeadline = 5 * time.Second
-	idleDuration  = 10 * time.Second         // five heartbeats
-	smallReserve  = "limits.free_disk=16MiB" // the default free-disk reserves of 144 sites would take 18 GB of one disk
+	idleDuration  = 10 * time.Second         // the time of five heartbeats
+	smallReserve  = "limits.free_disk=16MiB" // a smaller reserve of free disk, because the default reserves of 144 sites would take 18 GB of one disk
 	killOneIn     = 12                       // the demo kills one county in this many: ten of 122
 )
 
-// provinceScenario is the scenario for --shape: as many sites as a real province has, each a process with its own
-// ledger. Only the province has an event store.
+// provinceScenario is the scenario for --shape. It runs as many sites as a real province has, each as a process with
+// its own ledger. Only the province has an event store.
+//
+// The scenario's lab holds these processes. The reconciler counts the alerts that the sites raise, and checks that they
+// reach the ledgers of the sites above.
 type provinceScenario struct {
 	*scenario
 	began        time.Time
@@ -36,7 +39,7 @@ type provinceScenario struct {
 
 func (s *scenario) provinceSteps() []step {
 	p := &provinceScenario{scenario: s, began: time.Now(), reconciler: &reconciler{lab: s.lab}}
-	// there are far more processes than CPUs, so spinning threads would only slow the others
+	// There are far more processes than CPUs, so spinning threads in one process would only slow the others.
 	s.lab.environ = append(s.lab.environ, "GOMAXPROCS=1")
 	steps := []step{
 		{"start", p.startSites},
@@ -52,7 +55,7 @@ func (s *scenario) provinceSteps() []step {
 			const extraTimePerCounty = 3 * time.Second
 			ctx, cancel := context.WithTimeout(ctx, stepTimeout+time.Duration(s.opts.Shape.Counties)*extraTimePerCounty)
 			defer cancel()
-			// proportional is the PSS: resident memory, with shared pages counted once.
+			// proportional is the PSS: resident memory, with shared pages counted once across all processes.
 			p.peakMemory = max(p.peakMemory, measureUsage(s.lab.Nodes...).proportional)
 			return st.run(ctx)
 		}
@@ -92,7 +95,7 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 			}
 		}
 		p.provinceNode = l.Nodes[0]
-		// The counties are added last, so this ends up as their nodes.
+		// The counties are the last tier, so after the loop p.counties holds their nodes.
 		p.counties = l.Nodes[firstOfTier:]
 		err := forEachNode(ctx, l.Nodes[firstOfTier:], func(ctx context.Context, n *Node) error {
 			if n == p.provinceNode {
@@ -158,7 +161,7 @@ func (p *provinceScenario) measureIdle(ctx context.Context) error {
 	fields := map[string]any{}
 	for i, name := range []string{"province", "county"} {
 		now := measureUsage(nodes[i])
-		// This is a percentage of one core, with two decimals.
+		// Compute the use of one core in whole hundredths of a percent, and convert that to percent.
 		cpuPercent := float64(10_000*(now.cpu-before[i].cpu)/idleDuration) / 100
 		p.out.row(siteLabel(nodes[i].Site), fmt.Sprintf("%d MB resident, and of a core", now.resident>>20),
 			fmt.Sprintf("%.1f %%", cpuPercent))
@@ -185,6 +188,7 @@ func (p *provinceScenario) issuePolicies(ctx context.Context) error {
 	}
 	enforced := 0
 	for _, n := range p.counties {
+		// blockedEntries fails unless the node's kernel is enforcing a block list.
 		if _, err := p.blockedEntries(ctx, n.ID()); err == nil {
 			enforced++
 		}
@@ -200,7 +204,8 @@ func (p *provinceScenario) issuePolicies(ctx context.Context) error {
 	return nil
 }
 
-// attack replays the capture at every county.
+// attack replays the sample capture of attacks at every county, waits until the alerts have reached the province, and
+// then queries the whole tree.
 func (p *provinceScenario) attack(ctx context.Context) error {
 	p.out.beginStep("alerts", "烽", "Every county is attacked", "烽火传警：县区发现，省市即知")
 	if err := forEachNode(ctx, p.counties, p.detect); err != nil {
@@ -251,8 +256,8 @@ func (p *provinceScenario) querySubtree(ctx context.Context, wantAnswers int) (t
 	return r.Elapsed, nil
 }
 
-// killCounties kills some counties right after they have detected more alerts, queries the tree before they are known
-// to be offline, and restarts them.
+// killCounties kills some counties right after they have detected more alerts. It queries the tree before the province
+// has noticed the failures, waits until they show as offline, and restarts them. The step is named "dark".
 func (p *provinceScenario) killCounties(ctx context.Context) error {
 	dead := p.counties[:max(1, len(p.counties)/killOneIn)]
 	p.out.beginStep("dark",
@@ -288,7 +293,8 @@ func (p *provinceScenario) killCounties(ctx context.Context) error {
 	return nil
 }
 
-// compareLedgers compares every county's ledger with its city's and the province's, record by record.
+// compareLedgers compares every county's ledger with its city's and the province's, record by record. The step is named
+// "account".
 func (p *provinceScenario) compareLedgers(ctx context.Context) error {
 	p.out.beginStep("account", "账", "They are back, and the books are closed", "对账：产生 = 已上报")
 	totals, err := p.reconciler.reconcile(ctx)
@@ -303,7 +309,7 @@ func (p *provinceScenario) compareLedgers(ctx context.Context) error {
 		"memory_mb": p.peakMemory >> 20,
 		"total_ms":  ms(time.Since(p.began)),
 	})
-	// b is both the text summary and the JSON summary.
+	// totals is passed twice, as the text summary and as the JSON summary.
 	p.out.printSummary(totals, totals)
 	return nil
 }

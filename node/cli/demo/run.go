@@ -13,14 +13,16 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// Options configures Run.
+// Options configures Run. The demo starts a province, a city and counties as local processes. It first runs the
+// scenario, a scripted series of steps. It may then enter interactive mode, in which it simulates an ordinary day and
+// accepts commands.
 type Options struct {
-	Warning string // printed once the files have been read
+	Warning string // a message for Stderr, printed after the capture and the rules have been prepared
 
 	Once    bool     // exit after the scenario, even on a terminal
 	Small   bool     // one node per site; skip the scenario and run interactively until ctx ends
-	Bare    bool     // in interactive mode, add only traffic and cases: no other sample data or role accounts
-	Shape   Shape    // run the scenario for a whole province of this size
+	Bare    bool     // in interactive mode, create only traffic and cases, and omit the other sample data and the account for each role
+	Shape   Shape    // if not zero, run the scenario for a whole province with this many cities and counties
 	Cities  int      // number of cities in interactive mode; 0 = 1
 	JSON    bool     // print one JSON object per step instead of text
 	Keep    bool     // keep the directory for inspection
@@ -49,7 +51,8 @@ func (e *StepError) Error() string { return "step " + e.Step + ": " + e.Err.Erro
 // Unwrap returns the cause.
 func (e *StepError) Unwrap() error { return e.Err }
 
-// Summary is the last object of --json.
+// Summary is the last JSON object that the demo prints with --json. The embedded Balance counts the alerts that were
+// detected, delivered, lost and duplicated.
 type Summary struct {
 	Balance
 	// UpstreamP50 and UpstreamP99 are percentiles of the milliseconds from detection in the county to arrival at the
@@ -103,7 +106,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	s := &scenario{opts: o, lab: lab, out: newPrinter(o.Stdout, o.JSON, o.Getenv), watcher: newWatcher()}
 	// Deferred calls run in reverse order, so the second cancel below stops the background goroutines before this waits
 	// for them.
-	defer s.wg.Wait() // the alert tails end with ctx
+	defer s.wg.Wait() // s.wg counts the background goroutines, which end with ctx
 	defer cancel(nil)
 	if err := s.prepare(); err != nil {
 		return err
@@ -125,6 +128,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if !interactive {
 		return nil
 	}
+	// runInteractive never returns nil. Cancellation is its normal end, and anything else is a failure.
 	err = s.runInteractive(ctx)
 	if cause := context.Cause(ctx); errors.Is(cause, context.Canceled) {
 		return nil

@@ -209,8 +209,9 @@ func (s *sampleLoader) files(ctx context.Context) error {
 	)
 }
 
-// loadBusinessSystem issues a business system's policy and sends its log. It needs the syslog input that sampleLoader.province
-// adds.
+// loadBusinessSystem issues the policy that describes a sample business system, and sends that system's log. Both come
+// from package day, which generates a day of simulated activity. The log goes to the syslog input that
+// sampleLoader.province adds.
 func (s *sampleLoader) loadBusinessSystem(ctx context.Context) error {
 	const name = "benefits"
 	if _, err := s.provinceNode.Client().IssuePolicy(ctx, api.PolicyRequest{
@@ -228,6 +229,7 @@ func (s *sampleLoader) loadBusinessSystem(ctx context.Context) error {
 
 // data registers an API as a data source, and replays traffic to it every 15 seconds until a data asset is discovered.
 func (s *sampleLoader) data(ctx context.Context) error {
+	// site generates the province's simulated traffic.
 	site := provinceDay()
 	source := datasec.Source{Kind: "api", Address: site.API().String()}
 	source.ID = "社保查询接口"

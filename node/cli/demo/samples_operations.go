@@ -37,8 +37,8 @@ import (
 // hour.
 func provinceDay() *day.Site { return day.New(province, "省", 6) }
 
-// loadProvinceNetwork gives the province its own network: assets in a cloud, a day of traffic and logs, a scanner's report, and
-// tickets from that report.
+// loadProvinceNetwork gives the province's site a network of its own to monitor: assets in a cloud, a day of traffic
+// and logs, a scanner's report, and tickets from that report.
 func (s *sampleLoader) loadProvinceNetwork(ctx context.Context) error {
 	c, simulatedSite := s.provinceNode.Client(), provinceDay()
 	tenant := cloud.Tenant{Name: "政务服务中心", Platform: "省政务云", Unit: "政务服务中心", VPCs: []cloud.VPC{
@@ -55,6 +55,7 @@ func (s *sampleLoader) loadProvinceNetwork(ctx context.Context) error {
 		cloudmod.SaveTenant.Do(ctx, c, api.BodyOf(tenant)),
 		collectormod.InputEndpoints.Add.Do(ctx, c, api.BodyOf(syslogInput)),
 		errorOnly(vulnmgmtmod.ImportVulnerabilities.Call(ctx, c, api.BodyOf(vulnmgmt.Upload{Content: simulatedSite.Scan()}))),
+		// dayRuleSetName names the rule set that detects the simulated attacks.
 		s.provinceNode.awaitPolicy(ctx, dayRuleSetName),
 	); err != nil {
 		return err
@@ -78,8 +79,9 @@ func (s *sampleLoader) loadProvinceNetwork(ctx context.Context) error {
 		s.loadBusinessSystem(ctx), remediate(ctx, c), remediate(ctx, s.countyNode.Client()))
 }
 
-// remediate works on the vulnerabilities from a site's Nessus scan. It opens a ticket for those of the unit
-// (organisation) that runs the portal, and marks the two least urgent of the others as fixed.
+// remediate simulates work on the vulnerabilities from a site's Nessus scan. It opens a ticket for the vulnerabilities
+// of the government service centre (政务服务中心), which runs the portal. Of the remaining vulnerabilities, it marks the two
+// least urgent as fixed. Those are the last two in the list.
 func remediate(ctx context.Context, c *api.Client) error {
 	st, err := c.Status(ctx)
 	if err != nil {
@@ -146,7 +148,8 @@ func (s *sampleLoader) intelligence(ctx context.Context) error {
 const log4shell = `{"title": "Log4j 远程执行代码漏洞", "indicators": ["198.51.100.88"], "flaws": [{"id": "CVE-2021-44228", "title_zh": "Log4j 远程执行代码",
 "severity": "critical", "exploited": true, "solution": "升级到 2.17.1", "affects": [{"product": "log4j", "from": "2.0", "before": "2.15.0"}]}]}`
 
-// rules issues a vulnerability catalog that warns of Log4Shell, and switches one detection rule off.
+// rules issues a vulnerability catalog that warns of Log4Shell. It also disables the detection rule 9100001, whose
+// alerts about internet-wide scans are numerous and need no action.
 func (s *sampleLoader) rules(ctx context.Context) error {
 	c := s.provinceNode.Client()
 	return errors.Join(
@@ -160,7 +163,9 @@ func (s *sampleLoader) rules(ctx context.Context) error {
 	)
 }
 
-// risks adds two entries to the province's risk register.
+// risks adds two entries to the province's list of assessed risks. The factors are grades from 1 to 5. The first three
+// rate the asset, Threat is the frequency of the threat, and Weakness is the severity of the vulnerability. Controls is
+// the number of grades by which existing safeguards reduce that severity.
 func (s *sampleLoader) risks(ctx context.Context) error {
 	c := s.provinceNode.Client()
 	return errors.Join(
@@ -260,7 +265,8 @@ func (s *sampleLoader) report(ctx context.Context) error {
 	draft, err := reportmod.BeginReport.Call(ctx, c, api.BodyOf(reportmod.NewReport{stats.Month}))
 	if err == nil {
 		_, err = reportmod.WriteReport.Call(ctx, c, reportmod.WriteReportInput{
-			ID:      draft.ID,
+			ID: draft.ID,
+			// The section "next" lists the next steps. In its text, {事件} is a placeholder for the number of incidents.
 			Section: "next",
 			Body:    report.Edit{Body: "一是督促各地完成政务网站框架漏洞整改；二是复盘本期 {事件} 起事件；三是开展弱口令专项检查。"},
 		})

@@ -39,9 +39,10 @@ type step struct {
 	run  func(context.Context) error
 }
 
-// steps returns the steps that the options select. demoCtx lasts for the whole demo, unlike the context of a step.
+// steps returns the steps that the options select. Each name identifies its step in the output. demoCtx lasts for the
+// whole demo, unlike the context of a step.
 func (s *scenario) steps(demoCtx context.Context) []step {
-	// A Shape gives the number of cities and counties, and selects the scenario for a whole province.
+	// A non-zero Shape gives a number of cities and counties. It selects a different demo, that of a whole province.
 	if s.opts.Shape != (Shape{}) {
 		return s.provinceSteps()
 	}
@@ -75,8 +76,10 @@ func (s *scenario) steps(demoCtx context.Context) []step {
 	}
 }
 
-// start builds the tree of sites through the real registration.
+// start builds the tree of sites. Each site joins as it would in production: it is invited, requests enrolment, and is
+// approved by its parent.
 func (s *scenario) start(ctx context.Context) error {
+	// The arguments are the step's name and its title, each in English and Chinese.
 	s.out.beginStep("start", "起", "Eight nodes start, and earn their place in the tree", "建站：邀请、登记、审批、入网")
 	durations, err := s.lab.BuildTree(ctx)
 	if err != nil {
@@ -117,8 +120,8 @@ func (s *scenario) startTails(demoCtx, ctx context.Context) error {
 	return nil
 }
 
-// replay runs the capture through the county's detection passes times, each as a separate job with its own state. It
-// returns when all their alerts are in the county's ledger.
+// replay runs the capture through the county's detection, repeating it passes times. Each pass is a separate job with
+// its own state. replay returns the number of alerts raised, once all of them are in the county's ledger.
 func (s *scenario) replay(ctx context.Context, passes int, speed float64) (int, error) {
 	total := 0
 	for range passes {
@@ -156,6 +159,7 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 		return ledgerComparison{}, err
 	}
 	for _, tier := range []int{tierCounty, tierCity, tierProvince} {
+		// The watcher collects the alerts that the tails deliver.
 		if err := s.watcher.wait(ctx, tier, len(countyIDs)); err != nil {
 			n, _ := s.watcher.count(tier)
 			return ledgerComparison{}, fmt.Errorf("wait for the county's %d records at %s, %d are there: %w", len(countyIDs),
@@ -179,7 +183,8 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 		diff.lost += max(0, raised-diff.county)
 		diff.duplicated += max(0, diff.county-raised)
 	}
-	// An alert that a tail delivered more than once at one tier is a duplicate too.
+	// An alert that a tail delivered more than once at one tier is a duplicate too. since(0) returns all the alerts
+	// that the watcher has tracked, and seenCount has one count for each tier.
 	for _, tracked := range s.watcher.alertsFrom(0) {
 		for _, n := range tracked.seenCount {
 			if n > 1 {

@@ -19,7 +19,9 @@ const (
 	maxBurstPasses = 200 // limits the replays of a capture with few alerts
 )
 
-// alerts replays the traffic at the county and follows the alerts to city and province.
+// alerts replays the traffic at the county and follows the alerts to city and province. These three sites are the tiers
+// of the demo. Each has a ledger, its replicated store of alerts. s.watcher records when each alert appears at each
+// tier.
 func (s *scenario) alerts(ctx context.Context) error {
 	// The arguments are the step's ID, the character that serves as its icon, and its title in English and Chinese.
 	s.out.beginStep("alerts", "烽", "Attacks in a county's traffic; the province knows", "烽火传警：县区发现，省市即知")
@@ -45,6 +47,7 @@ func (s *scenario) alerts(ctx context.Context) error {
 		return err
 	}
 	s.alertsPerPass = n
+	// Collect the latencies of all alerts so far (since index 0). An alert without a detection time has no latency.
 	var toCity, toProvince []time.Duration
 	for _, tracked := range s.watcher.alertsFrom(0) {
 		if !tracked.alert.Detected.IsZero() {
@@ -95,6 +98,7 @@ func (s *scenario) printAlerts(ctx context.Context) {
 func (s *scenario) cutLink(ctx context.Context) error {
 	s.out.beginStep("cut", "断", "The line between county and city is cut; the county goes on alone", "断链：县区自治，检测与封禁不停")
 	cityCountBefore, _ := s.watcher.count(tierCity)
+	// The relay simulates the network link between the county and its city.
 	s.lab.Relays[county].Cut()
 	began := time.Now()
 	// Replay the capture once, at full speed.

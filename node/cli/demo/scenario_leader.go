@@ -7,8 +7,10 @@ import (
 	"time"
 )
 
-// killLeader kills the leader node of the province, the top one of the demo's three tiers, in the middle of a burst of
-// alerts. It then checks that all the county's alerts arrive, and that the restarted node catches up.
+// killLeader kills the leader node of the province in the middle of a burst of alerts. The demo has three tiers of
+// sites: the county raises the alerts, and they travel through the city to the province. killLeader then checks that
+// the ledgers, the sites' replicated databases, all hold the same alerts. Finally it checks that the restarted node
+// catches up.
 func (s *scenario) killLeader(ctx context.Context) error {
 	s.out.beginStep("leader", "折", "The province's leader is killed in the middle of a burst", "折将：省级主节点被杀，不丢不重")
 	// A pass is one replay of the capture file. Use enough passes to raise minBurstAlerts alerts.
@@ -16,7 +18,8 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	countBefore, _ := s.watcher.count(tierProvince)
 	began := time.Now()
 	burstResult := make(chan error, 1)
-	// speed 0: as fast as possible; the result is awaited below
+	// Replay in the background. Speed 0 means as fast as possible. Every return below waits for the replay to end, by
+	// receiving from burstResult.
 	go func() { _, err := s.replay(ctx, passes, 0); burstResult <- err }()
 	// Let a quarter of the burst arrive before killing the leader.
 	err := s.watcher.wait(ctx, tierProvince, countBefore+max(1, passes*s.alertsPerPass/4))
@@ -57,6 +60,7 @@ func (s *scenario) killLeader(ctx context.Context) error {
 			float64(burstAlerts)/burstTime.Seconds()),
 		formatDuration(burstTime))
 	s.printLedgersEqual(ledgers)
+	// A smaller burst is acceptable only if the number of passes was capped.
 	if burstAlerts < minBurstAlerts && passes < maxBurstPasses {
 		return fmt.Errorf("the burst was %d alerts, want %d", burstAlerts, minBurstAlerts)
 	}
@@ -112,7 +116,9 @@ func (s *scenario) leaderOf(ctx context.Context, site string, exclude *Node) (*N
 	return found, nil
 }
 
-// checkReconciliation checks that the ledgers are equal and that the counts of every stream add up.
+// checkReconciliation checks that the ledgers are equal, and that the counts of every stream add up. At the county and
+// at the city, each record that was produced must be either delivered to the parent or pending. It waits until no
+// record is pending.
 func (s *scenario) checkReconciliation(ctx context.Context) error {
 	s.out.beginStep("account", "账", "The books are closed", "对账：产生 = 已上报 + 待上报")
 	ledgers, err := s.awaitEqualLedgers(ctx)
@@ -128,6 +134,7 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 			if err != nil {
 				return false, err
 			}
+			// Discard the results of the previous poll.
 			siteStreams = nil
 			s.reconciledAlerts = 0
 			for _, stream := range b.Streams {
@@ -149,8 +156,8 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 						"delivered": stream.Delivered,
 						"pending":   stream.Pending,
 					})
-					// The class "alarm" holds the urgent alerts.
-					if stream.Class == "alert" || stream.Class == "alarm" { // the other classes are not alerts
+					// Alerts have two record classes: "alarm" for urgent ones, and "alert" for the rest.
+					if stream.Class == "alert" || stream.Class == "alarm" { // other classes are not counted
 						s.reconciledAlerts += stream.Produced
 					}
 				}

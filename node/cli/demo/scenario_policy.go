@@ -20,8 +20,10 @@ const (
 	policyName     = "demo"
 )
 
-// issueRulesStep issues rules and indicators at the province, and waits until every node has applied them.
+// issueRulesStep issues rules and indicators at the province, the top site of the demo's tree. It waits until every
+// node has applied them.
 func (s *scenario) issueRulesStep(ctx context.Context) error {
+	// The arguments are the step's name, its symbol, and its English and Chinese headings.
 	s.out.beginStep("policy", "令", "The province issues rules; every node of the tree applies them", "政令下达：签发、中继、生效")
 	rules, err := s.issue(ctx, kindRules, s.rules, nil, "applied")
 	if err != nil {
@@ -101,8 +103,8 @@ func (p *issuedPolicy) delaysMS() map[string]float64 {
 	return out
 }
 
-// issue issues a policy at the province and waits until every targeted node has reported its outcome. want is the state
-// that all must reach; "" accepts any final state.
+// issue issues a policy at the province and waits until every targeted node has applied or refused it. Empty targets
+// means all sites. If requiredState is "applied", a refusal is an error. If it is "", either outcome is accepted.
 func (s *scenario) issue(
 	ctx context.Context, kind string, body []byte, targets []string, requiredState string,
 ) (*issuedPolicy, error) {
@@ -143,8 +145,8 @@ func (s *scenario) issue(
 	return issued, nil
 }
 
-// blockAttackersStep issues a block list against the attackers. Nodes with the necessary privileges enforce it, and the others
-// refuse it with a reason.
+// blockAttackersStep issues a block list against the attackers. Nodes with the necessary privileges enforce it, and the
+// others refuse it with a reason.
 func (s *scenario) blockAttackersStep(ctx context.Context) error {
 	s.out.beginStep("block", "禁", "The province blocks the attackers; who may, enforces", "封禁：有权者执行，无权者说明理由")
 	issued, err := s.issue(ctx, kindBlock, sampledata.BlockList(), []string{county, siblingCounty}, "")
@@ -157,7 +159,7 @@ func (s *scenario) blockAttackersStep(ctx context.Context) error {
 		State  string   `json:"state"`
 		Reason string   `json:"reason,omitempty"`
 		MS     float64  `json:"ms"`
-		Kernel []string `json:"kernel,omitempty"` // as read back
+		Kernel []string `json:"kernel,omitempty"` // the blocked entries, as read back from the node's kernel
 	}
 	var outcomes []nodeOutcome
 	for _, n := range issued.states {

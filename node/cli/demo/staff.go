@@ -20,17 +20,16 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// These are the account groups at each site. They grant no account roles (user.Role), and only link accounts to units,
-// the organizations in the site's directory.
-//
-// The emergency response plan has roles of its own. The duty room's unit holds all of those that the site has to fill,
-// so that one user can act in each of them.
+// These are the two groups of user accounts at each site. They grant no permissions. They only link accounts to units,
+// which are the organizations in the site's directory.
 const (
 	staffGroup = "duty-room"
 	unitGroup  = "service-centre"
 )
 
-// unitsCSVFormat is a CSV table of organizational units. The placeholder takes the duty room's roles in the emergency plan.
+// unitsCSVFormat is a CSV table of units. The column "roles" lists a unit's roles in the emergency response plan, which
+// are unrelated to the roles of accounts. The placeholder takes the duty room's roles. The duty room gets all the roles
+// that the site has to fill, so that one user can act in each of them.
 const unitsCSVFormat = `id,name,roles,group
 duty-room,网络安全应急办,%s,` + staffGroup + `
 service-centre,政务服务中心,成员单位;资产管理单位,` + unitGroup + `
@@ -41,9 +40,9 @@ archives,档案馆,资产管理单位,
 finance,财政局,成员单位;资产管理单位,
 `
 
-// personsCSVFormat is a CSV table of staff. The column "filed" gives the capacity, leader or responder, in which a person is
-// registered as a contact of the unit. The two placeholders take the account names of the duty officer and of the
-// unit's responder. The phone numbers begin with 100, which no carrier assigns.
+// personsCSVFormat is a CSV table of staff. The column "filed" says whether a person is registered as the unit's leader
+// or as its responder (the contact for incidents). The two placeholders take the account names of the duty officer and
+// of the unit's responder. The phone numbers begin with 100, which no carrier assigns.
 const personsCSVFormat = `name,unit,title,phone,filed,deputy,account
 罗文斌,duty-room,副主任,10000000101,leader,许静,
 许静,duty-room,科长,10000000102,,罗文斌,
@@ -74,7 +73,7 @@ const personsCSVFormat = `name,unit,title,phone,filed,deputy,account
 func (s *scenario) setUpStaff(ctx context.Context) error {
 	for _, code := range []string{province, city, county, siblingCounty} {
 		c := s.lab.Site(code)[0].Client()
-		linkRoleAccounts := !s.opts.Bare // a bare demo has no role accounts
+		linkRoleAccounts := !s.opts.Bare // a bare demo has no example accounts for the user roles
 		err := importDirectory(ctx, c, code, linkRoleAccounts)
 		if err == nil {
 			err = setUpRoster(ctx, c)
@@ -103,7 +102,7 @@ func addGroups(ctx context.Context, c *api.Client) error {
 }
 
 // importDirectory imports a site's units and persons, and a county's assets. If linkRoleAccounts is set, the province's
-// persons are linked to the accounts of roleAccounts.
+// persons are linked to the demo's example accounts for the user roles (roleAccounts).
 func importDirectory(ctx context.Context, c *api.Client, code string, linkRoleAccounts bool) error {
 	// An empty Site selects the site that c is connected to.
 	directory, err := dispatchmod.Directory.Call(ctx, c, dispatchmod.DirectoryInput{Site: ""})
@@ -158,11 +157,12 @@ func importDirectory(ctx context.Context, c *api.Client, code string, linkRoleAc
 	return nil
 }
 
-// setUpRoster sets a roster that leaves one night a week without an analyst, and puts the demo's officer on duty for
-// the current shift.
+// setUpRoster sets a roster with a day shift and a night shift, which leaves one night a week without an analyst. It
+// then puts the demo's officer on duty for the current shift, and writes two example handover notes.
 func setUpRoster(ctx context.Context, c *api.Client) error {
-	// shift builds a shift from one rotation for each post, in the order of duty.Posts. A rotation is a comma-separated
-	// list of the persons who take turns. An empty name leaves that turn unstaffed.
+	// shift builds a shift from one rotation for each post. The posts are leader, officer, analyst and backup, in that
+	// order. A rotation is a comma-separated list of the persons who take turns. An empty name leaves that turn
+	// unstaffed.
 	shift := func(name, start string, rotations ...string) duty.Shift {
 		s := duty.Shift{Name: name, Start: start}
 		for i, persons := range rotations {

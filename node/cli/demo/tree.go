@@ -18,11 +18,11 @@ import (
 )
 
 // BuildTree builds the demo's tree of sites by the same enrolment steps as a real installation. The tree has a province
-// and a city of three nodes each, and two counties of one node each. Each site reaches its parent through a relay. The
-// first county may enforce block lists in its own network namespace.
+// and a city of three nodes each, and two counties of one node each. Each site reaches its parent through a relay,
+// which forwards the traffic between them. The first county may enforce block lists in its own network namespace.
 //
-// BuildTree returns when all nodes are Raft voters and all links are online. The result is the time until each site was
-// started, by site code.
+// BuildTree returns when all nodes are Raft voters and all links are online. The result gives, by site code, how long
+// it took until all nodes of the site were started.
 func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 	for _, site := range []struct {
 		code  string
@@ -89,7 +89,8 @@ func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 }
 
 // enforcementSettings returns the settings that let a county enforce block lists in its own network namespace. That
-// works as root, or if the kernel allows user namespaces.
+// works as root, or if the kernel allows user namespaces. In the latter case, it also sets n.userns, so that the node
+// starts in a user namespace.
 func enforcementSettings(n *Node) []string {
 	if runtime.GOOS != "linux" {
 		return nil
@@ -243,7 +244,8 @@ func (l *Lab) AwaitLink(ctx context.Context, parent, child, want string) error {
 	return nil
 }
 
-// RunningNode returns a running node of a site. It returns the first node only if no other is running.
+// RunningNode returns the last node of a site that is running. If none of the others is running, it returns the site's
+// first node, without checking that one.
 func (l *Lab) RunningNode(site string) *Node {
 	nodes := l.Site(site)
 	for i := len(nodes) - 1; i > 0; i-- {

@@ -27,7 +27,7 @@ type trackedAlert struct {
 // latency returns how long after detection the alert was seen at a tier.
 func (a *trackedAlert) latency(tier int) time.Duration { return a.seen[tier].Sub(a.alert.Detected) }
 
-// watcher follows the alert tails of the three tiers and remembers when each record was seen where.
+// watcher follows the live alert streams of the three tiers, and remembers when each alert record was seen where.
 type watcher struct {
 	mu      sync.Mutex
 	alerts  map[string]*trackedAlert // by record ID
@@ -40,14 +40,15 @@ func newWatcher() *watcher {
 	return &watcher{alerts: map[string]*trackedAlert{}, changed: make(chan struct{})}
 }
 
-// tail follows the alerts of one tier until ctx ends. If its node fails, it resumes from the same position on another
-// node of the site, because positions are the same on all of a site's nodes.
+// tail follows the alerts of one tier until ctx ends, and calls ready once it has first connected. If its node fails,
+// it resumes from the same position on another node of the site, because positions are the same on all of a site's
+// nodes.
 func (w *watcher) tail(ctx context.Context, tier int, nodes []*Node, ready func()) {
 	after := api.TailStart
 	ready = sync.OnceFunc(ready)
 	for i := 0; ctx.Err() == nil; i++ {
 		n := nodes[i%len(nodes)]
-		// ends when the node does; the next is tried
+		// TailAlerts returns when the node stops. The error is ignored, because the loop tries the next node.
 		_ = n.Client().TailAlerts(ctx, api.TailRequest{After: after}, ready, func(a api.Alert) error {
 			after = a.Position
 			w.record(tier, a)
@@ -129,11 +130,12 @@ func quantile(all []time.Duration, q float64) time.Duration {
 	return sorted[min(len(sorted)-1, int(q*float64(len(sorted))))]
 }
 
-// ledgerComparison is the result of comparing the records that three ledgers hold of one origin.
+// ledgerComparison is the result of comparing one county's alert records in the ledgers of the three tiers. county,
+// city and province are the numbers of records in each ledger.
 type ledgerComparison struct {
 	county, city, province int
 	lost                   int // records of the county that a tier above lacks
-	duplicated             int // records a ledger holds more than once, or under two numbers
+	duplicated             int // records whose ID or stream position occurs more than once in a ledger
 	unexpected             int // records a tier above holds that the county does not
 }
 
