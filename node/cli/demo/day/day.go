@@ -105,14 +105,14 @@ func (t *Traces) Pcap() []byte { return t.packets.Pcap(binary.LittleEndian, fals
 func (s *Site) PastDay(now time.Time) *Traces {
 	const recent = 3 * time.Hour
 	// busy is the activity in each hour of the day in China, relative to the peak.
-	busy := [24]float64{
+	activityByHour := [24]float64{
 		.3, .25, .22, .2, .2, .22, .3, .5, .8, .95, 1, .9, .7, .72, .85, .88, .82, .7, .58, .52, .48, .44, .4, .35,
 	}
 	t := &Traces{packets: packettest.NewCapture()}
 	for at := now.Add(-24 * time.Hour); at.Before(now); {
 		t.packets.Now = at
 		s.addEpisode(t, s.pickEpisode(now.Sub(at) < recent))
-		episodesPerHour := s.perHour * busy[at.In(logs.China()).Hour()]
+		episodesPerHour := s.perHour * activityByHour[at.In(logs.China()).Hour()]
 		jitter := 0.2 + 1.6*s.rng.Float64() // between 0.2 and 1.8, so 1 on average
 		gapHours := jitter / episodesPerHour
 		at = t.packets.Now.Add(time.Duration(gapHours * float64(time.Hour)))
