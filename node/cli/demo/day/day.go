@@ -19,24 +19,24 @@ var rules []byte
 // Rules returns the detection rules for the simulated traffic. Callers must not modify the result.
 func Rules() []byte { return rules }
 
-// Site is the network of one site.
+// Site is the simulated network of one site.
 type Site struct {
 	name    string
-	network byte // 10.network.0.0/16
+	network byte // second octet of the site's network, 10.network.0.0/16
 	perHour float64
 	rng     *rand.Rand
 }
 
-// New returns a site with about perHour episodes (simulated scans or attacks) in its busiest hour. The same code always
-// gives the same day.
+// New returns a site with about perHour episodes (simulated scans or attacks) in its busiest hour. code is the site's
+// numeric code, such as 440100. It seeds the simulation, so the same code always gives the same traffic.
 func New(code, name string, perHour float64) *Site {
-	n, _ := strconv.ParseUint(code, 10, 64) // used only as a seed, so any number will do
+	n, _ := strconv.ParseUint(code, 10, 64) // a parse error does not matter, because any number will do as a seed
 	// The network's number is derived from the last four digits of the code, reduced to fit in a byte.
 	network := byte(n % 10000 % 251)
 	return &Site{name: name, network: network, perHour: perHour, rng: rand.New(rand.NewPCG(n, 0))}
 }
 
-// host is a machine of a site: 10.network.subnet.number.
+// host is a machine of a site, with the address 10.network.subnet.number. unit is the organisation that owns it.
 type host struct {
 	subnet, number   byte
 	name, unit       string
@@ -61,7 +61,8 @@ func (s *Site) addr(h host) netip.Addr {
 	return netip.AddrFrom4([4]byte{10, s.network, h.subnet, h.number})
 }
 
-// Zones returns the content of the site's zones_file. The site's syslog senders are on this machine.
+// Zones returns the content of the site's zones_file, which assigns networks to named zones. The management zone
+// includes the loopback network, because the simulated syslog senders run on this machine.
 func (s *Site) Zones() []byte {
 	return fmt.Appendf(nil, `互联网出口区 boundary 10.%[1]d.8.0/24
 政务云平台区 in-vpc 10.%[1]d.9.0/24
@@ -81,7 +82,7 @@ func (s *Site) Assets() []byte {
 	return text
 }
 
-// Inventory returns the site's hosts as a CSV table for its directory.
+// Inventory returns the site's hosts as a CSV table, to be imported into the site's directory of assets.
 func (s *Site) Inventory() string {
 	table := []byte("ip,name,unit,type,system,place,owner,importance,cii,data\n")
 	for _, h := range hosts() {
@@ -104,12 +105,14 @@ func (t *Traces) Pcap() []byte { return t.packets.Pcap(binary.LittleEndian, fals
 // older ones would already have been handled.
 func (s *Site) PastDay(now time.Time) *Traces {
 	const recent = 3 * time.Hour
-	// busy is the activity in each hour of the day in China, relative to the peak.
+	// activityByHour is the activity in each hour of the day in China, relative to the peak.
 	activityByHour := [24]float64{
 		.3, .25, .22, .2, .2, .22, .3, .5, .8, .95, 1, .9, .7, .72, .85, .88, .82, .7, .58, .52, .48, .44, .4, .35,
 	}
 	t := &Traces{packets: packettest.NewCapture()}
 	for at := now.Add(-24 * time.Hour); at.Before(now); {
+		// packets.Now is the simulated clock. It advances as the episode adds packets, so the gap below starts at the
+		// episode's end.
 		t.packets.Now = at
 		s.addEpisode(t, s.pickEpisode(now.Sub(at) < recent))
 		episodesPerHour := s.perHour * activityByHour[at.In(logs.China()).Hour()]

@@ -10,7 +10,8 @@ import (
 	"fengsui/capture/packet"
 )
 
-// episode is one simulated activity that a rule of day.rules detects.
+// episode is one simulated activity on the network. The episodes that episodes and breach return are attacks, which the
+// rules in the embedded file "day.rules" detect. A harmless page view is described with the same type.
 type episode struct {
 	weight      int   // relative frequency
 	severe      bool  // high or critical
@@ -108,13 +109,15 @@ func (s *Site) addEpisode(t *Traces, e episode) {
 
 	pages := [...]string{"/", "/notice/list", "/service/guide?dept=7", "/booking?mobile=13800138000"}
 	pageView := episode{port: 80, request: "GET " + pages[s.rng.IntN(len(pages))]}
+	// The page view goes to one of the first four hosts, which run web applications.
 	s.addConnection(t, netip.AddrFrom4([4]byte{192, 0, 2, byte(100 + s.rng.IntN(100))}),
 		s.addr(hosts()[s.rng.IntN(4)]), pageView, "200 OK")
 }
 
 func (s *Site) randomPort() uint16 { return uint16(32768 + s.rng.IntN(28000)) }
 
-// addConnection adds one connection to t and, for HTTP, the server's access log line.
+// addConnection adds one TCP connection to t. For HTTP, it also adds the server's access log line. status is the status
+// of the HTTP response, such as "200 OK"; the log line gets only its three digits.
 func (s *Site) addConnection(t *Traces, from, to netip.Addr, e episode, status string) {
 	c := t.packets.TCP(netip.AddrPortFrom(from, s.randomPort()), netip.AddrPortFrom(to, e.port)).Handshake()
 	defer c.Close()
