@@ -10,7 +10,7 @@ import (
 )
 
 // checkRequired reports missing required settings, except those that already have a problem.
-func checkRequired(c *Config, fileName string, already []Problem) []Problem {
+func checkRequired(c *Config, fileName string, knownProblems []Problem) []Problem {
 	var out []Problem
 	for _, k := range []struct{ path, value, hint string }{
 		{"site", c.Site, "add the GB/T 2260 code of this site, such as `site: 440106`"},
@@ -18,7 +18,7 @@ func checkRequired(c *Config, fileName string, already []Problem) []Problem {
 		{"data", c.Data, "add the data directory, such as `data: /var/lib/fengsui`"},
 	} {
 		// A problem without a key concerns the whole file, so it also explains a missing setting.
-		reported := slices.ContainsFunc(already, func(p Problem) bool {
+		reported := slices.ContainsFunc(knownProblems, func(p Problem) bool {
 			return p.Key == k.path || p.Key == "" || p.Key == envName(k.path)
 		})
 		if k.value == "" && !reported {
@@ -93,16 +93,16 @@ func crossCheck(c *Config, fileName string) []Problem {
 		add("files.store", "is not given although files are to be judged: they wait there",
 			"add the directory, or remove files.judge")
 	}
-	seen := map[string]int{}
+	sourceByInterface := map[string]int{}
 	for i, s := range c.Capture {
 		if s.Interface == "" {
 			continue
 		}
-		if first, again := seen[s.Interface]; again {
+		if earlierIndex, isDuplicate := sourceByInterface[s.Interface]; isDuplicate {
 			add(fmt.Sprintf("%s[%d]", sourcesPath, i),
-				fmt.Sprintf("interface %s is already source %d", s.Interface, first), "remove one of them")
+				fmt.Sprintf("interface %s is already source %d", s.Interface, earlierIndex), "remove one of them")
 		}
-		seen[s.Interface] = i
+		sourceByInterface[s.Interface] = i
 	}
 	return out
 }

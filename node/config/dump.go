@@ -16,32 +16,32 @@ const masked = "(set, not shown)"
 func (c *Config) Dump(w io.Writer) error {
 	var b strings.Builder
 	section := ""
-	for _, k := range keys() {
+	for _, setting := range keys() {
 		// This is the first key of the capture section. The list of sources is not in the key table, so write it here,
 		// together with the section's heading.
-		if k.path == "capture.home_net" {
+		if setting.path == "capture.home_net" {
 			c.dumpSources(&b)
 			section = "capture"
 		}
-		name := k.path
-		if s, rest, nested := strings.Cut(k.path, "."); nested {
-			if s != section {
-				b.WriteString(s + ":\n")
+		name := setting.path
+		if keySection, rest, nested := strings.Cut(setting.path, "."); nested {
+			if keySection != section {
+				b.WriteString(keySection + ":\n")
 			}
-			section, name = s, "  "+rest
+			section, name = keySection, "  "+rest
 		} else {
 			section = ""
 		}
 		origin := "default"
-		if slices.Contains(c.explicitKeys, k.path) {
+		if slices.Contains(c.explicitKeys, setting.path) {
 			origin = "given"
 		}
-		value := dumpValue(k.ptr(c))
+		value := dumpValue(setting.field(c))
 		if value == `""` {
 			fmt.Fprintf(&b, "# %s: not set\n", name)
 			continue
 		}
-		if k.path == "passphrase_file" && c.PassphraseFile != "" {
+		if setting.path == "passphrase_file" && c.PassphraseFile != "" {
 			value = quote(masked)
 		}
 		fmt.Fprintf(&b, "%s: %s # %s\n", name, value, origin)
@@ -96,8 +96,8 @@ func (c *Config) dumpSources(b *strings.Builder) {
 	}
 }
 
-func dumpValue(p any) string {
-	switch v := p.(type) {
+func dumpValue(fieldPointer any) string {
+	switch v := fieldPointer.(type) {
 	case *string:
 		return fmt.Sprintf("%q", *v)
 	case autoBool:

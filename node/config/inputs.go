@@ -74,32 +74,32 @@ func inputKeys() []key[Input] {
 		{
 			path:  "type",
 			doc:   "how logs arrive: " + strings.Join(transportNames(), ", "),
-			ptr:   func(i *Input) any { return &i.Type },
+			field: func(i *Input) any { return &i.Type },
 			check: oneOf(transportNames()...),
 		},
-		{path: "name", doc: "what the input is called", ptr: func(i *Input) any { return &i.Name }, check: checkName},
+		{path: "name", doc: "what the input is called", field: func(i *Input) any { return &i.Name }, check: checkName},
 		{
 			path:  "unit",
 			doc:   "organization its senders belong to",
-			ptr:   func(i *Input) any { return &i.Unit },
+			field: func(i *Input) any { return &i.Unit },
 			check: checkName,
 		},
 		{
 			path:  "pack",
 			doc:   "mapping pack of its lines; left out: found by each line",
-			ptr:   func(i *Input) any { return &i.Pack },
+			field: func(i *Input) any { return &i.Pack },
 			check: checkNotEmpty,
 		},
 		{
 			path:  "time_zone",
 			doc:   "of times that name none",
-			ptr:   func(i *Input) any { return &i.Zone },
+			field: func(i *Input) any { return &i.Zone },
 			check: checkTimeZone,
 		},
 		{
 			path:  "encoding",
 			doc:   "of its lines: utf-8, gb18030, gbk, big5, latin1, utf-16; left out: found from them",
-			ptr:   func(i *Input) any { return &i.Encoding },
+			field: func(i *Input) any { return &i.Encoding },
 			check: checkEncoding,
 		},
 	}
@@ -122,9 +122,9 @@ func (in *Input) keys() []key[Input] {
 
 func failoverKey() key[Input] {
 	return key[Input]{
-		path: "failover",
-		doc:  "of the site's nodes that have this input, one runs it, and another when that one fails",
-		ptr:  func(i *Input) any { return &i.Failover },
+		path:  "failover",
+		doc:   "of the site's nodes that have this input, one runs it, and another when that one fails",
+		field: func(i *Input) any { return &i.Failover },
 	}
 }
 
@@ -143,11 +143,11 @@ func settingKeys(settings []logs.Setting) (out []key[Input]) {
 			check = checkNotEmpty
 		}
 		out = append(out, key[Input]{
-			path:  s.Name,
-			doc:   s.Doc,
-			ptr:   func(*Input) any { return s.To },
-			check: check,
-			file:  s.File,
+			path:       s.Name,
+			doc:        s.Doc,
+			field:      func(*Input) any { return s.To },
+			check:      check,
+			isFilePath: s.File,
 		})
 	}
 	return out
@@ -193,19 +193,19 @@ func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 			}
 		}
 	}
-	fields := in.keys()
+	keys := in.keys()
 	for _, v := range values {
 		name, ok := r.keyName(v, path+".")
 		if !ok {
 			continue
 		}
-		j := slices.IndexFunc(fields, func(k key[Input]) bool { return k.path == name })
+		keyIndex := slices.IndexFunc(keys, func(k key[Input]) bool { return k.path == name })
 		switch {
-		case j >= 0:
-			setField(r, fields[j], path+"."+name, &in, v.Value)
+		case keyIndex >= 0:
+			setField(r, keys[keyIndex], path+"."+name, &in, v.Value)
 		// Without a valid type, the transport's keys are unknown, so none is reported.
 		case in.Run != nil:
-			r.addUnknownKey(v.Key, path+"."+name, keyPaths(fields))
+			r.addUnknownKey(v.Key, path+"."+name, keyPaths(keys))
 		}
 	}
 	if len(r.problems) > problemsBefore {
@@ -232,11 +232,11 @@ func (c *Config) dumpInputs(b *strings.Builder) {
 	}
 	b.WriteString("inputs: # given\n")
 	for _, in := range c.Inputs {
-		dash := "  - "
+		linePrefix := "  - "
 		for _, k := range in.keys() {
-			if value := dumpValue(k.ptr(&in)); value != `""` {
-				fmt.Fprintf(b, "%s%s: %s\n", dash, k.path, value)
-				dash = "    "
+			if value := dumpValue(k.field(&in)); value != `""` {
+				fmt.Fprintf(b, "%s%s: %s\n", linePrefix, k.path, value)
+				linePrefix = "    "
 			}
 		}
 	}

@@ -9,11 +9,11 @@ import (
 // type of the pointer that ptr returns determines the value's format: *string, *bool, *int, *int64 (a size), *float64,
 // *time.Duration, *[]string, *map[string]string, autoBool or limitValue.
 type key[T any] struct {
-	path  string
-	doc   string
-	ptr   func(*T) any
-	check func(text string) string // validates a string or each list item; returns "" or the problem and its fix
-	file  bool                     // the value names a file: relative names are relative to the configuration file
+	path       string
+	doc        string
+	field      func(*T) any
+	check      func(text string) string // validates a string or each list item; returns "" or the problem and its fix
+	isFilePath bool                     // the value names a file: relative names are relative to the configuration file
 }
 
 // namedKeys returns the table of settings, in the order in which help lists them. It omits the keys inside list
@@ -27,70 +27,70 @@ func nodeKeys() []key[Config] {
 		{
 			path:  "site",
 			doc:   "GB/T 2260 code of the site this node serves",
-			ptr:   func(c *Config) any { return &c.Site },
+			field: func(c *Config) any { return &c.Site },
 			check: checkSite,
 		},
-		{path: "name", doc: "display name of the site", ptr: func(c *Config) any { return &c.Name }, check: checkName},
+		{path: "name", doc: "display name of the site", field: func(c *Config) any { return &c.Name }, check: checkName},
 		{
 			path:  "node",
 			doc:   "name of this node inside its site",
-			ptr:   func(c *Config) any { return &c.Node },
+			field: func(c *Config) any { return &c.Node },
 			check: checkNode,
 		},
 		{
-			path:  "data",
-			doc:   "data directory",
-			ptr:   func(c *Config) any { return &c.Data },
-			check: checkNotEmpty,
-			file:  true,
+			path:       "data",
+			doc:        "data directory",
+			field:      func(c *Config) any { return &c.Data },
+			check:      checkNotEmpty,
+			isFilePath: true,
 		},
 		{
 			path:  "listen",
 			doc:   "UDP address for everything between nodes",
-			ptr:   func(c *Config) any { return &c.Listen },
+			field: func(c *Config) any { return &c.Listen },
 			check: checkListen,
 		},
 		{
 			path:  "advertise",
 			doc:   "UDP address other nodes reach this one at",
-			ptr:   func(c *Config) any { return &c.Advertise },
+			field: func(c *Config) any { return &c.Advertise },
 			check: checkReachable,
 		},
 		{
 			path:  "parent.via",
 			doc:   "UDP addresses of the parent site to use instead of the announced ones",
-			ptr:   func(c *Config) any { return &c.Parent.Via },
+			field: func(c *Config) any { return &c.Parent.Via },
 			check: checkReachable,
 		},
 		{
 			path:  "parent.others",
 			doc:   "the same for a new or backup parent, each as SITE=host:port",
-			ptr:   func(c *Config) any { return &c.Parent.Others },
+			field: func(c *Config) any { return &c.Parent.Others },
 			check: checkSiteAddress,
 		},
 		{
 			// A probe only monitors traffic. Its users and cases are at the parent site.
-			path: "probe",
-			doc:  "this node only watches; people work at the parent site",
-			ptr:  func(c *Config) any { return &c.Probe },
+			path:  "probe",
+			doc:   "this node only watches; people work at the parent site",
+			field: func(c *Config) any { return &c.Probe },
 		},
 		{
-			path: "adopt",
-			doc:  "sites of other parents may be moved here, or fall back to this one",
-			ptr:  func(c *Config) any { return &c.Adopt },
+			path:  "adopt",
+			doc:   "sites of other parents may be moved here, or fall back to this one",
+			field: func(c *Config) any { return &c.Adopt },
 		},
 		{
 			path:  "accept_unsigned",
 			doc:   "sites that went back to a release that does not sign",
-			ptr:   func(c *Config) any { return &c.AcceptUnsigned },
+			field: func(c *Config) any { return &c.AcceptUnsigned },
 			check: checkSite,
 		},
 		{
-			path:  "passphrase_file",
-			doc:   "file with the passphrase of this node's private key",
-			ptr:   func(c *Config) any { return &c.PassphraseFile },
-			check: checkNotEmpty,
-			file:  true,
+			path:       "passphrase_file",
+			doc:        "file with the passphrase of this node's private key",
+			field:      func(c *Config) any { return &c.PassphraseFile },
+			check:      checkNotEmpty,
+			isFilePath: true,
 		},
 	}
 }
@@ -100,55 +100,55 @@ func operationKeys() []key[Config] {
 		{
 			path:  "metrics.listen",
 			doc:   "TCP address for Prometheus metrics and health",
-			ptr:   func(c *Config) any { return &c.Metrics.Listen },
+			field: func(c *Config) any { return &c.Metrics.Listen },
 			check: checkOptionalListen,
 		},
 		{
 			path:  "log.level",
 			doc:   "debug, info, warn or error",
-			ptr:   func(c *Config) any { return &c.Log.Level },
+			field: func(c *Config) any { return &c.Log.Level },
 			check: oneOf("debug", "info", "warn", "error"),
 		},
 		{
 			path:  "log.format",
 			doc:   "text or json",
-			ptr:   func(c *Config) any { return &c.Log.Format },
+			field: func(c *Config) any { return &c.Log.Format },
 			check: oneOf("text", "json"),
 		},
 		{
-			path: "limits.workers",
-			doc:  "goroutines that inspect packets; 0 = by the number of cores",
-			ptr:  func(c *Config) any { return &c.Limits.Workers },
+			path:  "limits.workers",
+			doc:   "goroutines that inspect packets; 0 = by the number of cores",
+			field: func(c *Config) any { return &c.Limits.Workers },
 		},
 		{
-			path: "limits.traffic_memory",
-			doc:  "memory for the traffic being read, at least 16MiB; 0 = 1/32 of the machine's, from 128MiB to 4GiB",
-			ptr:  func(c *Config) any { return &c.Limits.TrafficBytes },
+			path:  "limits.traffic_memory",
+			doc:   "memory for the traffic being read, at least 16MiB; 0 = 1/32 of the machine's, from 128MiB to 4GiB",
+			field: func(c *Config) any { return &c.Limits.TrafficBytes },
 		},
 		{
-			path: "limits.alert_queue",
-			doc:  "alerts waiting to be committed; 0 = default",
-			ptr:  func(c *Config) any { return &c.Limits.AlertQueue },
+			path:  "limits.alert_queue",
+			doc:   "alerts waiting to be committed; 0 = default",
+			field: func(c *Config) any { return &c.Limits.AlertQueue },
 		},
 		{
-			path: "limits.spool",
-			doc:  "disk for alerts that wait for a quorum; 0 = default",
-			ptr:  func(c *Config) any { return &c.Limits.SpoolBytes },
+			path:  "limits.spool",
+			doc:   "disk for alerts that wait for a quorum; 0 = default",
+			field: func(c *Config) any { return &c.Limits.SpoolBytes },
 		},
 		{
-			path: "limits.free_disk",
-			doc:  "free disk below which the ledger takes nothing new; half as much is held in reserve; 0 = default, 256MiB",
-			ptr:  func(c *Config) any { return &c.Limits.FreeBytes },
+			path:  "limits.free_disk",
+			doc:   "free disk below which the ledger takes nothing new; half as much is held in reserve; 0 = default, 256MiB",
+			field: func(c *Config) any { return &c.Limits.FreeBytes },
 		},
 		{
-			path: "limits.raft_log",
-			doc:  "disk for the Raft log; 0 = default, 192MiB",
-			ptr:  func(c *Config) any { return &c.Limits.RaftLogBytes },
+			path:  "limits.raft_log",
+			doc:   "disk for the Raft log; 0 = default, 192MiB",
+			field: func(c *Config) any { return &c.Limits.RaftLogBytes },
 		},
 		{
-			path: "limits.events",
-			doc:  "disk for events on their way to the store, at least 256MiB; 0 = default, 4GiB",
-			ptr:  func(c *Config) any { return &c.Limits.EventBytes },
+			path:  "limits.events",
+			doc:   "disk for events on their way to the store, at least 256MiB; 0 = default, 4GiB",
+			field: func(c *Config) any { return &c.Limits.EventBytes },
 		},
 	}
 }
@@ -221,13 +221,13 @@ type Key struct {
 
 // NamesFile reports whether the value of a key is the name of a file or directory.
 func NamesFile(path string) bool {
-	return slices.ContainsFunc(keys(), func(k key[Config]) bool { return k.path == path && k.file })
+	return slices.ContainsFunc(keys(), func(k key[Config]) bool { return k.path == path && k.isFilePath })
 }
 
 // IsList reports whether the value of a key is a list of texts, which a command line separates by commas.
 func IsList(path string) bool {
 	return slices.ContainsFunc(keys(), func(k key[Config]) bool {
-		_, isList := k.ptr(&Config{}).(*[]string)
+		_, isList := k.field(&Config{}).(*[]string)
 		return k.path == path && isList
 	})
 }

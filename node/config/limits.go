@@ -25,9 +25,9 @@ func limitKeys() (list []key[Config]) {
 			doc = l.Description.EN + "; 0 = " + limitValue{limit: l}.format(l.Value)
 		}
 		list = append(list, key[Config]{
-			path: l.Key,
-			doc:  doc,
-			ptr:  func(c *Config) any { return limitValue{l, &c.Limits.Settable[id]} },
+			path:  l.Key,
+			doc:   doc,
+			field: func(c *Config) any { return limitValue{l, &c.Limits.Settable[id]} },
 		})
 	}
 	return list

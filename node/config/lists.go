@@ -58,15 +58,15 @@ func (r *reader) readSources(n ast.Node) {
 			r.addProblem(item, path, "wants exactly one of pcap and interface", "")
 		}
 		// Report the keys that apply only to the other kind of source.
-		invalidKeys := []string{"workers", "snaplen", "ring", "promiscuous"}
+		otherKindKeys := []string{"workers", "snaplen", "ring", "promiscuous"}
 		otherKind := "interface"
 		thisKind := "pcap"
 		if hasInterface {
-			invalidKeys = []string{"speed", "repeat"}
+			otherKindKeys = []string{"speed", "repeat"}
 			otherKind = "pcap"
 			thisKind = "interface"
 		}
-		for _, name := range invalidKeys {
+		for _, name := range otherKindKeys {
 			if _, given := r.seen[path+"."+name]; given && hasOneKind {
 				r.addProblem(item, path+"."+name, "belongs to "+otherKind+", not to "+thisKind, "remove it")
 			}

@@ -15,7 +15,7 @@ func TestEveryListHasACheck(t *testing.T) {
 func checkLists[T any](t *testing.T, keys []key[T]) {
 	t.Helper()
 	for _, k := range keys {
-		if _, isList := k.ptr(new(T)).(*[]string); isList && k.check == nil {
+		if _, isList := k.field(new(T)).(*[]string); isList && k.check == nil {
 			t.Errorf("%s has no check", k.path)
 		}
 	}

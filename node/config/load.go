@@ -198,12 +198,12 @@ func oneLine(s string) string {
 
 // readSection reads one mapping whose key paths all start with prefix.
 func (r *reader) readSection(n ast.Node, prefix string) {
-	values, ok := r.mapping(n, strings.TrimSuffix(prefix, "."))
+	entries, ok := r.mapping(n, strings.TrimSuffix(prefix, "."))
 	if !ok {
 		return
 	}
-	fields := keys()
-	for _, v := range values {
+	knownKeys := keys()
+	for _, v := range entries {
 		name, ok := r.keyName(v, prefix)
 		if !ok {
 			continue
@@ -230,11 +230,11 @@ func (r *reader) readSection(n ast.Node, prefix string) {
 			r.readShares(v.Value)
 			continue
 		}
-		if i := slices.IndexFunc(fields, func(k key[Config]) bool { return k.path == path }); i >= 0 {
-			setField(r, fields[i], path, r.config, v.Value)
+		if i := slices.IndexFunc(knownKeys, func(k key[Config]) bool { return k.path == path }); i >= 0 {
+			setField(r, knownKeys[i], path, r.config, v.Value)
 			continue
 		}
-		if slices.ContainsFunc(fields, func(k key[Config]) bool { return strings.HasPrefix(k.path, path+".") }) {
+		if slices.ContainsFunc(knownKeys, func(k key[Config]) bool { return strings.HasPrefix(k.path, path+".") }) {
 			if v.Value != nil && v.Value.Type() != ast.NullType { // an empty section means its defaults
 				r.readSection(v.Value, path+".")
 			}
@@ -271,7 +271,7 @@ func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) 
 		// duplicates.
 		path += " (in one line)"
 	}
-	if line, again := r.seen[path]; again {
+	if line, duplicate := r.seen[path]; duplicate {
 		r.addProblem(v.Key, path, fmt.Sprintf("given twice, first on line %d", line), "keep one of them")
 		return "", false
 	}
@@ -282,19 +282,19 @@ func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) 
 // addUnknownKey reports a key that is not among the known ones. Its hint names the setting to use for a secret, or else
 // the nearest known key.
 func (r *reader) addUnknownKey(n ast.Node, path string, known []string) {
-	last := path[strings.LastIndexByte(path, '.')+1:]
-	if slices.Contains(known, last+"_file") {
+	keyName := path[strings.LastIndexByte(path, '.')+1:]
+	if slices.Contains(known, keyName+"_file") {
 		r.addProblem(n, path, "secrets are not written into this file",
-			"put it into a file of mode 0600 and use "+last+"_file")
+			"put it into a file of mode 0600 and use "+keyName+"_file")
 		return
 	}
-	if instead, ok := secretKeys[last]; ok {
+	if instead, ok := secretKeys[keyName]; ok {
 		r.addProblem(n, path, "secrets are not written into this file",
 			"put it into a file of mode 0600 and use "+instead)
 		return
 	}
 	hint := "remove it; keys here are " + strings.Join(known, ", ")
-	if near := Nearest(last, known); near != "" {
+	if near := Nearest(keyName, known); near != "" {
 		hint = "did you mean " + near + "?"
 	}
 	r.addProblem(n, path, "unknown key", hint)

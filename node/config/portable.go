@@ -34,14 +34,14 @@ func (c *Config) Portable() Portable {
 	defaults := Default()
 	defaults.Name = c.Site
 	for _, k := range keys() {
-		value := dumpValue(k.ptr(c))
+		value := dumpValue(k.field(c))
 		if value == `""` {
 			continue
 		}
-		if c.IsSet(k.path) || value != dumpValue(k.ptr(defaults)) {
+		if c.IsSet(k.path) || value != dumpValue(k.field(defaults)) {
 			// The key "plan" holds either an ID or an absolute path, and names a file only in the second case.
 			isPlanFile := k.path == "plan" && filepath.IsAbs(c.Plan)
-			p.Keys = append(p.Keys, Setting{Key: k.path, Value: value, File: k.file || isPlanFile})
+			p.Keys = append(p.Keys, Setting{Key: k.path, Value: value, File: k.isFilePath || isPlanFile})
 		}
 	}
 	for _, s := range c.Capture {
@@ -67,8 +67,8 @@ func (c *Config) Portable() Portable {
 
 func settingsOf[T any](fields []key[T], of *T) (list []Setting) {
 	for _, k := range fields {
-		if value := dumpValue(k.ptr(of)); value != `""` && value != "[]" {
-			list = append(list, Setting{Key: k.path, Value: value, File: k.file})
+		if value := dumpValue(k.field(of)); value != `""` && value != "[]" {
+			list = append(list, Setting{Key: k.path, Value: value, File: k.isFilePath})
 		}
 	}
 	return list

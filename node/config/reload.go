@@ -45,16 +45,16 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 	merged := *c
 	r := Reloaded{Applied: []string{}, Restart: []string{}}
 	for _, k := range keys() {
-		same := dumpValue(k.ptr(c)) == dumpValue(k.ptr(next))
+		same := dumpValue(k.field(c)) == dumpValue(k.field(next))
 		listsStorageNodes := k.path == "store.nodes" || k.path == "store.mirror_nodes"
 		switch {
 		case !same && listsStorageNodes && c.Store.changesCopyLayout(next.Store):
 			r.Restart = append(r.Restart, k.path)
 		case !same && isReloadable(k.path):
 			// Copy the setting's field from next to merged.
-			reflect.ValueOf(k.ptr(&merged)).Elem().Set(reflect.ValueOf(k.ptr(next)).Elem())
+			reflect.ValueOf(k.field(&merged)).Elem().Set(reflect.ValueOf(k.field(next)).Elem())
 			r.Applied = append(r.Applied, k.path)
-		case !same, k.file && writtenSince(k.ptr(c), started):
+		case !same, k.isFilePath && writtenSince(k.field(c), started):
 			r.Restart = append(r.Restart, k.path)
 		}
 	}
@@ -112,7 +112,7 @@ func (c *Config) MissingFiles() (out Problems) {
 	}
 	createdByNode := []string{"data", "files.store", "evidence.dir", "backup.dir"}
 	for _, k := range keys() {
-		if name, ok := k.ptr(c).(*string); ok && k.file && !slices.Contains(createdByNode, k.path) {
+		if name, ok := k.field(c).(*string); ok && k.isFilePath && !slices.Contains(createdByNode, k.path) {
 			check(k.path, *name)
 		}
 	}

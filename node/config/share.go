@@ -35,63 +35,63 @@ func shareKeys() []key[Share] {
 		{
 			path:  "type",
 			doc:   "syslog, webhook or kafka",
-			ptr:   func(s *Share) any { return &s.Type },
+			field: func(s *Share) any { return &s.Type },
 			check: oneOf("syslog", "webhook", "kafka"),
 		},
-		{path: "name", doc: "what the target is called", ptr: func(s *Share) any { return &s.Name }, check: checkName},
+		{path: "name", doc: "what the target is called", field: func(s *Share) any { return &s.Name }, check: checkName},
 		{
 			path:  "to",
 			doc:   "host:port of syslog, or the URL of a webhook",
-			ptr:   func(s *Share) any { return &s.To },
+			field: func(s *Share) any { return &s.To },
 			check: checkNotEmpty,
 		},
 		{
 			path:  "brokers",
 			doc:   "of Kafka, each host:port",
-			ptr:   func(s *Share) any { return &s.Brokers },
+			field: func(s *Share) any { return &s.Brokers },
 			check: checkNotEmpty,
 		},
-		{path: "topic", doc: "of Kafka", ptr: func(s *Share) any { return &s.Topic }, check: checkNotEmpty},
+		{path: "topic", doc: "of Kafka", field: func(s *Share) any { return &s.Topic }, check: checkNotEmpty},
 		{
 			path:  "what",
 			doc:   "alerts (of the site and those below), third-party (alerts of others' devices), logs, events",
-			ptr:   func(s *Share) any { return &s.What },
+			field: func(s *Share) any { return &s.What },
 			check: oneOf("alerts", "third-party", "logs", "events"),
 		},
 		{
 			path:  "filter",
 			doc:   "only what a search for this would find",
-			ptr:   func(s *Share) any { return &s.Filter },
+			field: func(s *Share) any { return &s.Filter },
 			check: checkNotEmpty,
 		},
-		{path: "format", doc: "json or cef", ptr: func(s *Share) any { return &s.Format }, check: oneOf("json", "cef")},
+		{path: "format", doc: "json or cef", field: func(s *Share) any { return &s.Format }, check: oneOf("json", "cef")},
 		{
 			path:  "hide",
 			doc:   "fields that do not leave the site",
-			ptr:   func(s *Share) any { return &s.Hide },
+			field: func(s *Share) any { return &s.Hide },
 			check: checkField,
 		},
 		{
 			// Only the first letter of a masked field leaves the site.
 			path:  "mask",
 			doc:   "fields of which only the first letter does",
-			ptr:   func(s *Share) any { return &s.Mask },
+			field: func(s *Share) any { return &s.Mask },
 			check: checkField,
 		},
-		{path: "tls", doc: "for syslog and Kafka", ptr: func(s *Share) any { return &s.TLS }},
+		{path: "tls", doc: "for syslog and Kafka", field: func(s *Share) any { return &s.TLS }},
 		{
-			path:  "authorities",
-			doc:   "PEM file with who may have signed the target's certificate; left out: the system's",
-			ptr:   func(s *Share) any { return &s.Authorities },
-			check: checkNotEmpty,
-			file:  true,
+			path:       "authorities",
+			doc:        "PEM file with who may have signed the target's certificate; left out: the system's",
+			field:      func(s *Share) any { return &s.Authorities },
+			check:      checkNotEmpty,
+			isFilePath: true,
 		},
 		{
-			path:  "token_file",
-			doc:   "file with the token a webhook wants",
-			ptr:   func(s *Share) any { return &s.TokenFile },
-			check: checkNotEmpty,
-			file:  true,
+			path:       "token_file",
+			doc:        "file with the token a webhook wants",
+			field:      func(s *Share) any { return &s.TokenFile },
+			check:      checkNotEmpty,
+			isFilePath: true,
 		},
 	}
 }
@@ -122,7 +122,7 @@ func (r *reader) readShares(n ast.Node) {
 			continue
 		}
 		s := Share{What: []string{"alerts"}, Format: "json"}
-		before := len(r.problems)
+		problemsBefore := len(r.problems)
 		for _, v := range values {
 			name, ok := r.keyName(v, path+".")
 			if !ok {
@@ -138,7 +138,7 @@ func (r *reader) readShares(n ast.Node) {
 		if s.Name == "" {
 			s.Name = s.Type
 		}
-		if len(r.problems) > before {
+		if len(r.problems) > problemsBefore {
 			continue
 		}
 		if problem := s.validate(); problem != "" {
@@ -193,11 +193,11 @@ func (c *Config) dumpShares(b *strings.Builder) {
 	}
 	b.WriteString("share: # given\n")
 	for _, s := range c.Share {
-		dash := "  - "
+		linePrefix := "  - "
 		for _, k := range shareKeys() {
-			if value := dumpValue(k.ptr(&s)); value != `""` && value != "[]" {
-				fmt.Fprintf(b, "%s%s: %s\n", dash, k.path, value)
-				dash = "    "
+			if value := dumpValue(k.field(&s)); value != `""` && value != "[]" {
+				fmt.Fprintf(b, "%s%s: %s\n", linePrefix, k.path, value)
+				linePrefix = "    "
 			}
 		}
 	}

@@ -58,7 +58,7 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 		r.addProblem(n, path, "has no value", "give one or remove the key")
 		return
 	}
-	switch p := k.ptr(into).(type) {
+	switch p := k.field(into).(type) {
 	case *bool:
 		b, ok := n.(*ast.BoolNode)
 		if !ok {
@@ -114,16 +114,16 @@ func describeType(p any) string {
 
 // setText parses and validates text and stores it in the key's field. It returns "" or a description of the problem.
 func setText[T any](k key[T], into *T, dir, text string) string {
-	limit, bounded := rangeOf(k.path)
-	outside := func(v float64) bool { return bounded && !(v >= limit.min && v <= limit.max) }
-	switch p := k.ptr(into).(type) {
+	allowed, bounded := rangeOf(k.path)
+	isOutOfRange := func(v float64) bool { return bounded && !(v >= allowed.min && v <= allowed.max) }
+	switch p := k.field(into).(type) {
 	case *string:
 		if k.check != nil {
 			if problem := k.check(text); problem != "" {
 				return problem
 			}
 		}
-		if k.file && !filepath.IsAbs(text) {
+		if k.isFilePath && !filepath.IsAbs(text) {
 			text = filepath.Join(dir, text)
 		}
 		*p = text
@@ -142,8 +142,8 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 		if err != nil {
 			return "is not a whole number"
 		}
-		if outside(float64(n)) {
-			return fmt.Sprintf("is outside %.0f to %.0f", limit.min, limit.max)
+		if isOutOfRange(float64(n)) {
+			return fmt.Sprintf("is outside %.0f to %.0f", allowed.min, allowed.max)
 		}
 		*p = n
 	case *int64:
@@ -151,8 +151,8 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 		if !ok {
 			return "is not a size; write such as 256MiB or 1GiB"
 		}
-		if outside(float64(n)) {
-			return fmt.Sprintf("is outside %s to %s", formatSize(int64(limit.min)), formatSize(int64(limit.max)))
+		if isOutOfRange(float64(n)) {
+			return fmt.Sprintf("is outside %s to %s", formatSize(int64(allowed.min)), formatSize(int64(allowed.max)))
 		}
 		*p = n
 	case *float64:
@@ -160,8 +160,8 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 		if err != nil || math.IsNaN(f) || math.IsInf(f, 0) {
 			return "is not a number"
 		}
-		if outside(f) {
-			return fmt.Sprintf("is outside %.0f to %.0f", limit.min, limit.max)
+		if isOutOfRange(f) {
+			return fmt.Sprintf("is outside %.0f to %.0f", allowed.min, allowed.max)
 		}
 		*p = f
 	case *time.Duration:
@@ -169,8 +169,8 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 		if err != nil {
 			return "is not a time; write such as 500ms, 30s or 2m"
 		}
-		if outside(float64(d)) {
-			return fmt.Sprintf("is outside %s to %s", time.Duration(limit.min), time.Duration(limit.max))
+		if isOutOfRange(float64(d)) {
+			return fmt.Sprintf("is outside %s to %s", time.Duration(allowed.min), time.Duration(allowed.max))
 		}
 		*p = d
 	case *[]string:
@@ -197,14 +197,14 @@ func (r *reader) readList(n ast.Node, path string, check func(string) string, p 
 	}
 	out := make([]string, 0, len(seq.Values))
 	for i, item := range seq.Values {
-		at := fmt.Sprintf("%s[%d]", path, i)
+		itemPath := fmt.Sprintf("%s[%d]", path, i)
 		text, ok := scalar(item)
 		if !ok {
-			r.addProblem(item, at, "is "+kindOf(item)+", want text", "")
+			r.addProblem(item, itemPath, "is "+kindOf(item)+", want text", "")
 			continue
 		}
 		if problem := check(text); problem != "" {
-			r.addProblem(item, at, quote(text)+" "+problem, "")
+			r.addProblem(item, itemPath, quote(text)+" "+problem, "")
 			continue
 		}
 		out = append(out, text)
@@ -281,8 +281,8 @@ var sizeUnits = []struct {
 func parseSize(s string) (int64, bool) {
 	unit := int64(1)
 	for _, u := range sizeUnits {
-		if head, ok := strings.CutSuffix(s, u.suffix); ok {
-			s = strings.TrimSpace(head)
+		if digits, ok := strings.CutSuffix(s, u.suffix); ok {
+			s = strings.TrimSpace(digits)
 			unit = u.bytes
 			break
 		}

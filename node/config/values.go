@@ -96,17 +96,17 @@ func (c Capture) Values() Values {
 // IsSet reports whether the file, the environment or a flag has set a key.
 func (c *Config) IsSet(path string) bool { return slices.Contains(c.explicitKeys, path) }
 
-func setValues[T any](fields []key[T], into *T, dir string, v Values) error {
+func setValues[T any](keys []key[T], target *T, dir string, v Values) error {
 	for _, name := range slices.Sorted(maps.Keys(v)) {
-		i := slices.IndexFunc(fields, func(k key[T]) bool { return k.path == name })
+		i := slices.IndexFunc(keys, func(k key[T]) bool { return k.path == name })
 		if i < 0 {
-			hint := "keys here are " + strings.Join(keyPaths(fields), ", ")
-			if near := Nearest(name, keyPaths(fields)); near != "" {
+			hint := "keys here are " + strings.Join(keyPaths(keys), ", ")
+			if near := Nearest(name, keyPaths(keys)); near != "" {
 				hint = "did you mean " + near + "?"
 			}
 			return fmt.Errorf("%s: unknown key; %s", quote(name), hint)
 		}
-		if problem := setValue(fields[i], into, dir, v[name]); problem != "" {
+		if problem := setValue(keys[i], target, dir, v[name]); problem != "" {
 			return fmt.Errorf("%s: %s", name, problem)
 		}
 	}
@@ -115,7 +115,7 @@ func setValues[T any](fields []key[T], into *T, dir string, v Values) error {
 
 // setValue stores a value in the setting k of into. Like setList, it returns a description of the problem, or "" on
 // success.
-func setValue[T any](k key[T], into *T, dir string, value any) string {
+func setValue[T any](k key[T], target *T, dir string, value any) string {
 	var text string
 	switch v := value.(type) {
 	case string:
@@ -127,18 +127,18 @@ func setValue[T any](k key[T], into *T, dir string, value any) string {
 	case float64:
 		text = strconv.FormatFloat(v, 'f', -1, 64)
 	case []any:
-		return setList(k, into, v)
+		return setList(k, target, v)
 	default:
 		return "is not text, a number, true or false, or a list of texts"
 	}
-	if problem := setText(k, into, dir, text); problem != "" {
+	if problem := setText(k, target, dir, text); problem != "" {
 		return quote(text) + " " + problem
 	}
 	return ""
 }
 
-func setList[T any](k key[T], into *T, items []any) string {
-	p, ok := k.ptr(into).(*[]string)
+func setList[T any](k key[T], target *T, items []any) string {
+	p, ok := k.field(target).(*[]string)
 	if !ok {
 		return "is a list, want one value"
 	}
@@ -156,10 +156,10 @@ func setList[T any](k key[T], into *T, items []any) string {
 	return ""
 }
 
-func valuesOf[T any](fields []key[T], of *T) Values {
+func valuesOf[T any](keys []key[T], source *T) Values {
 	out := Values{}
-	for _, k := range fields {
-		switch p := k.ptr(of).(type) {
+	for _, k := range keys {
+		switch p := k.field(source).(type) {
 		case *string:
 			if *p != "" {
 				out[k.path] = *p
