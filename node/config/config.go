@@ -10,7 +10,7 @@ import (
 )
 
 // Config holds all settings of a node. A site is one installation, which consists of one or more nodes, and sites form
-// a tree. The zero value is not usable; use Load or Default.
+// a tree. The ledger is a site's replicated database. The zero value is not usable; use Load or Default.
 //
 // In the field comments of this file, a prefix such as "capture.home_net:" is the setting's key in the YAML file.
 type Config struct {
@@ -135,7 +135,7 @@ type Governor struct {
 	Upward float64 // governor.upward: percent of that link that uploads may use
 }
 
-// Store configures where events are stored, and for how many days. Values below HistoryDaysMin are rejected.
+// Store configures where events are stored, and for how many days. A number of days below HistoryDaysMin is rejected.
 type Store struct {
 	Off       bool     // store.off: no events are kept; the ledger still has every alert
 	URL       string   // store.url: of a VictoriaLogs cluster; "" = this node keeps its own
@@ -172,13 +172,13 @@ type Enforce struct {
 	Namespace string // NamespaceHost or NamespacePrivate
 }
 
-// HistoryDaysMin is the legally required retention of logs and history.
+// HistoryDaysMin is the legally required minimum retention of logs and history, in days.
 const HistoryDaysMin = 184
 
 // History configures the retention and disk quota of records.
 type History struct {
 	Days       int   // history.days: for most classes; warnings, incidents and tickets are kept three years
-	QuotaBytes int64 // history.quota: all segments together; 0 = 70 % of the volume
+	QuotaBytes int64 // history.quota: disk for all archived records; 0 = 70 % of the volume
 }
 
 // Backup configures scheduled backups.
@@ -200,6 +200,9 @@ type Console struct {
 	Key         string // console.key: PEM file of its key
 	Plain       bool   // console.plain: no TLS, on loopback only
 
+	// These configure TLCP, the Chinese counterpart of TLS. SkipClientCertificates means that clients are not asked for
+	// a certificate, so they cannot log in with SM2 keys. ClientAuthorities lists the authorities to name when asking
+	// for one; "" = any.
 	SkipClientCertificates bool   // console.tlcp_skip_client_certificates
 	ClientAuthorities      string // console.tlcp_client_authorities: PEM file
 
@@ -231,12 +234,13 @@ type Log struct {
 // Limits holds upper bounds. 0 selects the default of the component that enforces the limit, which also documents the
 // behaviour beyond it.
 type Limits struct {
-	Settable limits.Values // the limits of package limits; 0 = sized for the machine
+	Settable limits.Values // the configurable capacity limits of package limits; 0 = sized for the machine
 
 	Workers    int   // goroutines that inspect packets
 	AlertQueue int   // alerts waiting to be committed
 	SpoolBytes int64 // limits.spool: disk for alerts that wait for a quorum
-	// limits.free_disk: below it the ledger accepts only commands that free space; half as much is reserved
+	// limits.free_disk: with less free disk than this, the ledger accepts only commands that free space. Half of this
+	// amount is held in reserve.
 	FreeBytes  int64
 	EventBytes int64 // limits.events: disk for events on their way to the store
 

@@ -68,10 +68,12 @@ func crossCheck(c *Config, fileName string) []Problem {
 	if c.Backup.Dir != "" && insideDataDir {
 		add("backup.dir", "lies inside the data directory", "name one on another disk")
 	}
+	// A probe is a node that only monitors. Its users and cases are at the parent site.
 	if c.Probe && c.Console.Listen != "" {
 		add("console.listen", "is given, but people do not log in at a probe",
 			"use the console of the site above, or remove probe")
 	}
+	// Upward is the percentage of the link to the parent site that uploads may use, and Link is that link's bandwidth.
 	if c.Governor.Upward > 0 && c.Governor.Link == 0 {
 		add("governor.upward", "is a share of a link whose bandwidth is not given",
 			"add governor.link in Mbit/s, such as `link: 100`")
@@ -88,7 +90,8 @@ func crossCheck(c *Config, fileName string) []Problem {
 	if c.Files.Store == "" && (c.Files.StoreBytes > 0 || c.Files.StoreFiles > 0) {
 		add("files.store", "is not given although its size is", "add the directory, or remove the sizes")
 	}
-	// Files that are to be analyzed wait in that directory.
+	// The setting files.judge turns on the analysis of captured files. The files wait for it in the directory
+	// files.store.
 	if c.Files.Store == "" && c.Files.Judge {
 		add("files.store", "is not given although files are to be judged: they wait there",
 			"add the directory, or remove files.judge")
@@ -119,6 +122,7 @@ func (c *Config) crossCheckConsole(add func(key, text, hint string)) {
 		add("console.certificate", "and console.key go together, and one of them is missing",
 			"give both files, or one .p12, or neither for a certificate of the site's own authority")
 	}
+	// TLCP, the Chinese variant of TLS, needs two certificates with their keys.
 	t := c.Console.TLCP
 	allFilesGiven := t.SigningCertificate != "" && t.SigningKey != "" &&
 		t.EncryptionCertificate != "" && t.EncryptionKey != ""

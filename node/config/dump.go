@@ -17,12 +17,13 @@ func (c *Config) Dump(w io.Writer) error {
 	var b strings.Builder
 	section := ""
 	for _, setting := range keys() {
-		// This is the first key of the capture section. The list of sources is not in the key table, so write it here,
-		// together with the section's heading.
+		// This is the first key of the capture section. keys() does not include the list of capture sources, so write
+		// that list here, together with the section's heading.
 		if setting.path == "capture.home_net" {
 			c.dumpSources(&b)
 			section = "capture"
 		}
+		// For a path "section.key", write the section's heading before its first key, and indent the key.
 		name := setting.path
 		if keySection, rest, nested := strings.Cut(setting.path, "."); nested {
 			if keySection != section {
@@ -96,6 +97,7 @@ func (c *Config) dumpSources(b *strings.Builder) {
 	}
 }
 
+// dumpValue formats a setting as YAML, given a pointer to its field in the Config.
 func dumpValue(fieldPointer any) string {
 	switch v := fieldPointer.(type) {
 	case *string:
@@ -109,6 +111,7 @@ func dumpValue(fieldPointer any) string {
 	case *int:
 		return fmt.Sprint(*v)
 	case *int64:
+		// Settings of type int64 are sizes in bytes.
 		return formatSize(*v)
 	case *float64:
 		return fmt.Sprintf("%g", *v)

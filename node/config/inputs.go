@@ -68,7 +68,9 @@ func transports() []transport {
 // inputsPath is the key of the list of inputs.
 const inputsPath = "inputs"
 
-// inputKeys returns the keys common to all inputs. Each transport adds its own.
+// inputKeys returns the keys common to all inputs. Each transport adds its own. A key is one setting in the
+// configuration file. Its doc is the help text, and its ptr locates the field of Input that it sets (see Input for the
+// meanings).
 func inputKeys() []key[Input] {
 	return []key[Input]{
 		{
@@ -120,6 +122,8 @@ func (in *Input) keys() []key[Input] {
 	return append(keys, settingKeys(in.Run.Settings())...)
 }
 
+// failoverKey returns the key for Input.Failover. With failover, only one of the site's nodes that have the input runs
+// it. Another node takes over if that one fails.
 func failoverKey() key[Input] {
 	return key[Input]{
 		path:  "failover",
@@ -135,7 +139,8 @@ func transportNames() (out []string) {
 	return out
 }
 
-// settingKeys converts a transport's settings to keys.
+// settingKeys converts a transport's settings to keys. Each setting's To already points into the transport, so ptr
+// ignores its argument.
 func settingKeys(settings []logs.Setting) (out []key[Input]) {
 	for _, s := range settings {
 		check := s.Check
@@ -203,7 +208,7 @@ func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 		switch {
 		case keyIndex >= 0:
 			setField(r, keys[keyIndex], path+"."+name, &in, v.Value)
-		// Without a valid type, the transport's keys are unknown, so none is reported.
+		// Report an unknown key only if the type is valid. Otherwise the transport's keys are not known.
 		case in.Run != nil:
 			r.addUnknownKey(v.Key, path+"."+name, keyPaths(keys))
 		}
@@ -224,7 +229,8 @@ func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 	return in, true
 }
 
-// dumpInputs writes every setting of every input.
+// dumpInputs writes the inputs as a YAML list, with every setting that is not empty. The first line of each input
+// begins with a dash.
 func (c *Config) dumpInputs(b *strings.Builder) {
 	if len(c.Inputs) == 0 {
 		b.WriteString("inputs: [] # default\n")
@@ -242,6 +248,7 @@ func (c *Config) dumpInputs(b *strings.Builder) {
 	}
 }
 
+// checkEncoding returns the reason why s is not a valid encoding, or "".
 func checkEncoding(s string) string {
 	if _, err := logs.ParseEncoding(s); err != nil {
 		return "is not one of auto, utf-8, gb18030, gbk, big5, latin1, utf-16"

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// key describes one setting: its path in the file, its documentation, its destination field and its validation. The
-// type of the pointer that ptr returns determines the value's format: *string, *bool, *int, *int64 (a size), *float64,
-// *time.Duration, *[]string, *map[string]string, autoBool or limitValue.
+// key describes one setting: its path in the file, its documentation, its destination field and its validation. field
+// returns a pointer to the destination. The pointer's type determines the value's format: *string, *bool, *int, *int64
+// (a size), *float64, *time.Duration, *[]string, *map[string]string, autoBool or limitValue.
 type key[T any] struct {
 	path       string
 	doc        string
@@ -18,6 +18,7 @@ type key[T any] struct {
 
 // namedKeys returns the table of settings, in the order in which help lists them. It omits the keys inside list
 // entries, such as those of an input. It also omits the keys that limitKeys generates, one for each configurable limit.
+// The function keys returns namedKeys and limitKeys together.
 func namedKeys() []key[Config] {
 	return slices.Concat(nodeKeys(), detectionKeys(), analysisKeys(), storageKeys(), consoleKeys(), operationKeys())
 }
@@ -63,6 +64,7 @@ func nodeKeys() []key[Config] {
 			check: checkReachable,
 		},
 		{
+			// Like parent.via, but for parents other than the one at which this site enrolled.
 			path:  "parent.others",
 			doc:   "the same for a new or backup parent, each as SITE=host:port",
 			field: func(c *Config) any { return &c.Parent.Others },
@@ -75,11 +77,14 @@ func nodeKeys() []key[Config] {
 			field: func(c *Config) any { return &c.Probe },
 		},
 		{
+			// The top site may move other sites under this site, or make this site their backup parent.
 			path:  "adopt",
 			doc:   "sites of other parents may be moved here, or fall back to this one",
 			field: func(c *Config) any { return &c.Adopt },
 		},
 		{
+			// Unsigned data is accepted from these sites, because they were downgraded to a release that does not sign
+			// its data.
 			path:  "accept_unsigned",
 			doc:   "sites that went back to a release that does not sign",
 			field: func(c *Config) any { return &c.AcceptUnsigned },
@@ -170,6 +175,7 @@ func rangeOf(path string) (numericRange, bool) {
 		return numericRange{0, 262144}, true
 	case "ring":
 		return numericRange{0, 1 << 32}, true
+	// The number of leading bytes of a transferred file that rules inspect.
 	case "files.keep":
 		return numericRange{0, 64 << 20}, true
 	case "files.store_bytes", "evidence.bytes":
@@ -178,12 +184,16 @@ func rangeOf(path string) (numericRange, bool) {
 		return numericRange{0, 10_000_000}, true
 	case "evidence.ring", "limits.traffic_memory":
 		return numericRange{0, 1 << 34}, true
+	// The size of the packets that are saved for one alert.
 	case "evidence.cut":
 		return numericRange{0, 1 << 28}, true
 	case "evidence.before", "evidence.after":
 		return numericRange{0, float64(time.Hour)}, true
+	// The governor limits the node's use of resources. These are percentages of the processors, the memory and the link
+	// to the parent site.
 	case "governor.cpu", "governor.memory", "governor.upward":
 		return numericRange{0, 100}, true
+	// governor.link is the bandwidth of the link to the parent site, in Mbit/s.
 	case "governor.link", "console.rate":
 		return numericRange{0, 1_000_000}, true
 	case "limits.alert_queue":
@@ -196,6 +206,7 @@ func rangeOf(path string) (numericRange, bool) {
 		return numericRange{0, float64(time.Minute)}, true
 	case "backup.every":
 		return numericRange{0, float64(31 * 24 * time.Hour)}, true
+	// The time within which repeats of an alert are only counted.
 	case "capture.fold_window":
 		return numericRange{0, float64(24 * time.Hour)}, true
 	}
@@ -232,7 +243,8 @@ func IsList(path string) bool {
 	})
 }
 
-// Keys lists every key a file may hold, in the order of the example.
+// Keys lists every key that a configuration file may hold, in the order of the example configuration. In a path, "[]"
+// stands for any entry of a list, and "[name]" for an input of the named transport.
 func Keys() []Key {
 	var out []Key
 	for _, k := range keys() {

@@ -36,6 +36,7 @@ func detectionKeys() []key[Config] {
 			field: func(c *Config) any { return autoBool{&c.Mirror.VLANTracking, &c.Mirror.VLANAuto} },
 		},
 		{
+			// If an IP header gives a length of 0, this setting uses the length of the captured frame instead.
 			path:  "capture.zero_length",
 			doc:   "take the frame's length where an IP header says 0",
 			field: func(c *Config) any { return &c.Mirror.ZeroLength },
@@ -56,6 +57,7 @@ func detectionKeys() []key[Config] {
 			field: func(c *Config) any { return &c.Mirror.Midstream },
 		},
 		{
+			// Repeats of an alert within this time are merged into one alert with a count.
 			path:  "capture.fold_window",
 			doc:   "repeats of one alert inside this time become a count",
 			field: func(c *Config) any { return &c.FoldWindow },
@@ -68,6 +70,7 @@ func detectionKeys() []key[Config] {
 			isFilePath: true,
 		},
 		{
+			// A mapping pack describes how to parse one log format into event fields.
 			path:       "packs",
 			doc:        "directory with more mapping packs",
 			field:      func(c *Config) any { return &c.Packs },
@@ -75,6 +78,7 @@ func detectionKeys() []key[Config] {
 			isFilePath: true,
 		},
 		{
+			// This file defines the site's values for the %name% placeholders of Sigma rules.
 			path:       "sigma_values_file",
 			doc:        "file with what placeholders of Sigma rules mean here",
 			field:      func(c *Config) any { return &c.SigmaValuesFile },
@@ -96,6 +100,8 @@ func detectionKeys() []key[Config] {
 			isFilePath: true,
 		},
 		{
+			// This emergency plan applies until one is issued as a policy. default, j1, j2 and l are the names of the
+			// plans that ship with the program.
 			path:  "plan",
 			doc:   "emergency plan while none is issued: default, j1, j2, l, or the absolute path of a file",
 			field: func(c *Config) any { return &c.Plan },
@@ -122,6 +128,7 @@ func analysisKeys() []key[Config] {
 			check: oneOf("md5", "sha1", "sha256", "sm3"),
 		},
 		{
+			// This is the number of leading bytes of each file that rules can inspect.
 			path:  "files.keep",
 			doc:   "first bytes of a file that rules look at; 0 = default",
 			field: func(c *Config) any { return &c.Files.KeepBytes },
@@ -140,6 +147,7 @@ func analysisKeys() []key[Config] {
 			field: func(c *Config) any { return &c.Files.Judge },
 		},
 		{
+			// This setting and the next limit the size and the number of files of the directory files.store.
 			path:  "files.store_bytes",
 			doc:   "size of that directory; 0 = default",
 			field: func(c *Config) any { return &c.Files.StoreBytes },
@@ -150,6 +158,7 @@ func analysisKeys() []key[Config] {
 			field: func(c *Config) any { return &c.Files.StoreFiles },
 		},
 		{
+			// This setting allows monitoring of websites at loopback addresses. It is meant for trying the product out.
 			path:  "websites.loopback",
 			doc:   "websites on this machine may be monitored and analysed; for trials",
 			field: func(c *Config) any { return &c.Websites.Loopback },
@@ -187,6 +196,7 @@ func analysisKeys() []key[Config] {
 			field: func(c *Config) any { return &c.Evidence.After },
 		},
 		{
+			// This is the size limit of the packets that are kept for one alert.
 			path:  "evidence.cut",
 			doc:   "size of one alert's packets; 0 = default",
 			field: func(c *Config) any { return &c.Evidence.CutBytes },
@@ -197,6 +207,7 @@ func analysisKeys() []key[Config] {
 // sourcesPath is the key of the list of capture sources.
 const sourcesPath = "capture.sources"
 
+// sourceKeys returns the settings of one capture source, which is a capture file or a network interface.
 func sourceKeys() []key[Capture] {
 	return []key[Capture]{
 		{
@@ -225,7 +236,8 @@ func sourceKeys() []key[Capture] {
 			check: checkInterface,
 		},
 		{
-			path:  "filter",
+			path: "filter",
+			// Packets that do not match the filter are not inspected.
 			doc:   "tcpdump expression: what it refuses is not looked at",
 			field: func(capture *Capture) any { return &capture.Filter },
 			check: checkFilter,
@@ -246,6 +258,7 @@ func sourceKeys() []key[Capture] {
 			field: func(capture *Capture) any { return &capture.RingBytes },
 		},
 		{
+			// In promiscuous mode, packets that are addressed to other machines are captured too.
 			path:  "promiscuous",
 			doc:   "also what is not addressed to this machine",
 			field: func(capture *Capture) any { return &capture.Promiscuous },

@@ -6,9 +6,11 @@ import (
 	"fengsui/node/infra/privacy"
 )
 
-// storageKeys returns the settings for resource limits (the governor), the ledger's history, backups, upgrades and the
-// event store. Each doc is a help text, and may refer to the key before it. The minimum of 184 days is HistoryDaysMin,
-// the legally required retention.
+// storageKeys returns the settings for resource limits (the governor), the history of the ledger (the site's replicated
+// database), backups, upgrades and the event store.
+//
+// Each doc is a help text for users. The minimum of 184 days in those texts is HistoryDaysMin, the legally required
+// retention. The file flag marks a value that is a path, which may be relative to the configuration file.
 func storageKeys() []key[Config] {
 	return []key[Config]{
 		{
@@ -22,6 +24,7 @@ func storageKeys() []key[Config] {
 			field: func(c *Config) any { return &c.Governor.Memory },
 		},
 		{
+			// This is the bandwidth of the link to the parent site.
 			path:  "governor.link",
 			doc:   "bandwidth of the link upward in Mbit/s; 0 = not known",
 			field: func(c *Config) any { return &c.Governor.Link },
@@ -37,6 +40,7 @@ func storageKeys() []key[Config] {
 			field: func(c *Config) any { return &c.History.Days },
 		},
 		{
+			// This limits the disk space for the ledger's history.
 			path:  "history.quota",
 			doc:   "disk for them; 0 = 70 % of the volume",
 			field: func(c *Config) any { return &c.History.QuotaBytes },
@@ -47,6 +51,7 @@ func storageKeys() []key[Config] {
 			field: func(c *Config) any { return &c.Backup.Every },
 		},
 		{
+			// This is the directory to which backups are written.
 			path:       "backup.dir",
 			doc:        "directory for them",
 			field:      func(c *Config) any { return &c.Backup.Dir },
@@ -54,11 +59,13 @@ func storageKeys() []key[Config] {
 			isFilePath: true,
 		},
 		{
+			// If this is set and backup.dir is empty, a single-node site sends its backups to its parent site.
 			path:  "backup.parent",
 			doc:   "without a directory, a site of one node hands them to its parent",
 			field: func(c *Config) any { return &c.Backup.Parent },
 		},
 		{
+			// This limits the disk space for the backups that each child site sends here. 0 accepts none.
 			path:  "backup.quota",
 			doc:   "disk for the backups of each child; 0 = none are taken",
 			field: func(c *Config) any { return &c.Backup.Quota },
@@ -93,6 +100,7 @@ func storageKeys() []key[Config] {
 			check: checkStorageNode,
 		},
 		{
+			// This names the file that holds the key for the storage nodes.
 			path:       "store.key_file",
 			doc:        "file with their key, from `fengsui store key`",
 			field:      func(c *Config) any { return &c.Store.KeyFile },
@@ -115,6 +123,7 @@ func storageKeys() []key[Config] {
 			field: func(c *Config) any { return &c.Store.AlertDays },
 		},
 		{
+			// This limits the disk space of this node's own event store. 0 allows the whole volume.
 			path:  "store.quota",
 			doc:   "disk for them on this node; 0 = the volume",
 			field: func(c *Config) any { return &c.Store.Quota },
@@ -125,6 +134,7 @@ func storageKeys() []key[Config] {
 			field: func(c *Config) any { return &c.Store.CopyOff },
 		},
 		{
+			// This is how long the acknowledgement of received logs waits for their copy on another node.
 			path:  "store.copy_wait",
 			doc:   "how long a sender's acknowledgement waits for that copy",
 			field: func(c *Config) any { return &c.Store.CopyWait },

@@ -51,6 +51,7 @@ func (r *reader) readSources(n ast.Node) {
 			}
 			setField(r, fields[j], path+"."+name, &s, v.Value)
 		}
+		// r.seen holds the path of every key that the file has given so far.
 		_, hasPcap := r.seen[path+".pcap"]
 		_, hasInterface := r.seen[path+".interface"]
 		hasOneKind := hasPcap != hasInterface
@@ -123,7 +124,8 @@ func (r *reader) readZones(n ast.Node) {
 		}
 		zones = append(zones, z)
 		// Each zone is checked together with the earlier ones, so that a conflict is reported at the zone that
-		// introduces it.
+		// introduces it. After the first problem among the zones, the check is skipped, because it would report that
+		// problem again.
 		if len(r.problems) == problemsBefore {
 			if _, err := zone.New(zones); err != nil {
 				r.addProblem(item, path, err.Error(), "")

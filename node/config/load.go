@@ -65,7 +65,8 @@ func load(path string, o Overrides) (*Config, error) {
 	if len(problems) == 0 {
 		problems = append(problems, crossCheck(c, path)...)
 	} else {
-		// Cross-checks need well-formed values. Skip them, so that one mistake is not reported twice.
+		// Cross-checks need well-formed values. Skip them, so that one mistake is not reported twice, and only check
+		// that the required settings are present.
 		problems = append(problems, checkRequired(c, path, problems)...)
 	}
 	if len(problems) > 0 {
@@ -107,6 +108,8 @@ type reader struct {
 	seen     map[string]int // key path to the line it was first given on
 }
 
+// parse reads the YAML text into a Config that starts with the defaults, and returns the problems in file order. It
+// applies no overrides and does not check settings against each other.
 func parse(name, dir string, text []byte) (*Config, []Problem) {
 	r := &reader{fileName: name, dir: dir, config: Default(), seen: map[string]int{}}
 	if len(text) > fileBytesMax {
@@ -209,11 +212,13 @@ func (r *reader) readSection(n ast.Node, prefix string) {
 			continue
 		}
 		path := prefix + name
-		// A generated configuration file sets capture.external_net as one dotted key at the top level. The same setting
-		// inside the capture section takes precedence, so skip the dotted key if the nested one has been read.
+		// The setting capture.external_net can be written in two ways: inside the capture section, or as one dotted key
+		// at the top level, as generated configuration files do. The nested setting takes precedence, so skip the
+		// dotted key if the nested one has already been read.
 		if _, nested := r.seen[path]; nested && name == externalNetPath {
 			continue
 		}
+		// The next four settings are lists, each with a reader of its own.
 		if path == sourcesPath {
 			r.readSources(v.Value)
 			continue
@@ -234,6 +239,7 @@ func (r *reader) readSection(n ast.Node, prefix string) {
 			setField(r, knownKeys[i], path, r.config, v.Value)
 			continue
 		}
+		// If known keys lie below this path, it names a section.
 		if slices.ContainsFunc(knownKeys, func(k key[Config]) bool { return strings.HasPrefix(k.path, path+".") }) {
 			if v.Value != nil && v.Value.Type() != ast.NullType { // an empty section means its defaults
 				r.readSection(v.Value, path+".")
@@ -267,7 +273,8 @@ func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) 
 	}
 	path := prefix + s.Value
 	if s.Value == externalNetPath {
-		// Record the dotted key under a different name in seen, so that it and the nested key do not count as
+		// A file may contain both the dotted key capture.external_net and the nested setting of the same path (see
+		// readSection). Record the dotted key under a different name in seen, so that the two do not count as
 		// duplicates.
 		path += " (in one line)"
 	}

@@ -170,6 +170,7 @@ func (s *Share) validate() string {
 	case s.Type == "syslog":
 		return checkHostPort(s.To)
 	}
+	// Only a Kafka target gets here.
 	for _, b := range s.Brokers {
 		if problem := checkHostPort(b); problem != "" {
 			return problem
@@ -185,7 +186,8 @@ func checkHostPort(s string) string {
 	return ""
 }
 
-// dumpShares writes every setting of every target.
+// dumpShares writes the targets as a YAML list. It omits empty settings, and puts the list's dash before the first
+// setting of each target.
 func (c *Config) dumpShares(b *strings.Builder) {
 	if len(c.Share) == 0 {
 		b.WriteString("share: [] # default\n")

@@ -51,7 +51,9 @@ func scalar(n ast.Node) (string, bool) {
 	return "", false
 }
 
-// setField stores a YAML node's value in the key's field, or adds a problem.
+// setField stores a YAML node's value in a setting, or adds a problem to r. k describes the setting, and k.ptr(into)
+// returns a pointer to its field in into. The type of that pointer determines the format of the value. path names the
+// setting in error messages.
 func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 	addTypeError := func(want string) { r.addProblem(n, path, "is "+kindOf(n)+", want "+want, "") }
 	if n == nil || n.Type() == ast.NullType {
@@ -90,9 +92,12 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 			r.addProblem(n, path, quote(text)+" "+problem, "")
 		}
 	}
+	// Record that the setting was given explicitly, rather than left at its default.
 	r.config.explicitKeys = append(r.config.explicitKeys, path)
 }
 
+// describeType describes the value that is expected for the field that p points to. An *int64 is a size in bytes. A
+// limitValue is a resource limit, which is either a size or a count.
 func describeType(p any) string {
 	switch p := p.(type) {
 	case limitValue:
@@ -112,7 +117,8 @@ func describeType(p any) string {
 	return "text (put it in quotes)"
 }
 
-// setText parses and validates text and stores it in the key's field. It returns "" or a description of the problem.
+// setText parses and validates text and stores it in the key's field. It returns "" or a description of the problem. If
+// the setting names a file (k.file), a relative name is resolved against dir.
 func setText[T any](k key[T], into *T, dir, text string) string {
 	allowed, bounded := rangeOf(k.path)
 	isOutOfRange := func(v float64) bool { return bounded && !(v >= allowed.min && v <= allowed.max) }

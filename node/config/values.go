@@ -21,7 +21,8 @@ func (v Values) Text(name string) string {
 	return s
 }
 
-// interfaceKeys returns the keys that are valid for a network interface source.
+// interfaceKeys returns the keys that are valid for a network interface source, which excludes those for capture files.
+// A key[T] describes one setting of a T: path is its name, and ptr returns a pointer to its field.
 func interfaceKeys() []key[Capture] {
 	return slices.DeleteFunc(sourceKeys(), func(k key[Capture]) bool {
 		return k.path == "pcap" || k.path == "speed" || k.path == "repeat"
@@ -61,7 +62,7 @@ func ParseInput(v Values, dir string) (Input, error) {
 	return in, nil
 }
 
-// Values returns every setting that is not empty, defaults too.
+// Values returns the input's settings, including defaults. Empty strings and empty lists are omitted.
 func (in Input) Values() Values {
 	values := valuesOf(in.keys(), &in)
 	if !in.Failover {
@@ -70,7 +71,8 @@ func (in Input) Values() Values {
 	return values
 }
 
-// Files returns the settings that name a file, set or not.
+// Files returns the file name of each setting that names a file, keyed by setting. The file name is empty if the
+// setting is not set.
 func (in Input) Files() map[string]string {
 	out := map[string]string{}
 	for _, s := range in.Run.Settings() {
@@ -82,7 +84,7 @@ func (in Input) Files() map[string]string {
 	return out
 }
 
-// Values returns every setting that is not empty, defaults too.
+// Values returns the source's settings, including defaults. Empty strings and empty lists are omitted.
 func (c Capture) Values() Values {
 	if c.Interface != "" {
 		return valuesOf(interfaceKeys(), &c)
@@ -93,9 +95,11 @@ func (c Capture) Values() Values {
 	}), &c)
 }
 
-// IsSet reports whether the file, the environment or a flag has set a key.
+// IsSet reports whether the configuration file, the environment or a flag has set a key.
 func (c *Config) IsSet(path string) bool { return slices.Contains(c.explicitKeys, path) }
 
+// setValues stores each value of v in the field of target that its key describes. Relative file names are relative to
+// dir.
 func setValues[T any](keys []key[T], target *T, dir string, v Values) error {
 	for _, name := range slices.Sorted(maps.Keys(v)) {
 		i := slices.IndexFunc(keys, func(k key[T]) bool { return k.path == name })
@@ -170,6 +174,7 @@ func valuesOf[T any](keys []key[T], source *T) Values {
 			out[k.path] = *p
 		case *float64:
 			out[k.path] = *p
+		// Sizes and durations are written as text, as in the configuration file.
 		case *int64, *time.Duration:
 			out[k.path] = dumpValue(p)
 		case *[]string:
