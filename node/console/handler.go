@@ -59,16 +59,16 @@ func (s *Server) apiMiddleware(next http.Handler) http.Handler {
 		caller := s.identifyCaller(r)
 		// Choose the limiter and its key: the account for a user, the platform code for a third-party platform, and
 		// otherwise the address.
-		limits, client := s.anonymous, clientKey(caller.From)
+		limiter, client := s.anonymous, clientKey(caller.From)
 		if caller.Session != nil {
-			limits, client = s.authenticated, fmt.Sprint("account ", caller.Session.Account.Number)
+			limiter, client = s.authenticated, fmt.Sprint("account ", caller.Session.Account.Number)
 		} else if s.cfg.PlatformForToken != nil {
 			if code := s.cfg.PlatformForToken(caller.Secret); code != "" {
-				limits = s.platforms
+				limiter = s.platforms
 				client = "platform " + code
 			}
 		}
-		release, ok := limits.acquire(client, time.Now())
+		release, ok := limiter.acquire(client, time.Now())
 		if !ok {
 			s.refusals.record("rate", "client", client, "from", caller.From)
 			w.Header().Set("Retry-After", "1")
@@ -151,7 +151,7 @@ func withDeadlines(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.ContentLength != 0 {
 			// the API clears the deadline once it has read the body
-			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(sendTimeout))
+			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(ioTimeout))
 		}
 		next.ServeHTTP(deadlineWriter{w}, r)
 		if api.EndedEarly(w) && r.Header.Get("Sec-Fetch-Mode") != "" {
@@ -163,7 +163,7 @@ func withDeadlines(next http.Handler) http.Handler {
 			deadlineWriter{w}.setDeadline(time.Unix(1, 0))
 			return
 		}
-		deadlineWriter{w}.setDeadline(time.Now().Add(sendTimeout)) // for data that is still buffered
+		deadlineWriter{w}.setDeadline(time.Now().Add(ioTimeout)) // for data that is still buffered
 	})
 }
 
@@ -178,14 +178,14 @@ func (w deadlineWriter) setDeadline(t time.Time) {
 
 // Write implements http.ResponseWriter.
 func (w deadlineWriter) Write(b []byte) (int, error) {
-	w.setDeadline(time.Now().Add(sendTimeout))
+	w.setDeadline(time.Now().Add(ioTimeout))
 	defer w.setDeadline(time.Time{})
 	return w.ResponseWriter.Write(b)
 }
 
 // FlushError implements flushing for http.ResponseController.
 func (w deadlineWriter) FlushError() error {
-	w.setDeadline(time.Now().Add(sendTimeout))
+	w.setDeadline(time.Now().Add(ioTimeout))
 	defer w.setDeadline(time.Time{})
 	return http.NewResponseController(w.ResponseWriter).Flush()
 }

@@ -26,8 +26,8 @@ const (
 // slow client does not block others.
 type listener struct {
 	net.Listener
-	s     *Server
-	ready chan net.Conn
+	server *Server
+	ready  chan net.Conn
 }
 
 // Accept implements net.Listener.
@@ -50,7 +50,7 @@ func (l *listener) run(ctx context.Context) {
 		case errors.Is(err, net.ErrClosed):
 			return
 		case err != nil: // temporarily out of file descriptors
-			l.s.refusals.record("connections", "error", err)
+			l.server.refusals.record("connections", "error", err)
 			time.Sleep(acceptRetryDelay)
 		default:
 			if c := l.admit(raw); c != nil {
@@ -64,17 +64,17 @@ func (l *listener) run(ctx context.Context) {
 // silently and returns nil, so that an unauthenticated client learns nothing.
 func (l *listener) admit(raw net.Conn) *admittedConn {
 	from := addrOf(raw.RemoteAddr().String())
-	ranges := l.s.cfg.Clients
+	allowedNetworks := l.server.cfg.Clients
 	refuse := func(reason string) {
-		l.s.refusals.record(reason, "from", from)
+		l.server.refusals.record(reason, "from", from)
 		_ = raw.Close()
 	}
-	allowsAnyAddress := len(ranges) == 0
-	if !allowsAnyAddress && !slices.ContainsFunc(ranges, func(p netip.Prefix) bool { return p.Contains(from) }) {
+	allowsAnyAddress := len(allowedNetworks) == 0
+	if !allowsAnyAddress && !slices.ContainsFunc(allowedNetworks, func(p netip.Prefix) bool { return p.Contains(from) }) {
 		refuse("address")
 		return nil
 	}
-	release, ok := l.s.connections.acquire(clientKey(from), time.Now())
+	release, ok := l.server.connections.acquire(clientKey(from), time.Now())
 	if !ok {
 		refuse("connections")
 		return nil
@@ -93,7 +93,7 @@ func (l *listener) handshakeAndQueue(ctx context.Context, raw *admittedConn) {
 		case <-ctx.Done():
 		}
 	} else if !errors.Is(err, errNoClientData) && ctx.Err() == nil {
-		l.s.refusals.record("handshake", "from", raw.RemoteAddr(), "error", err)
+		l.server.refusals.record("handshake", "from", raw.RemoteAddr(), "error", err)
 	}
 	_ = raw.Close()
 }
@@ -107,7 +107,7 @@ const plainHTTPResponse = "HTTP/1.0 400 Bad Request\r\nContent-Type: text/plain;
 
 // handshake performs a TLS or TLCP handshake, depending on the client's first bytes.
 func (l *listener) handshake(ctx context.Context, raw *admittedConn) (_ net.Conn, err error) {
-	cfg := &l.s.cfg
+	cfg := &l.server.cfg
 	if cfg.TLS == nil {
 		return raw, nil
 	}

@@ -23,7 +23,7 @@ import (
 const (
 	headerBytesMax              = 32 << 10
 	bodyBytesMax                = 48 << 20 // a rule set of 32 MiB as base64 fits
-	sendTimeout                 = 30 * time.Second
+	ioTimeout                   = 30 * time.Second
 	idleTimeout                 = 2 * time.Minute
 	shutdownTimeout             = 3 * time.Second
 	connsMax                    = 4096
@@ -103,7 +103,7 @@ func Open(cfg Config) (*Server, error) {
 	}
 	s.baseCtx, s.stop = context.WithCancelCause(context.Background())
 	s.http = &http.Server{
-		Handler: s.handler(), ReadHeaderTimeout: sendTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: headerBytesMax,
+		Handler: s.handler(), ReadHeaderTimeout: ioTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: headerBytesMax,
 		BaseContext: func(net.Listener) context.Context { return s.baseCtx },
 		ConnContext: withCertificate,
 		ErrorLog:    slog.NewLogLogger(cfg.Logger.Handler(), slog.LevelDebug),
@@ -131,7 +131,7 @@ func (s *Server) URL() string {
 func (s *Server) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	ln := &listener{Listener: s.ln, s: s, ready: make(chan net.Conn)}
+	ln := &listener{Listener: s.ln, server: s, ready: make(chan net.Conn)}
 	served := make(chan error, 1)
 	wg.Go(func() { ln.run(s.baseCtx) })
 	wg.Go(func() { served <- s.http.Serve(ln) })
