@@ -57,8 +57,9 @@ func (s *Server) apiMiddleware(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
 		caller := s.identifyCaller(r)
-		// Choose the limiter and its key: the account for a user, the platform code for a third-party platform, and
-		// otherwise the address.
+		// Choose the rate limiter, and the key by which it identifies the client. A logged-in user is identified by
+		// account. A third-party platform, which is an external system with an API token, is identified by its code.
+		// Any other caller is identified by its address.
 		limiter, client := s.anonymous, clientKey(caller.From)
 		if caller.Session != nil {
 			limiter, client = s.authenticated, fmt.Sprint("account ", caller.Session.Account.Number)
@@ -135,6 +136,7 @@ func (s *Server) identifyCaller(r *http.Request) *api.Caller {
 	} else if c, err := r.Cookie(api.Cookie); err == nil {
 		caller.Secret = c.Value
 	}
+	// Background calls and event streams are not user activity, so they do not reset the session's idle timeout.
 	keepAlive := r.Header.Get(backgroundCallHeader) == "" && r.Header.Get("Accept") != "text/event-stream"
 	session, err := caller.SessionIn(s.cfg.Users, keepAlive)
 	if err != nil {

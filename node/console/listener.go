@@ -50,6 +50,7 @@ func (l *listener) run(ctx context.Context) {
 		case errors.Is(err, net.ErrClosed):
 			return
 		case err != nil: // temporarily out of file descriptors
+			// record takes the reason for a refusal, followed by key-value pairs for the log.
 			l.server.refusals.record("connections", "error", err)
 			time.Sleep(acceptRetryDelay)
 		default:
@@ -82,6 +83,8 @@ func (l *listener) admit(raw net.Conn) *admittedConn {
 	return &admittedConn{Conn: raw, release: release}
 }
 
+// handshakeAndQueue performs the handshake and hands the connection to Accept. It closes the connection if the
+// handshake fails or ctx ends first.
 func (l *listener) handshakeAndQueue(ctx context.Context, raw *admittedConn) {
 	stop := context.AfterFunc(ctx, func() { _ = raw.Close() })
 	c, err := l.handshake(ctx, raw)
@@ -137,8 +140,10 @@ func (l *listener) handshake(ctx context.Context, raw *admittedConn) (_ net.Conn
 	}
 	c := tls.Server(raw, cfg.TLS)
 	err = c.HandshakeContext(ctx)
+	// crypto/tls sets the error's Conn if the client's first bytes do not look like TLS. Assume that they are plain
+	// HTTP.
 	if other, ok := errors.AsType[tls.RecordHeaderError](err); ok && other.Conn != nil {
-		_, _ = io.WriteString(raw, plainHTTPResponse) // the handshake error is the more useful one
+		_, _ = io.WriteString(raw, plainHTTPResponse) // a write error is ignored, because the handshake error is more useful
 	}
 	return c, err
 }

@@ -19,7 +19,8 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Server limits.
+// Server limits. A call is an HTTP request, and the limits on connections and calls count those that are in progress at
+// once. A platform is a third-party system that calls the API with a token.
 const (
 	headerBytesMax              = 32 << 10
 	bodyBytesMax                = 48 << 20 // a rule set of 32 MiB as base64 fits
@@ -29,7 +30,7 @@ const (
 	connsMax                    = 4096
 	connsPerAddressMax          = 256 // enough for an office behind NAT, but not for a flood
 	callsMax                    = 1024
-	callsPerAccountMax          = 128 // including the account's streams
+	callsPerAccountMax          = 128 // including the account's long-lived streaming calls
 	anonymousCallsMax           = 1024
 	anonymousCallsPerAddressMax = 32
 
@@ -47,8 +48,8 @@ type Config struct {
 	SkipClientCertificates bool                // do not request certificates from TLCP clients
 	ClientAuthorities      []*tlcp.Certificate // CAs named in the certificate request
 
-	// calls per second per account, and connections per second per address; unauthenticated clients get a tenth of the
-	// calls; 0 = 500
+	// Rate limits the calls per second of each account, and the new connections per second of each address.
+	// Unauthenticated clients may make a tenth as many calls. 0 means rateDefault.
 	Rate  int
 	API   http.Handler
 	Users *user.Service
@@ -69,9 +70,10 @@ type Server struct {
 	baseCtx context.Context
 	stop    context.CancelCauseFunc
 
-	// separate, so that unauthenticated clients cannot use up logged-in users' slots
+	// connections limits TCP connections. authenticated and anonymous limit calls. They are separate, so that
+	// unauthenticated clients cannot use up the slots of logged-in users.
 	connections, authenticated, anonymous *limiter
-	platforms                             *limiter // likewise separate, for third-party platforms
+	platforms                             *limiter // limits the calls of third-party platforms, also separately
 	refusals                              refusalCounter
 }
 
