@@ -86,7 +86,7 @@ func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logg
 
 // forwardInputs passes the lines that the inputs read to a journal, unparsed. The node parses them.
 func forwardInputs(
-	ctx context.Context, inputs []collector.Input, to collector.Journal, dataDir string, log *slog.Logger,
+	ctx context.Context, inputs []collector.Input, journal collector.Journal, dataDir string, log *slog.Logger,
 ) error {
 	noPacks, err := normalize.Compile(nil)
 	if err != nil {
@@ -94,7 +94,7 @@ func forwardInputs(
 	}
 	return collector.New(collector.Config{
 		Inputs:  inputs,
-		Journal: to,
+		Journal: journal,
 		// Packs define how log formats are parsed. The agent has none.
 		Packs:     normalize.NewPacks(noPacks),
 		Dir:       filepath.Join(dataDir, "positions"),
@@ -161,8 +161,8 @@ func (u *uplink) send(ctx context.Context) (err error) {
 	if _, err = conn.Write(u.encodedBatch); err != nil {
 		return err
 	}
-	var answer [1]byte
-	if _, err = io.ReadFull(conn, answer[:]); errors.Is(err, io.EOF) {
+	var ack [1]byte
+	if _, err = io.ReadFull(conn, ack[:]); errors.Is(err, io.EOF) {
 		return errors.New("it has ended the stream: is the token in its tokens_file?")
 	}
 	return err
@@ -182,12 +182,12 @@ func newLimiter(perSecond int) *rate.Limiter {
 // pace enforces the rate limit for a batch of size bytes. It first waits until the limiter has recovered from the
 // earlier batches. It then reserves the tokens for this batch without waiting for them, so the next batch bears that
 // delay. Waiting for them now would leave an open stream idle for a long time before a large batch.
-func pace(ctx context.Context, l *rate.Limiter, size int) error {
-	if d := l.ReserveN(time.Now(), 0).Delay(); d > 0 && !task.Sleep(ctx, d) {
+func pace(ctx context.Context, limiter *rate.Limiter, size int) error {
+	if delay := limiter.ReserveN(time.Now(), 0).Delay(); delay > 0 && !task.Sleep(ctx, delay) {
 		return ctx.Err()
 	}
 	for now := time.Now(); size > 0; size -= burstBytes { // a limiter refuses more than its burst at once
-		l.ReserveN(now, min(size, burstBytes))
+		limiter.ReserveN(now, min(size, burstBytes))
 	}
 	return nil
 }

@@ -54,9 +54,9 @@ type Options struct {
 // Check validates the options. Its errors refer to the command-line flags.
 func (o *Options) Check() error {
 	permissions := []string{protocol.DoIsolate, protocol.DoPatch, protocol.DoLibrary, protocol.Samples}
-	for _, word := range o.Allow {
-		if !slices.Contains(permissions, word) {
-			return fmt.Errorf("--allow takes isolate, patch, library and samples, not %q", word)
+	for _, permission := range o.Allow {
+		if !slices.Contains(permissions, permission) {
+			return fmt.Errorf("--allow takes isolate, patch, library and samples, not %q", permission)
 		}
 	}
 	for _, path := range append([]string{o.RootDir}, o.Watch...) {
@@ -92,7 +92,7 @@ type enrolledAgent struct {
 	state          state
 	key            *gmcrypto.PrivateKey
 	spool          *spool.Spool
-	kernel         activity.Source // nil if kernel activity is not monitored
+	kernelSource   activity.Source // nil if kernel activity is not monitored
 	taskErrors     map[string]string
 	nodeIndex      int // selects the node to contact; incremented after a failure
 	limiter        *rate.Limiter
@@ -142,7 +142,7 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 		agent.recordTaskResult("remember files", err)
 	}
 	if agent.ActivitySource != activity.Off {
-		agent.kernel, err = activity.Open(agent.ActivitySource)
+		agent.kernelSource, err = activity.Open(agent.ActivitySource)
 		// If the kernel's activity cannot be monitored, the agent runs without it and reports the error to the site.
 		agent.recordTaskResult("hear the kernel", err)
 	}
@@ -151,10 +151,10 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 		agent.isolation.run(ctx)
 		return nil
 	})
-	if agent.kernel != nil {
+	if agent.kernelSource != nil {
 		var kernelEvent event.Event
 		group.Go(func() error {
-			return agent.kernel.Run(ctx, func(a activity.Activity) {
+			return agent.kernelSource.Run(ctx, func(a activity.Activity) {
 				a.Event(&kernelEvent, time.Now())
 				agent.spool.Add(&kernelEvent)
 			})
@@ -270,9 +270,9 @@ func (e *enrolledAgent) selfStatus() protocol.Condition {
 	if gap != "" {
 		c.Faults = append(c.Faults, gap)
 	}
-	if e.kernel != nil {
-		c.ActivitySource = e.kernel.Name()
-		c.Dropped = c.Dropped + e.kernel.Lost()
+	if e.kernelSource != nil {
+		c.ActivitySource = e.kernelSource.Name()
+		c.Dropped = c.Dropped + e.kernelSource.Lost()
 	}
 	return c
 }

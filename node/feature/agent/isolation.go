@@ -66,11 +66,11 @@ func (e *enrolledAgent) isolate(ctx context.Context, o *protocol.Order) error {
 func resolveNodes(ctx context.Context, nodes []string) (list []netip.AddrPort) {
 	for _, node := range nodes { // nodes that do not resolve are skipped
 		host, port, _ := net.SplitHostPort(node)
-		number, _ := strconv.ParseUint(port, 10, 16)
+		portNumber, _ := strconv.ParseUint(port, 10, 16)
 		addrs, _ := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 		for _, a := range addrs {
-			if at := netip.AddrPortFrom(a.Unmap(), uint16(number)); !slices.Contains(list, at) {
-				list = append(list, at)
+			if endpoint := netip.AddrPortFrom(a.Unmap(), uint16(portNumber)); !slices.Contains(list, endpoint) {
+				list = append(list, endpoint)
 			}
 		}
 	}
@@ -86,13 +86,13 @@ type isolationManager struct {
 	firewall  Firewall
 	log       *slog.Logger
 	wallClock func() time.Time
-	started   chan struct{} // wakes run
+	activated chan struct{} // wakes run
 
-	mu         sync.Mutex
-	active     isolation
-	deadline   time.Time // monotonic; zero while the host is not to be isolated
-	lastIntact time.Time // zero until this process has seen the isolation in force
-	lastGap    string
+	mu             sync.Mutex
+	active         isolation
+	deadline       time.Time // monotonic; zero while the host is not to be isolated
+	lastIntact     time.Time // zero until this process has seen the isolation in force
+	lastGapMessage string
 }
 
 func newIsolationManager(opts Options) *isolationManager {
@@ -103,7 +103,7 @@ func newIsolationManager(opts Options) *isolationManager {
 		log:      opts.Logger,
 		// Round(0) strips the monotonic clock reading.
 		wallClock: func() time.Time { return time.Now().Round(0) },
-		started:   make(chan struct{}, 1),
+		activated: make(chan struct{}, 1),
 	}
 }
 
@@ -114,7 +114,7 @@ func (m *isolationManager) run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-m.started:
+		case <-m.activated:
 		}
 		for len(m.current().Nodes) > 0 && task.Sleep(ctx, isolationCheckInterval) {
 			_ = m.reconcile() // the next check-in also calls reconcile, and reports a persistent error
@@ -133,7 +133,7 @@ func (m *isolationManager) current() isolation {
 func (m *isolationManager) describeLastGap() string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.lastGap
+	return m.lastGapMessage
 }
 
 // begin puts a new isolation into force, in place of any other.
@@ -208,7 +208,7 @@ func (m *isolationManager) setActiveLocked(iso isolation, left time.Duration) {
 	m.active = iso
 	m.deadline = time.Now().Add(left)
 	select {
-	case m.started <- struct{}{}:
+	case m.activated <- struct{}{}:
 	default:
 	}
 }
@@ -228,7 +228,7 @@ func (m *isolationManager) restoreLocked(left time.Duration) error {
 		return nil
 	}
 	m.log.Warn("the isolation was changed from outside, and was restored after a gap", "from", from, "until", until)
-	m.lastGap = fmt.Sprintf("keep the isolation: it was interrupted between %s and %s, and has been restored",
+	m.lastGapMessage = fmt.Sprintf("keep the isolation: it was interrupted between %s and %s, and has been restored",
 		from.Format(time.RFC3339), until.Format(time.RFC3339))
 	return nil
 }
@@ -248,7 +248,7 @@ func (m *isolationManager) releaseLocked() error {
 	m.active = isolation{}
 	m.deadline = time.Time{}
 	m.lastIntact = time.Time{}
-	m.lastGap = ""
+	m.lastGapMessage = ""
 	return Release(m.dataDir, m.firewall)
 }
 

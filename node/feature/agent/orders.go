@@ -33,32 +33,32 @@ var errRetryLater = errors.New("it will be tried again")
 // handleOrder verifies an order and executes it at most once. A repeated order gets the outcome of the first execution.
 func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed, nonce string) error {
 	// Open verifies that this host's site signed the order for this host and this check-in.
-	o, err := signed.Open(e.state.Root, e.state.Site, e.state.Name, nonce)
+	order, err := signed.Open(e.state.Root, e.state.Site, e.state.Name, nonce)
 	if err != nil {
 		return fmt.Errorf("it is not trusted: %w", err)
 	}
-	if o.Action == protocol.DoRelease {
-		if o.Decided.Before(e.isolation.current().Decided) { // stale order, from a node that lags behind its site
+	if order.Action == protocol.DoRelease {
+		if order.Decided.Before(e.isolation.current().Decided) { // stale order, from a node that lags behind its site
 			return nil
 		}
 		e.Logger.Info("the site is releasing the host from isolation")
 		return e.isolation.release()
 	}
-	if i := slices.IndexFunc(e.state.Done, func(c completedOrder) bool { return c.Order == o.ID }); i >= 0 {
+	if i := slices.IndexFunc(e.state.Done, func(c completedOrder) bool { return c.Order == order.ID }); i >= 0 {
 		e.pendingOutcome = new(e.state.Done[i].Outcome)
 		return nil
 	}
-	err = e.executeOrder(ctx, o)
+	err = e.executeOrder(ctx, order)
 	interrupted := err != nil && ctx.Err() != nil
 	if errors.Is(err, errRetryLater) || interrupted {
 		return err // no outcome is recorded, so the site sends the order again
 	}
-	e.pendingOutcome = &protocol.Outcome{Order: o.ID, At: time.Now()}
+	e.pendingOutcome = &protocol.Outcome{Order: order.ID, At: time.Now()}
 	if err != nil {
 		e.pendingOutcome.Error = err.Error()
 	}
-	e.Logger.Info("an order from the site has finished", "order", o.ID, "do", o.Action, "name", o.Name,
-		"version", o.Version, "error", e.pendingOutcome.Error)
+	e.Logger.Info("an order from the site has finished", "order", order.ID, "do", order.Action, "name", order.Name,
+		"version", order.Version, "error", e.pendingOutcome.Error)
 	e.state.Done = append(e.state.Done, completedOrder{Outcome: *e.pendingOutcome, Proof: signed})
 	if excess := len(e.state.Done) - maxCompletedOrders; excess > 0 {
 		e.state.Done = e.state.Done[excess:]
@@ -66,16 +66,16 @@ func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed
 	return saveJSON(e.path(stateFile), e.state)
 }
 
-func (e *enrolledAgent) executeOrder(ctx context.Context, o *protocol.Order) error {
+func (e *enrolledAgent) executeOrder(ctx context.Context, order *protocol.Order) error {
 	switch {
-	case !slices.Contains(e.Allow, o.Action):
-		return fmt.Errorf("the host's owner does not allow %.40q", o.Action)
-	case o.Action == protocol.DoIsolate:
-		return e.isolate(ctx, o)
-	case o.Action != protocol.DoPatch && o.Action != protocol.DoLibrary:
-		return fmt.Errorf("this agent knows no order %.40q", o.Action)
+	case !slices.Contains(e.Allow, order.Action):
+		return fmt.Errorf("the host's owner does not allow %.40q", order.Action)
+	case order.Action == protocol.DoIsolate:
+		return e.isolate(ctx, order)
+	case order.Action != protocol.DoPatch && order.Action != protocol.DoLibrary:
+		return fmt.Errorf("this agent knows no order %.40q", order.Action)
 	}
-	file, err := e.download(ctx, o)
+	file, err := e.download(ctx, order)
 	if errors.Is(err, errRetryLater) {
 		return err
 	}
@@ -88,28 +88,28 @@ func (e *enrolledAgent) executeOrder(ctx context.Context, o *protocol.Order) err
 		e.collector.InvalidateCache()
 		e.lastScan = time.Time{}
 	}()
-	if o.Action == protocol.DoLibrary {
-		return e.installLibrary(file, o)
+	if order.Action == protocol.DoLibrary {
+		return e.installLibrary(file, order)
 	}
 	manager := software.Find(e.RootDir)
-	if err := manager.Verify(ctx, e.Patches, file, o.Name); err != nil {
+	if err := manager.Verify(ctx, e.Patches, file, order.Name); err != nil {
 		return err
 	}
 	// scan first, so that earlier changes are not attributed to the patch
 	e.recordTaskResult("look at the host", e.scanHost(ctx))
-	return manager.Upgrade(ctx, file, o.Name, o.Version)
+	return manager.Upgrade(ctx, file, order.Name, order.Version)
 }
 
 // download fetches the file of an order, resuming an earlier attempt, and checks it against the signed digest.
-func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string, error) {
+func (e *enrolledAgent) download(ctx context.Context, order *protocol.Order) (string, error) {
 	const chunkBytes = 64 << 10
 	dir := e.path(downloadsDir)
-	path := filepath.Join(dir, o.File.String())
+	path := filepath.Join(dir, order.File.String())
 	// If there is no partial download of this file, discard any other and start afresh. Require free space for twice
 	// the file's size.
 	if _, err := os.Stat(path); err != nil {
 		if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700),
-			durable.CheckFreeSpace(dir, 2*uint64(o.File.Size))); err != nil {
+			durable.CheckFreeSpace(dir, 2*uint64(order.File.Size))); err != nil {
 			return "", err
 		}
 	}
@@ -123,19 +123,19 @@ func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string
 	if err != nil {
 		return "", err
 	}
-	err = e.call(ctx, protocol.Hello{Fetch: o.ID, Offset: downloadedBytes},
+	err = e.call(ctx, protocol.Hello{Fetch: order.ID, Offset: downloadedBytes},
 		func(conn net.Conn, _ protocol.Welcome) (err error) {
-			for left := o.File.Size - downloadedBytes; left > 0 && err == nil; left -= chunkBytes {
+			for remaining := order.File.Size - downloadedBytes; remaining > 0 && err == nil; remaining -= chunkBytes {
 				if err = pace(ctx, e.limiter, chunkBytes); err == nil {
-					_, err = io.CopyN(io.MultiWriter(f, hash), conn, min(left, chunkBytes))
+					_, err = io.CopyN(io.MultiWriter(f, hash), conn, min(remaining, chunkBytes))
 				}
 			}
 			return err
 		})
 	if err != nil {
-		return "", fmt.Errorf("fetch %s: %w; %w", o.Name, err, errRetryLater)
+		return "", fmt.Errorf("fetch %s: %w; %w", order.Name, err, errRetryLater)
 	}
-	if [32]byte(hash.Sum(nil)) != o.File.Digest {
+	if [32]byte(hash.Sum(nil)) != order.File.Digest {
 		return "", errors.New("the file is not the one that the order names")
 	}
 	return path, nil
@@ -143,30 +143,30 @@ func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string
 
 // installLibrary atomically installs a signature file where the host's scanner looks for it. The file is never
 // executable.
-func (e *enrolledAgent) installLibrary(file string, o *protocol.Order) error {
-	if o.Name == "" || strings.HasPrefix(o.Name, ".") || strings.Contains(o.Name, "/") {
-		return fmt.Errorf("%.80q is not a plain file name", o.Name)
+func (e *enrolledAgent) installLibrary(file string, order *protocol.Order) error {
+	if order.Name == "" || strings.HasPrefix(order.Name, ".") || strings.Contains(order.Name, "/") {
+		return fmt.Errorf("%.80q is not a plain file name", order.Name)
 	}
 	// Library versions are ordered like Debian package versions.
-	if installed := e.state.Libraries[o.Name]; software.Deb.Compare(o.Version, installed) < 0 {
-		return fmt.Errorf("%s is installed at version %s, and libraries cannot be downgraded", o.Name, installed)
+	if installed := e.state.Libraries[order.Name]; software.Deb.Compare(order.Version, installed) < 0 {
+		return fmt.Errorf("%s is installed at version %s, and libraries cannot be downgraded", order.Name, installed)
 	}
-	from, err := os.Open(file)
+	src, err := os.Open(file)
 	if err != nil {
 		return err
 	}
-	defer from.Close()
-	to, err := os.CreateTemp(e.Libraries, ".fengsui-*")
+	defer src.Close()
+	tmp, err := os.CreateTemp(e.Libraries, ".fengsui-*")
 	if err != nil {
 		return err
 	}
-	_, err = io.Copy(to, from)
-	if err = errors.Join(err, to.Chmod(0o644), to.Sync(), to.Close()); err == nil {
-		err = durable.Replace(to.Name(), filepath.Join(e.Libraries, o.Name))
+	_, err = io.Copy(tmp, src)
+	if err = errors.Join(err, tmp.Chmod(0o644), tmp.Sync(), tmp.Close()); err == nil {
+		err = durable.Replace(tmp.Name(), filepath.Join(e.Libraries, order.Name))
 	}
 	if err != nil {
-		return errors.Join(err, os.Remove(to.Name()))
+		return errors.Join(err, os.Remove(tmp.Name()))
 	}
-	e.state.Libraries[o.Name] = o.Version
+	e.state.Libraries[order.Name] = order.Version
 	return nil
 }

@@ -94,18 +94,18 @@ func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]strin
 	if err != nil {
 		return err
 	}
-	upgraded := !maps.Equal(versions, saved.Versions)
-	var owners map[string]string
-	if upgraded {
+	packagesChanged := !maps.Equal(versions, saved.Versions)
+	var packageByPath map[string]string
+	if packagesChanged {
 		var paths []string
 		for _, c := range changes {
 			paths = append(paths, c.Path)
 		}
-		owners, err = software.Find(e.RootDir).Owners(ctx, paths)
+		packageByPath, err = software.Find(e.RootDir).Owners(ctx, paths)
 	}
 	for _, c := range changes {
 		acceptsSamples := slices.Contains(e.Allow, protocol.Samples) && len(saved.Samples) < protocol.ListMax
-		name := owners[c.Path] // "" if no package is known for the file; both versions are then "" too
+		name := packageByPath[c.Path] // "" if no package is known for the file; both versions are then "" too
 		packageUpgraded := versions[name] != saved.Versions[name]
 		if packageUpgraded {
 			c.Package = name
@@ -114,7 +114,7 @@ func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]strin
 		}
 		saved.add(c)
 	}
-	changed := upgraded || len(changes) > 0 || !slices.Equal(index.Patterns, saved.Index.Patterns)
+	changed := packagesChanged || len(changes) > 0 || !slices.Equal(index.Patterns, saved.Index.Patterns)
 	saved.Index = index
 	saved.Versions = versions
 	if changed {
