@@ -27,12 +27,13 @@ import (
 
 // Config holds the log inputs and the node to send them to.
 type Config struct {
-	Data   string // directory for read positions
-	Addr   string // of a node, host:port
-	Site   identity.Site
-	Root   gmcrypto.Fingerprint // root certificate by which the node is authenticated
+	Data string // directory for read positions
+	Addr string // of a node, host:port
+	Site identity.Site
+	Root gmcrypto.Fingerprint // root certificate by which the node is authenticated
+	// Token authenticates the agent. The node must have it in its tokens_file.
 	Token  string
-	Rate   int // bytes a second; 0 = no bound
+	Rate   int // bytes per second; 0 means no limit
 	Inputs []collector.Input
 	Logger *slog.Logger
 }
@@ -65,6 +66,7 @@ func Run(ctx context.Context, cfg Config) error {
 // openLink opens a transport that presents a self-signed certificate for key. It trusts only the nodes of home, the
 // site to which the agent reports.
 func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logger) (*link.Transport, error) {
+	// Verify the node as a child site verifies its parent: by the site's code and the fingerprint of its root.
 	trust := register.VerifyParent(&cascade.Token{Parent: home.Site.String(), RootFingerprint: home.Root[:]}, time.Now)
 	transport, err := link.Open(link.Config{
 		// Advertise is only a placeholder, because no node ever dials an agent.
@@ -95,7 +97,7 @@ func forwardInputs(
 	return collector.New(collector.Config{
 		Inputs:  inputs,
 		Journal: journal,
-		// Packs define how log formats are parsed. The agent has none.
+		// Packs define how log formats are parsed. The agent has none, because it only forwards the lines.
 		Packs:     normalize.NewPacks(noPacks),
 		Dir:       filepath.Join(dataDir, "positions"),
 		Retention: maxLogAge,
@@ -183,6 +185,7 @@ func newLimiter(perSecond int) *rate.Limiter {
 // earlier batches. It then reserves the tokens for this batch without waiting for them, so the next batch bears that
 // delay. Waiting for them now would leave an open stream idle for a long time before a large batch.
 func pace(ctx context.Context, limiter *rate.Limiter, size int) error {
+	// Reserving zero tokens yields the time until the earlier reservations are paid off.
 	if delay := limiter.ReserveN(time.Now(), 0).Delay(); delay > 0 && !task.Sleep(ctx, delay) {
 		return ctx.Err()
 	}
@@ -205,8 +208,9 @@ func (u *uplink) close() {
 	u.closeConnLocked()
 }
 
-// Offer implements collector.Journal. It always refuses, because an agent has no inputs that cannot wait.
+// Offer implements collector.Journal. It is the non-blocking form of Append, for inputs that cannot wait. An agent has
+// no such inputs, so Offer always refuses.
 func (u *uplink) Offer(*event.Batch) bool { return false }
 
-// Commit implements collector.Journal.
+// Commit implements collector.Journal. It has nothing to do, because Append returns only once the batch is on disk.
 func (u *uplink) Commit(context.Context) error { return nil }

@@ -18,7 +18,9 @@ import (
 	"fengsui/node/feature/agent/protocol"
 )
 
-// These are the files in an enrolled agent's data directory.
+// These are the files in an enrolled agent's data directory. nextKeyFile holds the key that is about to replace the one
+// in keyFile. fileStateFile holds the state of the monitored files, and isolationFile that of the host's network
+// isolation.
 const (
 	keyFile       = "key"
 	nextKeyFile   = "key.next"
@@ -30,7 +32,8 @@ const (
 
 const checkInTimeout = time.Minute
 
-// Home is the site that a host belongs to.
+// Home is the site that a host belongs to. Root is the fingerprint of the root certificate with which the host verifies
+// the site's nodes.
 type Home struct {
 	Site identity.Site        `json:"site"`
 	Root gmcrypto.Fingerprint `json:"root"`
@@ -40,7 +43,7 @@ type Home struct {
 type state struct {
 	Home
 	Name           string   `json:"name"`
-	Nodes          []string `json:"nodes"`             // as given at enrolment
+	Nodes          []string `json:"nodes"`             // addresses of the site's nodes, as given at enrolment
 	AnnouncedNodes []string `json:"sisters,omitempty"` // the site's current list of its nodes
 	// Baseline is the YAML text of the site's own configuration checks.
 	Baseline  string            `json:"baseline,omitempty"`
@@ -72,7 +75,8 @@ type transportConn struct {
 
 func (c transportConn) Close() error { return c.transport.Close() }
 
-// call connects to a node and sends hello. Unless the node refuses, it then runs exchange.
+// call connects to a node and sends hello. Unless the node refuses, it then runs exchange, which carries out the rest
+// of the conversation.
 func (d Dial) call(
 	ctx context.Context,
 	home Home,
@@ -88,6 +92,7 @@ func (d Dial) call(
 		return err
 	}
 	defer conn.Close()
+	// When ctx ends, a deadline in the past interrupts any blocked read or write.
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
 	var welcome protocol.Welcome
 	if err = protocol.Write(conn, hello); err == nil {

@@ -34,7 +34,8 @@ import (
 type Options struct {
 	Data    string
 	RootDir string // root directory of the host's file system
-	// kinds of order (signed command) that the site may send, and protocol.Samples to allow uploads of new programs
+	// Allow lists the kinds of order (signed command) that the site may send. It may also hold protocol.Samples, which
+	// permits the upload of programs that newly appear on the host.
 	Allow          []string
 	Libraries      string          // directory in which signature libraries are installed
 	Patches        software.Origin // which package files may be installed
@@ -84,9 +85,9 @@ const (
 	maxCheckInInterval = 5 * time.Minute
 )
 
-// enrolledAgent is a running enrolled agent. One goroutine scans the host, checks in and executes orders (signed
-// commands from the site), in turn. The others only fill the spool (the on-disk queue of events) and maintain the
-// host's network isolation.
+// enrolledAgent is the running agent of a host that has enrolled at a site. One goroutine does three things in turn: it
+// scans the host, checks in (reports to a node of the site), and executes the orders that it receives. The other
+// goroutines only fill the spool (the on-disk queue of events) and maintain the host's network isolation.
 type enrolledAgent struct {
 	Options
 	state          state
@@ -212,6 +213,7 @@ func (e *enrolledAgent) checkInLoop(ctx context.Context) {
 func (e *enrolledAgent) call(
 	ctx context.Context, hello protocol.Hello, exchange func(net.Conn, protocol.Welcome) error,
 ) error {
+	// Nodes holds the addresses given at enrolment, and AnnouncedNodes those that the site listed most recently.
 	nodes := slices.Concat(e.state.Nodes, e.state.AnnouncedNodes)
 	addr := nodes[e.nodeIndex%len(nodes)]
 	// An isolated host cannot reach DNS, so use the node addresses that were resolved when the isolation began.
@@ -219,12 +221,14 @@ func (e *enrolledAgent) call(
 		addr = reachable[e.nodeIndex%len(reachable)].String()
 	}
 	hello.Host = e.state.Name
+	// Home identifies the site that the host belongs to, by its code and root certificate.
 	return e.Dial.call(ctx, e.state.Home, e.key, addr, hello, exchange)
 }
 
 // checkIn reports to the site once and acts on its answer. It returns the delay until the next check-in.
 func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
 	var answer protocol.Answer
+	// An order in the answer must repeat the report's nonce, so that an old order cannot be replayed.
 	nonce := rand.Text()
 	err := e.call(ctx, protocol.Hello{}, func(conn net.Conn, welcome protocol.Welcome) error {
 		if err := protocol.Write(conn, e.buildReport(nonce, welcome)); err != nil {
@@ -246,7 +250,8 @@ func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
 	if answer.Order != nil {
 		e.recordTaskResult("carry out an order", e.handleOrder(ctx, answer.Order, nonce))
 	}
-	// Check in again at once if there is an outcome to report, a rescan is due, or the key has changed.
+	// Check in again at once if there is an order's outcome to report, if a rescan was requested by clearing lastScan,
+	// or if the key has changed.
 	if e.pendingOutcome != nil || e.lastScan.IsZero() || answer.Renewed {
 		return minRetryDelay, nil
 	}
@@ -266,6 +271,7 @@ func (e *enrolledAgent) selfStatus() protocol.Condition {
 		Faults:    slices.Sorted(maps.Values(e.taskErrors)),
 		Isolated:  len(e.isolation.current().Nodes) > 0 && e.Firewall.Isolated(),
 	}
+	// Report the last interruption of the host's isolation, if there was one.
 	gap := e.isolation.describeLastGap()
 	if gap != "" {
 		c.Faults = append(c.Faults, gap)
@@ -278,8 +284,8 @@ func (e *enrolledAgent) selfStatus() protocol.Condition {
 }
 
 func (e *enrolledAgent) buildReport(nonce string, welcome protocol.Welcome) *protocol.Report {
-	// The baseline is the host's copy of the site's own configuration checks. Untold counts the file changes that did
-	// not fit in Changes. A sample is a program that has appeared on the host.
+	// The baseline is the host's copy of the site's own configuration checks; only its digest is sent. e.files.Untold
+	// counts the file changes that did not fit in Changes. A sample is a program that has appeared on the host.
 	r := &protocol.Report{
 		Nonce: nonce, Condition: e.selfStatus(), Digest: e.findingsDigest, Baseline: protocol.Digest(e.state.Baseline),
 		Changes: e.files.Changes, OmittedChanges: e.files.Untold, Sample: e.nextSample(), Outcome: e.pendingOutcome,
@@ -288,6 +294,8 @@ func (e *enrolledAgent) buildReport(nonce string, welcome protocol.Welcome) *pro
 	if e.findingsDigest != "" && e.findingsDigest != welcome.Findings {
 		r.Findings = &e.findings
 	}
+	// The host's key is due for renewal. Announce the next key, which useNextKey activates once the site has registered
+	// it.
 	if welcome.Renew {
 		next, err := ensureKey(e.path(nextKeyFile))
 		e.recordTaskResult("make a new key", err)
@@ -314,7 +322,8 @@ func (e *enrolledAgent) applyAnswer(a *protocol.Answer) error {
 		e.state.Baseline = *a.Baseline
 		e.lastScan = time.Time{} // force a scan with the new checks
 	}
-	// Root is the fingerprint of the newest root of the tree of sites. Save the state only if it has changed.
+	// Root is the fingerprint of the newest root certificate of the tree of sites. Save the state only if the answer
+	// has changed some part of it.
 	if a.Baseline != nil || a.Root != e.state.Root || !slices.Equal(a.Nodes, e.state.AnnouncedNodes) {
 		e.state.Root = a.Root
 		e.state.AnnouncedNodes = a.Nodes

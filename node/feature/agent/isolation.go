@@ -36,8 +36,8 @@ type Firewall interface {
 // isolation is an active network isolation. Its file is the source of truth: it restores the isolation after a reboot,
 // and removing it ends the isolation.
 type isolation struct {
-	Decided time.Time        `json:"decided"`        // by the site's clock
-	Until   time.Time        `json:"until"`          // by the host's clock
+	Decided time.Time        `json:"decided"`        // when it was ordered, by the site's clock
+	Until   time.Time        `json:"until"`          // when it ends, by the host's wall clock
 	Left    time.Duration    `json:"left,omitempty"` // time remaining when the file was written
 	Nodes   []netip.AddrPort `json:"nodes"`
 	Allow   []netip.Prefix   `json:"allow,omitempty"`
@@ -86,7 +86,7 @@ type isolationManager struct {
 	firewall  Firewall
 	log       *slog.Logger
 	wallClock func() time.Time
-	activated chan struct{} // wakes run
+	activated chan struct{} // wakes run when an isolation becomes active
 
 	mu             sync.Mutex
 	active         isolation
@@ -107,8 +107,9 @@ func newIsolationManager(opts Options) *isolationManager {
 	}
 }
 
-// run reconciles an active isolation every second until ctx ends. Check-ins are too far apart for that, because a patch
-// may take many minutes.
+// run reconciles an active isolation every second until ctx ends. The agent also reconciles at each check-in, its
+// periodic contact with the site. That is not enough, because installing a patch may delay the next check-in by many
+// minutes.
 func (m *isolationManager) run(ctx context.Context) {
 	for {
 		select {
@@ -129,7 +130,8 @@ func (m *isolationManager) current() isolation {
 	return m.active
 }
 
-// describeLastGap returns the last interruption of the current isolation as a sentence, or "".
+// describeLastGap returns a message about the last interruption of the current isolation, or "". The agent reports it
+// to the site as a fault, so the message begins with the operation that failed: "keep the isolation".
 func (m *isolationManager) describeLastGap() string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -160,6 +162,8 @@ func (m *isolationManager) release() error {
 func (m *isolationManager) reconcile() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	// This process has no active isolation, but an earlier one may have left a file. Without a file there is nothing to
+	// do. If the file is unreadable, the host is released.
 	if m.deadline.IsZero() {
 		err := m.resumeLocked()
 		if errors.Is(err, os.ErrNotExist) {
@@ -182,9 +186,11 @@ func (m *isolationManager) reconcile() error {
 	} else if err := m.restoreLocked(left); err != nil {
 		return err
 	}
+	// drift is how far the actual end of the isolation is from the saved end time. It grows when the host's clock is
+	// set.
 	drift := m.wallClock().Add(time.Until(m.deadline)).Sub(m.active.Until)
 	if drift.Abs() > maxClockDrift {
-		return m.saveLocked() // after a reboot, only the wall clock is available
+		return m.saveLocked() // keep Until accurate, because only the wall clock is available after a reboot
 	}
 	return nil
 }
@@ -198,6 +204,8 @@ func (m *isolationManager) resumeLocked() error {
 	}
 	left := m.firewall.Remaining()
 	if left <= 0 {
+		// The wall clock may have been set back, so allow no more time than was left when the file was written. If the
+		// file does not have that value, the maximum duration is the limit.
 		left = min(iso.Until.Sub(m.wallClock()), cmp.Or(iso.Left, protocol.IsolationMax))
 	}
 	m.setActiveLocked(iso, min(left, protocol.IsolationMax))

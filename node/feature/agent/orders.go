@@ -30,15 +30,17 @@ type completedOrder struct {
 // errRetryLater marks a temporary failure. No outcome is reported, so the site sends the order again.
 var errRetryLater = errors.New("it will be tried again")
 
-// handleOrder verifies an order and executes it at most once. A repeated order gets the outcome of the first execution.
+// handleOrder verifies an order and executes it at most once. It leaves the result in e.pendingOutcome, to be reported
+// to the site. A repeated order gets the outcome of the first execution, which is kept in e.state.Done.
 func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed, nonce string) error {
-	// Open verifies that this host's site signed the order for this host and this check-in.
+	// Open verifies that this host's site signed the order for this host and for the current check-in, which nonce
+	// identifies.
 	order, err := signed.Open(e.state.Root, e.state.Site, e.state.Name, nonce)
 	if err != nil {
 		return fmt.Errorf("it is not trusted: %w", err)
 	}
 	if order.Action == protocol.DoRelease {
-		if order.Decided.Before(e.isolation.current().Decided) { // stale order, from a node that lags behind its site
+		if order.Decided.Before(e.isolation.current().Decided) { // the release was decided before the current isolation, so it comes from a node that lags behind its site
 			return nil
 		}
 		e.Logger.Info("the site is releasing the host from isolation")
@@ -66,6 +68,8 @@ func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed
 	return saveJSON(e.path(stateFile), e.state)
 }
 
+// executeOrder isolates the host, installs a software patch, or installs a library, which is a signature file for a
+// scanner on the host. The host's owner lists the permitted actions in e.Allow.
 func (e *enrolledAgent) executeOrder(ctx context.Context, order *protocol.Order) error {
 	switch {
 	case !slices.Contains(e.Allow, order.Action):
@@ -79,7 +83,7 @@ func (e *enrolledAgent) executeOrder(ctx context.Context, order *protocol.Order)
 	if errors.Is(err, errRetryLater) {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(e.path(downloadsDir)) }() // on failure, the next download removes it
+	defer func() { _ = os.RemoveAll(e.path(downloadsDir)) }() // if this removal fails, the next download removes the directory
 	if err != nil {
 		return err
 	}
@@ -91,11 +95,13 @@ func (e *enrolledAgent) executeOrder(ctx context.Context, order *protocol.Order)
 	if order.Action == protocol.DoLibrary {
 		return e.installLibrary(file, order)
 	}
+	// The order is for a patch, which the host's package manager installs. e.Patches says which package files are
+	// acceptable.
 	manager := software.Find(e.RootDir)
 	if err := manager.Verify(ctx, e.Patches, file, order.Name); err != nil {
 		return err
 	}
-	// scan first, so that earlier changes are not attributed to the patch
+	// Scan the host first, so that earlier changes are not attributed to the patch.
 	e.recordTaskResult("look at the host", e.scanHost(ctx))
 	return manager.Upgrade(ctx, file, order.Name, order.Version)
 }
@@ -156,6 +162,7 @@ func (e *enrolledAgent) installLibrary(file string, order *protocol.Order) error
 		return err
 	}
 	defer src.Close()
+	// e.Libraries is the directory of the installed libraries.
 	tmp, err := os.CreateTemp(e.Libraries, ".fengsui-*")
 	if err != nil {
 		return err

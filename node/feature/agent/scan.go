@@ -23,13 +23,14 @@ type fileState struct {
 	Index    integrity.Index
 	Versions map[string]string // package versions at that scan
 	Changes  []integrity.Change
-	// Untold counts the changes that were dropped because Changes was full. Changes that a package upgrade explains are
-	// not counted.
+	// Untold counts the changes that will not be reported, because Changes was full. It does not count explained
+	// changes, which are those that a package upgrade accounts for. An explained change has its Package set.
 	Untold  uint16
 	Samples []string // paths of changed programs whose content is to be sent to the site
 }
 
-// add queues a change. If the queue is full, changes explained by a package upgrade are dropped first.
+// add queues a change. If the queue is full, an unexplained change replaces an explained one if possible, and is
+// otherwise dropped and counted in Untold.
 func (f *fileState) add(c integrity.Change) {
 	firstExplained := slices.IndexFunc(f.Changes, func(change integrity.Change) bool { return change.Package != "" })
 	switch {
@@ -45,7 +46,8 @@ func (f *fileState) add(c integrity.Change) {
 	}
 }
 
-// markReported removes the changes and the sample that the last report delivered, and saves the state.
+// markReported removes the changes and the sample that the last report delivered, and saves the state. A report carries
+// all changes, but only the first sample.
 func (f *fileState) markReported(path string) error {
 	if len(f.Changes)+len(f.Samples) == 0 {
 		return nil
@@ -68,6 +70,8 @@ func (e *enrolledAgent) scanHost(ctx context.Context) error {
 	}
 	checks, err := baseline.Compile(e.state.Baseline)
 	e.findings = protocol.Findings{Inventory: inv, Results: baseline.Run(checks, e.RootDir, inv.Programs)}
+	// Report the signature files that are present on disk. e.Libraries is their directory, and e.state.Libraries maps
+	// their names to their versions.
 	for _, name := range slices.Sorted(maps.Keys(e.state.Libraries)) {
 		if _, err := os.Stat(filepath.Join(e.Libraries, name)); err == nil {
 			e.findings.Libraries = append(e.findings.Libraries, protocol.SignatureFile{
