@@ -59,7 +59,7 @@ func FuzzAudit(f *testing.F) {
 	f.Fuzz(func(t *testing.T, fields string) {
 		pending := pendingCalls{}
 		for _, kind := range []uint16{unix.AUDIT_SYSCALL, unix.AUDIT_EXECVE, unix.AUDIT_SOCKADDR, unix.AUDIT_EOE} {
-			if a, _ := pending.add(kind, "audit(1:1): "+fields); len(a.Command) > commandMax {
+			if a, _ := pending.add(kind, "audit(1:1): "+fields); len(a.Command) > maxCommandBytes {
 				t.Error("the command has no bound")
 			}
 		}
@@ -122,7 +122,7 @@ func TestTheKernelTellsThroughEBPF(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.namespace.Ino = initPIDNamespace
+	a.pidNamespace.Ino = initPIDNamespace
 	for _, code := range []asm.Instructions{a.exec(), a.connect()} {
 		if _, err := newProgram(code); err != nil {
 			t.Error(err)

@@ -23,9 +23,9 @@ const Rules = `-a always,exit -F arch=b64 -S execve,execveat -k fengsui-exec
 const (
 	// connectKey is the audit rule key that identifies the connect system call. It is needed because other calls carry
 	// addresses too, and call numbers differ by architecture.
-	connectKey = "fengsui-connect"
-	pendingMax = 256 // system calls whose last record has not arrived
-	commandMax = 4096
+	connectKey      = "fengsui-connect"
+	pendingMax      = 256 // system calls whose last record has not arrived
+	maxCommandBytes = 4096
 )
 
 // auditSource reads the kernel's multicast copy of the audit log.
@@ -98,25 +98,25 @@ func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 		}
 		pending[stamp] = &pendingCall{}
 	}
-	c := pending[stamp]
-	if c == nil {
+	call := pending[stamp]
+	if call == nil {
 		return Activity{}, false
 	}
 	for pair := range strings.FieldsSeq(pairs) {
 		switch key, value, _ := strings.Cut(pair, "="); {
 		case kind == unix.AUDIT_SYSCALL:
-			c.setField(key, value)
+			call.setProcessField(key, value)
 		// Arguments arrive as a0, a1 and so on. A long one is split into a1[0], a1[1] and so on, after an a1_len.
 		case kind == unix.AUDIT_EXECVE && key != "argc" && !strings.HasSuffix(key, "_len"):
 			isContinuation := strings.HasSuffix(key, "]") && !strings.HasSuffix(key, "[0]")
-			if c.hasArguments && !isContinuation {
-				c.Command += " "
+			if call.hasArguments && !isContinuation {
+				call.Command += " "
 			}
-			c.Command += unquote(value)
-			c.Command = c.Command[:min(len(c.Command), commandMax)]
-			c.hasArguments = true
-		case kind == unix.AUDIT_SOCKADDR && key == "saddr" && c.isConnect:
-			c.To = socketAddress([]byte(unquote(value)))
+			call.Command += unquote(value)
+			call.Command = call.Command[:min(len(call.Command), maxCommandBytes)]
+			call.hasArguments = true
+		case kind == unix.AUDIT_SOCKADDR && key == "saddr" && call.isConnect:
+			call.To = socketAddress([]byte(unquote(value)))
 		}
 	}
 	// AUDIT_EOE is the last record of a system call.
@@ -124,10 +124,10 @@ func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 		return Activity{}, false
 	}
 	delete(pending, stamp)
-	return c.Activity, c.hasArguments || c.To.IsValid()
+	return call.Activity, call.hasArguments || call.To.IsValid()
 }
 
-func (c *pendingCall) setField(key, value string) {
+func (c *pendingCall) setProcessField(key, value string) {
 	number := func() uint32 {
 		n, _ := strconv.ParseUint(value, 10, 32)
 		return uint32(n)

@@ -25,10 +25,10 @@ const ringBytes = 512 << 10 // about 380 records
 // ebpfSource reads the records that two eBPF programs write to a ring buffer.
 type ebpfSource struct {
 	ring *ringbuf.Reader
-	// missed holds one counter, of the records for which the ring buffer had no room.
-	missed  *ebpf.Map
-	lost    atomic.Uint64
-	closers []io.Closer
+	// lostCounterMap holds one counter, of the records for which the ring buffer had no room.
+	lostCounterMap *ebpf.Map
+	lost           atomic.Uint64
+	closers        []io.Closer
 }
 
 func openEBPF() (Source, error) {
@@ -46,12 +46,12 @@ func (s *ebpfSource) load() error {
 		return err
 	}
 	s.closers = append(s.closers, ring)
-	s.missed, err = ebpf.NewMap(&ebpf.MapSpec{Type: ebpf.Array, KeySize: 4, ValueSize: 8, MaxEntries: 1})
+	s.lostCounterMap, err = ebpf.NewMap(&ebpf.MapSpec{Type: ebpf.Array, KeySize: 4, ValueSize: 8, MaxEntries: 1})
 	if err != nil {
 		return err
 	}
-	s.closers = append(s.closers, s.missed)
-	a, err := newAssembler(ring.FD(), s.missed.FD())
+	s.closers = append(s.closers, s.lostCounterMap)
+	a, err := newAssembler(ring.FD(), s.lostCounterMap.FD())
 	if err != nil {
 		return err
 	}
@@ -59,13 +59,13 @@ func (s *ebpfSource) load() error {
 	if a.err != nil {
 		return a.err
 	}
-	for point, code := range programs {
+	for tracepoint, code := range programs {
 		program, err := newProgram(code)
 		if err != nil {
 			return err
 		}
 		s.closers = append(s.closers, program)
-		attached, err := link.AttachRawTracepoint(link.RawTracepointOptions{Name: point, Program: program})
+		attached, err := link.AttachRawTracepoint(link.RawTracepointOptions{Name: tracepoint, Program: program})
 		if err != nil {
 			return err
 		}
@@ -117,7 +117,7 @@ func (s *ebpfSource) Run(ctx context.Context, handle func(Activity)) error {
 		}
 		const counterIndex uint32 = 0
 		var count uint64
-		if err := s.missed.Lookup(counterIndex, &count); err == nil {
+		if err := s.lostCounterMap.Lookup(counterIndex, &count); err == nil {
 			s.lost.Store(count)
 		}
 	}
@@ -126,19 +126,19 @@ func (s *ebpfSource) Run(ctx context.Context, handle func(Activity)) error {
 // decode parses a ring buffer record. Its size distinguishes a connection from a process start. The constants named
 // at... are the byte offsets of its fields.
 func decode(record []byte) Activity {
-	number := func(at int) uint32 { return binary.NativeEndian.Uint32(record[at:]) }
-	a := Activity{PID: number(atPID), UID: number(atUID), Name: unix.ByteSliceToString(record[atName:][:nameBytes])}
+	uint32At := func(at int) uint32 { return binary.NativeEndian.Uint32(record[at:]) }
+	a := Activity{PID: uint32At(offsetPID), UID: uint32At(offsetUID), Name: unix.ByteSliceToString(record[offsetName:][:nameBytes])}
 	if len(record) == connectBytes {
-		to := netip.AddrFrom4([4]byte(record[atIPv4:]))
-		if binary.NativeEndian.Uint16(record[atFamily:]) == unix.AF_INET6 {
-			to = netip.AddrFrom16([16]byte(record[atIPv6:])).Unmap()
+		to := netip.AddrFrom4([4]byte(record[offsetIPv4:]))
+		if binary.NativeEndian.Uint16(record[offsetFamily:]) == unix.AF_INET6 {
+			to = netip.AddrFrom16([16]byte(record[offsetIPv6:])).Unmap()
 		}
-		a.To = netip.AddrPortFrom(to, binary.BigEndian.Uint16(record[atPort:]))
+		a.To = netip.AddrPortFrom(to, binary.BigEndian.Uint16(record[offsetPort:]))
 		return a
 	}
-	a.Parent = number(atParent)
-	a.ParentName = unix.ByteSliceToString(record[atParentName:][:nameBytes])
-	a.Executable = unix.ByteSliceToString(record[atFile:atArguments])
-	a.Command = strings.TrimSpace(strings.ReplaceAll(string(record[atArguments:][:number(atLength)]), "\x00", " "))
+	a.Parent = uint32At(offsetParentPID)
+	a.ParentName = unix.ByteSliceToString(record[offsetParentName:][:nameBytes])
+	a.Executable = unix.ByteSliceToString(record[offsetFile:offsetArguments])
+	a.Command = strings.TrimSpace(strings.ReplaceAll(string(record[offsetArguments:][:uint32At(offsetArgumentsLen)]), "\x00", " "))
 	return a
 }

@@ -12,25 +12,25 @@ import (
 // These are the byte offsets (named at...) and sizes of the fields in a ring buffer record. Exec and connect records
 // start with the same fields, and are distinguished by their size.
 const (
-	atPID     = 0
-	atUID     = 4
-	atName    = 8
-	nameBytes = 16
+	offsetPID  = 0
+	offsetUID  = 4
+	offsetName = 8
+	nameBytes  = 16
 
 	// These are the remaining fields of a connect record.
-	atFamily     = 24
-	atPort       = 26
-	atIPv4       = 28
-	atIPv6       = 32
+	offsetFamily = 24
+	offsetPort   = 26
+	offsetIPv4   = 28
+	offsetIPv6   = 32
 	connectBytes = 48
 
-	// These are the remaining fields of an exec record. atLength holds the length of the arguments.
-	atParent      = 24
-	atLength      = 28
-	atParentName  = 32
-	atFile        = 48
-	atArguments   = 304
-	argumentBytes = 1024
+	// These are the remaining fields of an exec record. offsetArgumentsLen holds the length of the arguments.
+	offsetParentPID    = 24
+	offsetArgumentsLen = 28
+	offsetParentName   = 32
+	offsetFile         = 48
+	offsetArguments    = 304
+	argumentBytes      = 1024
 )
 
 // These registers are preserved across helper calls. A helper takes its arguments in R1 to R5 and returns its result in
@@ -47,15 +47,15 @@ const initPIDNamespace = 0xEFFFFFFC
 
 // assembler generates eBPF programs for the running kernel, using its BTF for the offsets of structure members.
 type assembler struct {
-	types        *btf.Spec
-	ring, missed int // map file descriptors
-	namespace    unix.Stat_t
-	err          error
+	types                       *btf.Spec
+	ringBufferFD, missCounterFD int // map file descriptors
+	pidNamespace                unix.Stat_t
+	err                         error
 }
 
-func newAssembler(ring, missed int) (*assembler, error) {
-	a := &assembler{ring: ring, missed: missed}
-	if err := unix.Stat("/proc/self/ns/pid", &a.namespace); err != nil {
+func newAssembler(ringBufferFD, missCounterFD int) (*assembler, error) {
+	a := &assembler{ringBufferFD: ringBufferFD, missCounterFD: missCounterFD}
+	if err := unix.Stat("/proc/self/ns/pid", &a.pidNamespace); err != nil {
 		return nil, err
 	}
 	defer btf.FlushKernelSpec() // frees megabytes that are needed only once
@@ -67,30 +67,30 @@ func newAssembler(ring, missed int) (*assembler, error) {
 // exec returns the program for the tracepoint sched_process_exec(task, old_pid, binprm). At that point the new
 // executable is loaded but has not run yet.
 func (a *assembler) exec() asm.Instructions {
-	parentID := a.copyMember(atParent, 4, "task_struct", "tgid")
-	if a.namespace.Ino != initPIDNamespace { // in another PID namespace, the global id would name a different process
-		parentID = asm.Instructions{asm.StoreImm(regRecord, atParent, 0, asm.Word)}
+	storeParentPID := a.copyMember(offsetParentPID, 4, "task_struct", "tgid")
+	if a.pidNamespace.Ino != initPIDNamespace { // in another PID namespace, the global id would name a different process
+		storeParentPID = asm.Instructions{asm.StoreImm(regRecord, offsetParentPID, 0, asm.Word)}
 	}
 	return slices.Concat(
-		a.begin(atArguments+argumentBytes),
+		a.begin(offsetArguments+argumentBytes),
 		// Copy the parent's PID and name.
-		loadArgument(0), a.loadMember(regObject, "task_struct", "real_parent"), parentID,
-		a.copyMember(atParentName, nameBytes, "task_struct", "comm"),
+		loadArgument(0), a.loadMember(regObject, "task_struct", "real_parent"), storeParentPID,
+		a.copyMember(offsetParentName, nameBytes, "task_struct", "comm"),
 		// Copy the path of the executable.
 		loadArgument(2), a.loadMember(regObject, "linux_binprm", "filename"),
-		loadAddress(asm.R1, regRecord, atFile), asm.Instructions{
-			asm.Mov.Imm(asm.R2, atArguments-atFile),
+		loadAddress(asm.R1, regRecord, offsetFile), asm.Instructions{
+			asm.Mov.Imm(asm.R2, offsetArguments-offsetFile),
 			asm.Mov.Reg(asm.R3, regObject),
 			asm.FnProbeReadKernelStr.Call(),
 		},
 		// Copy at most argumentBytes of the arguments from user memory.
 		loadArgument(0), a.loadMember(regObject, "task_struct", "mm"),
 		a.loadMember(regScratch, "mm_struct", "arg_end"), a.loadMember(regObject, "mm_struct", "arg_start"),
-		loadAddress(asm.R1, regRecord, atArguments), asm.Instructions{
+		loadAddress(asm.R1, regRecord, offsetArguments), asm.Instructions{
 			asm.Sub.Reg(regScratch, regObject),
 			asm.JLE.Imm(regScratch, argumentBytes, "fits"),
 			asm.Mov.Imm(regScratch, argumentBytes),
-			asm.StoreMem(regRecord, atLength, regScratch, asm.Word).WithSymbol("fits"),
+			asm.StoreMem(regRecord, offsetArgumentsLen, regScratch, asm.Word).WithSymbol("fits"),
 			asm.Mov.Reg(asm.R2, regScratch), asm.Mov.Reg(asm.R3, regObject), asm.FnProbeReadUser.Call(),
 		},
 		a.end(),
@@ -109,10 +109,10 @@ func (a *assembler) connect() asm.Instructions {
 		a.begin(connectBytes),
 		// Copy the socket's address family, destination port and destination address.
 		loadArgument(0),
-		a.copyMember(atFamily, 2, "sock_common", "skc_family"),
-		a.copyMember(atPort, 2, "sock_common", "skc_dport"),
-		a.copyMember(atIPv4, 4, "sock_common", "skc_daddr"),
-		a.copyMember(atIPv6, 16, "sock_common", "skc_v6_daddr"),
+		a.copyMember(offsetFamily, 2, "sock_common", "skc_family"),
+		a.copyMember(offsetPort, 2, "sock_common", "skc_dport"),
+		a.copyMember(offsetIPv4, 4, "sock_common", "skc_daddr"),
+		a.copyMember(offsetIPv6, 16, "sock_common", "skc_v6_daddr"),
 		a.end(),
 	)
 }
@@ -127,12 +127,12 @@ func (a *assembler) begin(size int32) asm.Instructions {
 		asm.RSh.Imm(asm.R0, 32), // the upper half is the process ID, and the lower half the thread ID
 		asm.Mov.Reg(regScratch, asm.R0),
 	}
-	if a.namespace.Ino != initPIDNamespace {
+	if a.pidNamespace.Ino != initPIDNamespace {
 		// The helper writes 8 bytes to the stack: the thread ID, followed by the process ID.
 		loadPID = append(
 			loadAddress(asm.R3, asm.RFP, -8),
-			asm.LoadImm(asm.R1, int64(a.namespace.Dev), asm.DWord),
-			asm.LoadImm(asm.R2, int64(a.namespace.Ino), asm.DWord),
+			asm.LoadImm(asm.R1, int64(a.pidNamespace.Dev), asm.DWord),
+			asm.LoadImm(asm.R2, int64(a.pidNamespace.Ino), asm.DWord),
 			asm.Mov.Imm(asm.R4, 8),
 			asm.FnGetNsCurrentPidTgid.Call(),
 			asm.JNE.Imm(asm.R0, 0, "out"),
@@ -141,7 +141,7 @@ func (a *assembler) begin(size int32) asm.Instructions {
 	}
 	saveArguments := asm.Instructions{asm.Mov.Reg(regArgs, asm.R1)}
 	reserveRecord := asm.Instructions{
-		asm.LoadMapPtr(asm.R1, a.ring),
+		asm.LoadMapPtr(asm.R1, a.ringBufferFD),
 		asm.Mov.Imm(asm.R2, size),
 		asm.Mov.Imm(asm.R3, 0),
 		asm.FnRingbufReserve.Call(),
@@ -149,12 +149,12 @@ func (a *assembler) begin(size int32) asm.Instructions {
 		asm.Mov.Reg(regRecord, asm.R0),
 	}
 	storeIDs := asm.Instructions{
-		asm.StoreMem(regRecord, atPID, regScratch, asm.Word),
+		asm.StoreMem(regRecord, offsetPID, regScratch, asm.Word),
 		asm.FnGetCurrentUidGid.Call(),
-		asm.StoreMem(regRecord, atUID, asm.R0, asm.Word),
+		asm.StoreMem(regRecord, offsetUID, asm.R0, asm.Word),
 	}
 	storeName := append(
-		loadAddress(asm.R1, regRecord, atName),
+		loadAddress(asm.R1, regRecord, offsetName),
 		asm.Mov.Imm(asm.R2, nameBytes),
 		asm.FnGetCurrentComm.Call(),
 	)
@@ -169,7 +169,7 @@ func (a *assembler) end() asm.Instructions {
 		asm.FnRingbufSubmit.Call(),
 		asm.Ja.Label("out"),
 		// The ring buffer is full, so increment the counter of missed records.
-		asm.LoadMapValue(asm.R1, a.missed, 0).WithSymbol("full"),
+		asm.LoadMapValue(asm.R1, a.missCounterFD, 0).WithSymbol("full"),
 		asm.Mov.Imm(asm.R2, 1),
 		asm.StoreXAdd(asm.R1, asm.R2, asm.DWord),
 		asm.Mov.Imm(asm.R0, 0).WithSymbol("out"), asm.Return(),
