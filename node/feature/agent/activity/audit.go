@@ -40,7 +40,7 @@ func openAudit() (Source, error) {
 		return nil, fmt.Errorf("listen to the audit subsystem: %w", err)
 	}
 	socket := os.NewFile(uintptr(fd), "audit")
-	// on failure the buffer is smaller, and more is counted as lost
+	// The error is ignored. With the smaller default buffer, more overflows occur, and they are counted in lost.
 	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, 1<<20)
 	if err := unix.Bind(fd, &unix.SockaddrNetlink{
 		Family: unix.AF_NETLINK,
@@ -66,6 +66,7 @@ func (s *auditSource) Run(ctx context.Context, handle func(Activity)) error {
 		case ctx.Err() != nil:
 			return nil
 		case errors.Is(err, unix.ENOBUFS):
+			// The socket's buffer has overflowed, and the kernel has dropped records.
 			s.lost.Add(1)
 		case err != nil:
 			return fmt.Errorf("read from the audit subsystem: %w", err)
@@ -89,12 +90,13 @@ type pendingCall struct {
 	isConnect, hasArguments bool
 }
 
-// add processes a record of the form "audit(TIME:SERIAL): pairs". If the record completes an Activity, add returns it.
+// add processes a record of the form "audit(TIME:SERIAL): pairs". The part before the pairs is the stamp, which all
+// records of one system call share. If the record completes an Activity, add returns it.
 func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 	stamp, pairs, _ := strings.Cut(strings.TrimRight(record, "\x00\n"), "):")
 	if kind == unix.AUDIT_SYSCALL {
 		if len(pending) >= pendingMax {
-			clear(pending) // their final records were lost, which Lost has counted
+			clear(pending) // the final records of these calls were lost in overflows that have already been counted
 		}
 		pending[stamp] = &pendingCall{}
 	}
@@ -124,6 +126,7 @@ func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 		return Activity{}, false
 	}
 	delete(pending, stamp)
+	// Only program starts, which have arguments, and connections, which have a destination, are reported.
 	return call.Activity, call.hasArguments || call.To.IsValid()
 }
 

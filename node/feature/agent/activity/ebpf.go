@@ -25,7 +25,8 @@ const ringBytes = 512 << 10 // about 380 records
 // ebpfSource reads the records that two eBPF programs write to a ring buffer.
 type ebpfSource struct {
 	ring *ringbuf.Reader
-	// lostCounterMap holds one counter, of the records for which the ring buffer had no room.
+	// lostCounterMap holds one counter, in which the eBPF programs count the records that did not fit in the ring
+	// buffer. Run copies the counter to lost.
 	lostCounterMap *ebpf.Map
 	lost           atomic.Uint64
 	closers        []io.Closer
@@ -56,6 +57,7 @@ func (s *ebpfSource) load() error {
 		return err
 	}
 	programs := map[string]asm.Instructions{"sched_process_exec": a.exec(), "inet_sock_set_state": a.connect()}
+	// The assembler records any error from generating the programs in a.err.
 	if a.err != nil {
 		return a.err
 	}
@@ -123,8 +125,8 @@ func (s *ebpfSource) Run(ctx context.Context, handle func(Activity)) error {
 	}
 }
 
-// decode parses a ring buffer record. Its size distinguishes a connection from a process start. The constants named
-// at... are the byte offsets of its fields.
+// decode parses a ring buffer record, which describes either a connection or a process start. The record's size tells
+// which. The constants offsetPID, offsetUID and so on are the byte offsets of its fields.
 func decode(record []byte) Activity {
 	uint32At := func(at int) uint32 { return binary.NativeEndian.Uint32(record[at:]) }
 	a := Activity{PID: uint32At(offsetPID), UID: uint32At(offsetUID), Name: unix.ByteSliceToString(record[offsetName:][:nameBytes])}
@@ -139,6 +141,7 @@ func decode(record []byte) Activity {
 	a.Parent = uint32At(offsetParentPID)
 	a.ParentName = unix.ByteSliceToString(record[offsetParentName:][:nameBytes])
 	a.Executable = unix.ByteSliceToString(record[offsetFile:offsetArguments])
+	// The arguments are separated by NUL bytes, and the field at offsetArgumentsLen holds their total length.
 	a.Command = strings.TrimSpace(strings.ReplaceAll(string(record[offsetArguments:][:uint32At(offsetArgumentsLen)]), "\x00", " "))
 	return a
 }

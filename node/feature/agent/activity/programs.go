@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// These are the byte offsets (named at...) and sizes of the fields in a ring buffer record. Exec and connect records
-// start with the same fields, and are distinguished by their size.
+// These are the byte offsets and sizes of the fields in a ring buffer record. Exec and connect records start with the
+// same fields, and are distinguished by their size.
 const (
 	offsetPID  = 0
 	offsetUID  = 4
@@ -24,7 +24,7 @@ const (
 	offsetIPv6   = 32
 	connectBytes = 48
 
-	// These are the remaining fields of an exec record. offsetArgumentsLen holds the length of the arguments.
+	// These are the remaining fields of an exec record.
 	offsetParentPID    = 24
 	offsetArgumentsLen = 28
 	offsetParentName   = 32
@@ -45,10 +45,11 @@ const (
 // initPIDNamespace is the inode number of the machine's initial PID namespace.
 const initPIDNamespace = 0xEFFFFFFC
 
-// assembler generates eBPF programs for the running kernel, using its BTF for the offsets of structure members.
+// assembler generates eBPF programs for the running kernel, using its BTF for the offsets of structure members. If the
+// kernel lacks a member, the assembler sets err and the generated program is unusable.
 type assembler struct {
 	types                       *btf.Spec
-	ringBufferFD, missCounterFD int // map file descriptors
+	ringBufferFD, missCounterFD int // the maps for the records, and for the number of records that did not fit
 	pidNamespace                unix.Stat_t
 	err                         error
 }
@@ -68,7 +69,7 @@ func newAssembler(ringBufferFD, missCounterFD int) (*assembler, error) {
 // executable is loaded but has not run yet.
 func (a *assembler) exec() asm.Instructions {
 	storeParentPID := a.copyMember(offsetParentPID, 4, "task_struct", "tgid")
-	if a.pidNamespace.Ino != initPIDNamespace { // in another PID namespace, the global id would name a different process
+	if a.pidNamespace.Ino != initPIDNamespace { // the kernel's global ID would name a different process in this PID namespace, so store 0
 		storeParentPID = asm.Instructions{asm.StoreImm(regRecord, offsetParentPID, 0, asm.Word)}
 	}
 	return slices.Concat(
