@@ -51,7 +51,7 @@ type Check struct {
 	Closed  []uint16 `json:"-" yaml:"closed"`  // ports that must not be listening
 
 	pattern, except *regexp.Regexp
-	mode            uint64
+	allowedPerm     uint64
 }
 
 // Setting describes a "key value" or "key = value" line, and its permitted values.
@@ -173,7 +173,7 @@ func (c *Check) compile() (err error) {
 		}
 	}
 	// The leading zero makes an empty Mode parse as 0. Nine bits hold the permissions.
-	c.mode, err = strconv.ParseUint("0"+c.Mode, 8, 9)
+	c.allowedPerm, err = strconv.ParseUint("0"+c.Mode, 8, 9)
 	if err != nil {
 		return fmt.Errorf("mode %q is not like \"640\"", c.Mode)
 	}

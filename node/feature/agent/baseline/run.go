@@ -39,21 +39,21 @@ type Result struct {
 func Run(checks []Check, root string, programs []inventory.Program) []Result {
 	results := make([]Result, len(checks))
 	for i := range checks {
-		check := checkRun{Check: &checks[i], root: strings.TrimSuffix(root, "/")}
-		for _, pattern := range check.Files {
-			matches, _ := filepath.Glob(check.root + pattern) // Compile has validated the pattern
-			remaining := filesMax - len(check.paths)
-			check.paths = append(check.paths, matches[:min(len(matches), remaining)]...)
+		run := checkRun{Check: &checks[i], root: strings.TrimSuffix(root, "/")}
+		for _, pattern := range run.Files {
+			matches, _ := filepath.Glob(run.root + pattern) // Compile has validated the pattern
+			remaining := filesMax - len(run.paths)
+			run.paths = append(run.paths, matches[:min(len(matches), remaining)]...)
 		}
-		switch passed, found, err := check.run(programs); {
-		case len(check.Files) > 0 && len(check.paths) == 0:
-			results[i] = Result{Check: check.ID, State: Absent}
+		switch passed, found, err := run.evaluate(programs); {
+		case len(run.Files) > 0 && len(run.paths) == 0:
+			results[i] = Result{Check: run.ID, State: Absent}
 		case err != nil:
-			results[i] = Result{Check: check.ID, State: Unreadable, Found: err.Error()}
+			results[i] = Result{Check: run.ID, State: Unreadable, Found: err.Error()}
 		case passed:
-			results[i] = Result{Check: check.ID, State: Passed, Found: found}
+			results[i] = Result{Check: run.ID, State: Passed, Found: found}
 		default:
-			results[i] = Result{Check: check.ID, State: Failed, Found: found}
+			results[i] = Result{Check: run.ID, State: Failed, Found: found}
 		}
 	}
 	return results
@@ -66,17 +66,17 @@ type checkRun struct {
 	paths []string
 }
 
-// run evaluates the check. A check has exactly one test: the value of a Setting, the Mode of files, programs of which
+// evaluate evaluates the check. A check has exactly one test: the value of a Setting, the Mode of files, programs of which
 // one must be Running, ports that must be Closed, or a pattern that some line must match (Has) or no line may match
 // (Lacks). found describes the evidence, such as a file and line.
-func (c *checkRun) run(programs []inventory.Program) (passed bool, found string, err error) {
+func (c *checkRun) evaluate(programs []inventory.Program) (passed bool, found string, err error) {
 	switch {
 	case c.Setting != nil:
 		return c.checkSetting()
 	case c.Mode != "":
 		// No file may have a permission bit beyond those in c.mode.
 		for _, path := range c.paths {
-			if info, err := os.Stat(path); err == nil && uint64(info.Mode().Perm())&^c.mode != 0 {
+			if info, err := os.Stat(path); err == nil && uint64(info.Mode().Perm())&^c.allowedPerm != 0 {
 				return false, fmt.Sprintf("%s: %o", path[len(c.root):], info.Mode().Perm()), nil
 			}
 		}
@@ -148,13 +148,13 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 		if s.Key == "" {
 			words = slices.Insert(words, 0, "")
 		}
-		begins := func(key string) bool { return len(words) > 0 && key != "" && strings.EqualFold(words[0], key) }
+		startsWith := func(key string) bool { return len(words) > 0 && key != "" && strings.EqualFold(words[0], key) }
 		// A line that begins with the keyword in s.Until ends the examined part of a file. A line that begins with the
 		// keyword in s.Blocks starts a block of overrides.
-		if begins(s.Until) {
+		if startsWith(s.Until) {
 			return false
 		}
-		if begins(s.Blocks) {
+		if startsWith(s.Blocks) {
 			blocks = append(blocks, block{file: file, all: len(words) == 2 && strings.EqualFold(words[1], "all")})
 			return true
 		}
