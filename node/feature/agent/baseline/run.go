@@ -66,15 +66,15 @@ type checkRun struct {
 	paths []string
 }
 
-// evaluate evaluates the check. A check has exactly one test: the value of a Setting, the Mode of files, programs of which
-// one must be Running, ports that must be Closed, or a pattern that some line must match (Has) or no line may match
-// (Lacks). found describes the evidence, such as a file and line.
+// evaluate runs the check's test. A check has exactly one test: the value of a Setting, the Mode of files, programs of
+// which one must be Running, ports that must be Closed, or a pattern that some line must match (Has) or no line may
+// match (Lacks). found describes the evidence, such as a file and line.
 func (c *checkRun) evaluate(programs []inventory.Program) (passed bool, found string, err error) {
 	switch {
 	case c.Setting != nil:
 		return c.checkSetting()
 	case c.Mode != "":
-		// No file may have a permission bit beyond those in c.mode.
+		// c.allowedPerm is the parsed form of c.Mode. No file may have a permission bit beyond it.
 		for _, path := range c.paths {
 			if info, err := os.Stat(path); err == nil && uint64(info.Mode().Perm())&^c.allowedPerm != 0 {
 				return false, fmt.Sprintf("%s: %o", path[len(c.root):], info.Mode().Perm()), nil
@@ -117,6 +117,8 @@ func (c *checkRun) evaluate(programs []inventory.Program) (passed bool, found st
 	return !matched, found, err
 }
 
+// allows reports whether a value is permitted. A number must lie in the inclusive range s.Between, if the setting has
+// one. Any other value must be listed in s.Is.
 func (s *Setting) allows(value string) bool {
 	if n, err := strconv.ParseInt(value, 10, 64); err == nil && len(s.Between) == 2 {
 		return s.Between[0] <= n && n <= s.Between[1]
@@ -144,7 +146,8 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 	err = c.eachLine(func(where, line string) bool {
 		words := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" \t=\"';", r) })
 		file := where[:strings.LastIndexByte(where, ':')]
-		// Without a key, insert an empty one, so that the line's first word becomes the value.
+		// A setting without a key takes the line's first word as its value. Put an empty word in front, which the
+		// search for the key below then finds.
 		if s.Key == "" {
 			words = slices.Insert(words, 0, "")
 		}
@@ -194,8 +197,9 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 	return s.allows(general.value), found, err
 }
 
-// eachLine calls the function each for every line of the files, with comments removed. where is the file name and line
-// number. If each returns false, the rest of that file is skipped.
+// eachLine calls the function each for every line of the files, with comments removed. It skips the lines that match
+// the check's Except pattern. where is the file name and line number. If each returns false, the rest of that file is
+// skipped.
 func (c *checkRun) eachLine(each func(where, line string) bool) error {
 	for _, path := range c.paths {
 		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
@@ -206,6 +210,7 @@ func (c *checkRun) eachLine(each func(where, line string) bool) error {
 		if c.Own && !c.isWorldReadable(path) {
 			return fmt.Errorf("%s is not world-readable, so a site's custom check cannot read it", path[len(c.root):])
 		}
+		// O_NONBLOCK keeps the call from blocking if the file has been replaced by a named pipe since the Stat.
 		f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 		if err != nil {
 			return err
@@ -223,7 +228,7 @@ func (c *checkRun) eachLine(each func(where, line string) bool) error {
 				break
 			}
 		}
-		_ = f.Close() // read-only file
+		_ = f.Close() // the file was only read, so an error from Close does not matter
 		if s.Err() != nil {
 			return fmt.Errorf("read %s: %w", path[len(c.root):], s.Err())
 		}
