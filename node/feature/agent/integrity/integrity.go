@@ -19,8 +19,9 @@ import (
 
 const (
 	filesMax = 20_000
-	// The last reservedSlots free slots of the index are available only to patterns that cover at most smallPatternMax
-	// files. So an attacker who floods one directory cannot keep new files elsewhere out of the index.
+	// The index holds at most filesMax files, each in one slot. The last reservedSlots free slots are available only to
+	// patterns that cover at most smallPatternMax files. An attacker who floods one directory therefore cannot keep new
+	// files elsewhere out of the index.
 	reservedSlots   = filesMax / 10
 	smallPatternMax = filesMax / 5
 	hashedBytesMax  = 256 << 20 // a larger file is identified by its size and ctime
@@ -59,14 +60,15 @@ type Index struct {
 }
 
 // Change is a difference in one file between two scans. The field What is "added", "removed", "content" or "rights";
-// "rights" means that only the mode or the owner changed.
+// "rights" means that only the mode or the owner changed. Before and After describe the file's mode, owner and SM3
+// digest, as File.String formats them.
 type Change struct {
 	Path   string    `json:"path"`
 	What   string    `json:"what" doc:"added, removed, content or rights"`
 	Before string    `json:"before,omitempty" doc:"mode, owner and SM3"`
 	After  string    `json:"after,omitempty"`
 	At     time.Time `json:"at" doc:"when it was noticed"`
-	// Package is the package whose upgrade explains the change.
+	// Package names the software package whose upgrade explains the change, if there is one.
 	Package string `json:"package,omitempty" doc:"whose new version explains it"`
 }
 
@@ -74,8 +76,8 @@ func (f File) String() string {
 	return fmt.Sprintf("%04o %d:%d %x", f.Mode&0o7777, f.UID, f.GID, f.Digest[:])
 }
 
-// Scan indexes the files under root that the patterns match, and returns the differences from old. A file that enters
-// or leaves the index because the patterns changed is not a change.
+// Scan indexes the files under root that the patterns match, and returns the differences from old. Files that enter or
+// leave the index only because the patterns were edited are not reported.
 func Scan(ctx context.Context, root string, patterns []string, old Index) (Index, []Change, error) {
 	root = strings.TrimSuffix(root, "/")
 	now := time.Now()
@@ -83,9 +85,11 @@ func Scan(ctx context.Context, root string, patterns []string, old Index) (Index
 	// Known files keep their slots, so that a flood of new files cannot push them out.
 	freeSlots := filesMax - len(old.Files)
 	var changes []Change
-	var patternFiles int // files of the current pattern
+	var patternFiles int // number of slots that the files of the current pattern occupy
 	scanEntry := func(path string, d fs.DirEntry, err error) error {
 		name := escapeName(path[len(root):])
+		// Skip files that are already indexed, unreadable entries and directories. The walk goes on unless ctx has
+		// ended.
 		if _, done := index.Files[name]; done || err != nil || d.IsDir() {
 			return ctx.Err()
 		}
@@ -105,6 +109,7 @@ func Scan(ctx context.Context, root string, patterns []string, old Index) (Index
 		}
 		index.Files[name] = current
 		switch {
+		// An unknown file is new only if the previous scan would have found it.
 		case !known && covers(old.Patterns, name):
 			changes = append(changes, Change{Path: name, What: "added", After: current.String(), At: now})
 		case known && current.Digest != previous.Digest:
@@ -264,8 +269,8 @@ func CopyPublic(to io.Writer, root, name string, maxBytes int64) error {
 	})
 }
 
-// copyRegularFile copies at most maxBytes of a file. It guards against the file having been replaced by a link or a
-// pipe.
+// copyRegularFile copies at most maxBytes of a file, if allowed accepts the open file. It guards against the file
+// having been replaced by a link or a pipe.
 func copyRegularFile(to io.Writer, path string, maxBytes int64, allowed func(*os.File) bool) error {
 	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
 	if err != nil {
