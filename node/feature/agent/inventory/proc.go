@@ -16,9 +16,9 @@ import (
 )
 
 const (
-	deletedSuffix  = " (deleted)"
-	descriptorsMax = 1024  // per process; listening sockets are among the first
-	ephemeralFirst = 32768 // UDP sockets on this port or above are clients
+	deletedSuffix      = " (deleted)"
+	descriptorsMax     = 1024  // per process; listening sockets are among the first
+	firstEphemeralPort = 32768 // UDP sockets on this port or above are clients
 )
 
 // processes holds the mapped files and the ports of all processes of one executable.
@@ -118,10 +118,10 @@ func (c *Collector) listeningSockets() map[string]Port {
 			if len(fields) < 10 || string(fields[3]) != state {
 				return
 			}
-			local := socketAddress(string(fields[1]))
+			local := parseSocketAddress(string(fields[1]))
 			transport := strings.TrimSuffix(table, "6")
 			reachable := local.IsValid() && !local.Addr().IsLoopback()
-			isServer := transport == "tcp" || local.Port() < ephemeralFirst
+			isServer := transport == "tcp" || local.Port() < firstEphemeralPort
 			if reachable && isServer {
 				sockets["socket:["+string(fields[9])+"]"] = Port{Number: local.Port(), Transport: transport}
 			}
@@ -130,8 +130,8 @@ func (c *Collector) listeningSockets() map[string]Port {
 	return sockets
 }
 
-// socketAddress parses an address such as 0100007F:0016, whose IP is made of 32-bit words in host byte order.
-func socketAddress(s string) netip.AddrPort {
+// parseSocketAddress parses an address such as 0100007F:0016, whose IP is made of 32-bit words in host byte order.
+func parseSocketAddress(s string) netip.AddrPort {
 	host, port, _ := strings.Cut(s, ":")
 	raw, _ := hex.DecodeString(host)
 	for i := 0; i+4 <= len(raw); i += 4 {
