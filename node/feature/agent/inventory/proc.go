@@ -16,9 +16,10 @@ import (
 )
 
 const (
+	// deletedSuffix is appended by the kernel to the name of a file that was removed or replaced while in use.
 	deletedSuffix      = " (deleted)"
-	descriptorsMax     = 1024  // per process; listening sockets are among the first
-	firstEphemeralPort = 32768 // UDP sockets on this port or above are clients
+	descriptorsMax     = 1024  // file descriptors read per process; listening sockets are among the first
+	firstEphemeralPort = 32768 // a UDP socket on this port or above is assumed to be a client's
 )
 
 // processes holds the mapped files and the ports of all processes of one executable.
@@ -28,7 +29,7 @@ type processes struct {
 }
 
 // program summarizes the processes as one Program. owners maps each file to its package. A package is stale if one of
-// its mapped files has been replaced.
+// its mapped files has been replaced, so that the processes still run the old code.
 func (p *processes) program(path string, owners map[string]string) Program {
 	stale := map[string]bool{}
 	for file, replaced := range p.mappedFiles {
@@ -44,8 +45,8 @@ func (p *processes) program(path string, owners map[string]string) Program {
 	return out
 }
 
-// scanProcesses walks /proc, and groups the processes by executable. Entries that cannot be read have exited, or are
-// kernel threads.
+// scanProcesses walks /proc, and groups the processes by executable. It skips executables outside c.Root, the root of
+// the file system being inventoried. Read errors are ignored: such processes have exited, or are kernel threads.
 func (c *Collector) scanProcesses() map[string]*processes {
 	sockets := c.listeningSockets()
 	all := map[string]*processes{}
@@ -130,7 +131,8 @@ func (c *Collector) listeningSockets() map[string]Port {
 	return sockets
 }
 
-// parseSocketAddress parses an address such as 0100007F:0016, whose IP is made of 32-bit words in host byte order.
+// parseSocketAddress parses an address from /proc/net, such as 0100007F:0016 for 127.0.0.1:22. The IP address is
+// printed as 32-bit words in host byte order.
 func parseSocketAddress(s string) netip.AddrPort {
 	host, port, _ := strings.Cut(s, ":")
 	raw, _ := hex.DecodeString(host)
