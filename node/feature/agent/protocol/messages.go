@@ -47,7 +47,9 @@ type SignatureFile struct {
 	Version string `json:"version"`
 }
 
-// Condition is the status of the agent itself.
+// Condition is the status of the agent, the program that runs on a monitored host. Allows lists the kinds of action
+// that the host's owner permits the site to take. Dropped counts the events that were lost since the agent started,
+// because its buffers were full.
 type Condition struct {
 	Version string   `json:"version"`
 	Allows  []string `json:"allows,omitempty" maxItems:"8" doc:"what the host's owner lets the site do: isolate, patch, library, samples"`
@@ -65,7 +67,8 @@ type Condition struct {
 }
 
 // Report is the status that a host sends at a check-in. An order in the reply must repeat Nonce, which prevents replay.
-// NextKey is the fingerprint of the host's new key during a renewal.
+// Findings is sent only if Digest differs from the digest in Welcome.Findings. Changes lists the changes to monitored
+// files. NextKey is the fingerprint of the host's new key during a renewal.
 type Report struct {
 	Nonce     string    `json:"nonce"`
 	Condition Condition `json:"condition"`
@@ -74,8 +77,8 @@ type Report struct {
 	// digest of the host's copy of the baseline checks that the site defines
 	Baseline string             `json:"baseline"`
 	Changes  []integrity.Change `json:"changes,omitempty"`
-	// Changes lists unexplained changes to monitored files. OmittedChanges is the number of further changes that did
-	// not fit in that list.
+	// OmittedChanges counts the changes that did not fit in Changes. Changes that were caused by a package upgrade are
+	// not counted.
 	OmittedChanges uint16               `json:"untold,omitempty"`
 	Sample         *Sample              `json:"sample,omitempty"`
 	Outcome        *Outcome             `json:"outcome,omitempty"`
