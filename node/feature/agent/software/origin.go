@@ -116,7 +116,7 @@ func digestOf(file string) (string, error) {
 // (md5) pgp md5 OK".
 func (m Manager) checkRPMSignature(ctx context.Context, file string) error {
 	signed := false
-	err := runCommand(ctx, m.rpm("--checksig", file), func(line []byte) {
+	err := runCommand(ctx, m.rpmCommand("--checksig", file), func(line []byte) {
 		verdict, isForFile := strings.CutPrefix(string(line), file+": ")
 		namesSignature := func(word string) bool { return word == "signatures" || word == "pgp" || word == "gpg" }
 		if isForFile && slices.ContainsFunc(strings.Fields(verdict), namesSignature) {

@@ -87,7 +87,7 @@ func TestAnRPMMustBeSignedByAnImportedKey(t *testing.T) {
 			"spec": "Name: portal\nVersion: 1.1\nRelease: 1\nSummary: s\nLicense: none\nBuildArch: noarch\n%description\n%files\n",
 		})
 	do("rpmbuild", "-bb", "--nodeps", "--define", "_topdir "+dir, "--dbpath", dir, dir+"/spec")
-	do(m.rpm("--initdb")...)
+	do(m.rpmCommand("--initdb")...)
 	file := filepath.Join(dir, "RPMS/noarch/portal-1.1-1.noarch.rpm")
 	verifies(t, m, Origin{Signed: true}, file, "not signed")
 
@@ -97,6 +97,6 @@ func TestAnRPMMustBeSignedByAnImportedKey(t *testing.T) {
 	do("rpmsign", "--define", "_gpg_name vendor", "--define", "_gpg_path "+dir, "--define", "__gpg /usr/bin/gpg",
 		"--dbpath", dir, "--addsign", file)
 	verifies(t, m, Origin{Signed: true}, file, "not imported")
-	do(m.rpm("--import", dir+"/key")...)
+	do(m.rpmCommand("--import", dir+"/key")...)
 	verifies(t, m, Origin{Signed: true}, file, "")
 }

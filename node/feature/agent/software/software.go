@@ -79,7 +79,7 @@ const (
 	rpmFields = "%{NAME} %|EPOCH?{%{EPOCH}:}:{}|%{VERSION}-%{RELEASE} %{ARCH}"
 )
 
-func (m Manager) rpm(args ...string) []string {
+func (m Manager) rpmCommand(args ...string) []string {
 	return append([]string{"rpm", "--root", m.root, "--dbpath", filepath.Dir(m.database)}, args...)
 }
 
@@ -91,7 +91,7 @@ func (m Manager) Installed(ctx context.Context) (list []Package, err error) {
 		list, err = queryPackages(ctx, "dpkg-query", "--admindir", filepath.Join(m.root, "var/lib/dpkg"), "--show",
 			"--showformat", debFields+" ${db:Status-Status}\n")
 	case RPM:
-		list, err = queryPackages(ctx, m.rpm("--query", "--all", "--queryformat", rpmFields+"\n")...)
+		list, err = queryPackages(ctx, m.rpmCommand("--query", "--all", "--queryformat", rpmFields+"\n")...)
 	}
 	slices.SortStableFunc(list, func(a, b Package) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), m.Format.Compare(a.Version, b.Version))
@@ -134,7 +134,7 @@ func (m Manager) Owners(ctx context.Context, files []string) (map[string]string,
 	case m.Format == Deb:
 		err = m.eachDebFile(record)
 	case m.Format == RPM:
-		err = runCommand(ctx, m.rpm("--query", "--all", "--queryformat", "[%{=NAME} %{FILENAMES}\n]"),
+		err = runCommand(ctx, m.rpmCommand("--query", "--all", "--queryformat", "[%{=NAME} %{FILENAMES}\n]"),
 			func(line []byte) {
 				name, file, _ := bytes.Cut(line, []byte(" "))
 				record(name, file)
@@ -182,26 +182,26 @@ func (m Manager) Upgrade(ctx context.Context, file, name, version string) error 
 		file,
 	}
 	if m.Format == RPM {
-		describe = m.rpm("--query", "--package", "--queryformat", rpmFields+"\n", file)
-		install = m.rpm("--upgrade", file)
+		describe = m.rpmCommand("--query", "--package", "--queryformat", rpmFields+"\n", file)
+		install = m.rpmCommand("--upgrade", file)
 	}
-	inside, err := queryPackages(ctx, describe...)
+	packagesInFile, err := queryPackages(ctx, describe...)
 	if err != nil {
 		return err
 	}
-	if len(inside) != 1 || inside[0].Name != name || m.Format.Compare(inside[0].Version, version) != 0 {
-		return fmt.Errorf("the file holds %v, not %s %s: announce it as what it is", inside, name, version)
+	if len(packagesInFile) != 1 || packagesInFile[0].Name != name || m.Format.Compare(packagesInFile[0].Version, version) != 0 {
+		return fmt.Errorf("the file holds %v, not %s %s: announce it as what it is", packagesInFile, name, version)
 	}
-	all, err := m.Installed(ctx)
+	installed, err := m.Installed(ctx)
 	if err != nil {
 		return err
 	}
-	all = slices.DeleteFunc(all, func(p Package) bool { return p.Name != name })
-	if len(all) == 0 {
+	installed = slices.DeleteFunc(installed, func(p Package) bool { return p.Name != name })
+	if len(installed) == 0 {
 		return fmt.Errorf("%s is not installed, and a patch installs nothing new", name)
 	}
-	if !slices.ContainsFunc(all, func(p Package) bool { return m.Format.Compare(p.Version, version) < 0 }) {
-		return fmt.Errorf("%s is installed in version %s, which is not older than %s", name, all[0].Version, version)
+	if !slices.ContainsFunc(installed, func(p Package) bool { return m.Format.Compare(p.Version, version) < 0 }) {
+		return fmt.Errorf("%s is installed in version %s, which is not older than %s", name, installed[0].Version, version)
 	}
 	// Killing a package manager leaves a half-installed package, so the agent's shutdown waits for it.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 15*time.Minute)
@@ -216,18 +216,18 @@ func runCommand(ctx context.Context, command []string, onLine func([]byte)) erro
 	cmd.Env = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C", "DEBIAN_FRONTEND=noninteractive"}
 	cmd.WaitDelay = 10 * time.Second // a service started by the package may keep the pipes open
 	var stderr strings.Builder
-	out, in := io.Pipe()
-	cmd.Stdout = in
+	pipeReader, pipeWriter := io.Pipe()
+	cmd.Stdout = pipeWriter
 	cmd.Stderr = &stderr
 	ended := make(chan error, 1)
 	go func() {
 		ended <- cmd.Run()
-		_ = in.Close() // never fails
+		_ = pipeWriter.Close() // never fails
 	}()
-	for lines := bufio.NewScanner(out); lines.Scan(); {
+	for lines := bufio.NewScanner(pipeReader); lines.Scan(); {
 		onLine(lines.Bytes())
 	}
-	_, _ = io.Copy(io.Discard, out) // drain the rest if a line was too long
+	_, _ = io.Copy(io.Discard, pipeReader) // drain the rest if a line was too long
 	err := <-ended
 	// Run also fails if the pipes stayed open after a successful exit, which does not count as a failure here.
 	exitedCleanly := cmd.ProcessState != nil && cmd.ProcessState.Success()
