@@ -117,7 +117,8 @@ func queryPackages(ctx context.Context, command ...string) (list []Package, err 
 
 // Owners returns the package that owns each file, or "" for a file without one.
 func (m Manager) Owners(ctx context.Context, files []string) (map[string]string, error) {
-	// A package may list /lib/x where the kernel says /usr/lib/x.
+	// On systems where /lib is a link to /usr/lib, a package may list /lib/x for a file that the kernel reports as
+	// /usr/lib/x. Paths are therefore compared without the prefix /usr.
 	ownerByPath := map[string]string{}
 	for _, f := range files {
 		ownerByPath[strings.TrimPrefix(f, "/usr")] = ""
@@ -130,6 +131,7 @@ func (m Manager) Owners(ctx context.Context, files []string) (map[string]string,
 	}
 	var err error
 	switch {
+	// Without files to look up, do not list the packages' contents.
 	case len(files) == 0:
 	case m.Format == Deb:
 		err = m.eachDebFile(record)
@@ -169,6 +171,8 @@ func (m Manager) eachDebFile(record func(name, file []byte)) error {
 // Upgrade installs a package file, provided that it holds the given name and version, and that an older version is
 // installed.
 func (m Manager) Upgrade(ctx context.Context, file, name, version string) error {
+	// The commands default to dpkg's, and are replaced below for RPM. --force-confold keeps modified configuration
+	// files without asking.
 	describe := []string{"dpkg-deb", "--showformat", debFields + "\n", "--show", file}
 	install := []string{
 		"dpkg",
@@ -203,7 +207,8 @@ func (m Manager) Upgrade(ctx context.Context, file, name, version string) error 
 	if !slices.ContainsFunc(installed, func(p Package) bool { return m.Format.Compare(p.Version, version) < 0 }) {
 		return fmt.Errorf("%s is installed in version %s, which is not older than %s", name, installed[0].Version, version)
 	}
-	// Killing a package manager leaves a half-installed package, so the agent's shutdown waits for it.
+	// Killing a package manager leaves a half-installed package. The installation therefore ignores the cancellation of
+	// ctx, even when the agent shuts down, and has a generous timeout of its own.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 15*time.Minute)
 	defer cancel()
 	return runCommand(ctx, install, func([]byte) {})
