@@ -26,13 +26,13 @@ type Spool struct {
 	dir      string
 	maxBytes int64
 
-	mu              sync.Mutex
-	segments        []segment
-	open            *os.File // the last segment, or nil if it is closed
-	size            int64
-	pending         event.Batch
-	packed, scratch []byte
-	dropped         uint64
+	mu               sync.Mutex
+	segments         []segment
+	openSegment      *os.File // the last segment, or nil if it is closed
+	size             int64
+	pending          event.Batch
+	encoded, scratch []byte
+	dropped          uint64
 }
 
 type segment struct{ number, size int64 }
@@ -106,31 +106,31 @@ func (s *Spool) Offer(b *event.Batch) bool {
 func (s *Spool) Commit(context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.open == nil {
+	if s.openSegment == nil {
 		return durable.SyncDir(s.dir)
 	}
-	return errors.Join(s.open.Sync(), durable.SyncDir(s.dir))
+	return errors.Join(s.openSegment.Sync(), durable.SyncDir(s.dir))
 }
 
 func (s *Spool) write(b *event.Batch) (err error) {
-	if s.open == nil {
+	if s.openSegment == nil {
 		var next segment
 		if n := len(s.segments); n > 0 {
 			next.number = s.segments[n-1].number + 1
 		}
-		s.open, err = os.OpenFile(s.path(next), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+		s.openSegment, err = os.OpenFile(s.path(next), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 		if err != nil {
 			return err
 		}
 		s.segments = append(s.segments, next)
 	}
 	last := &s.segments[len(s.segments)-1]
-	s.packed, s.scratch = agent.AppendEvents(s.packed[:0], s.scratch, b)
-	if _, err := s.open.WriteAt(s.packed, last.size); err != nil {
-		return errors.Join(err, s.open.Truncate(last.size))
+	s.encoded, s.scratch = agent.AppendEvents(s.encoded[:0], s.scratch, b)
+	if _, err := s.openSegment.WriteAt(s.encoded, last.size); err != nil {
+		return errors.Join(err, s.openSegment.Truncate(last.size))
 	}
-	last.size = last.size + int64(len(s.packed))
-	s.size = s.size + int64(len(s.packed))
+	last.size = last.size + int64(len(s.encoded))
+	s.size = s.size + int64(len(s.encoded))
 	if last.size >= segmentBytes {
 		return s.closeSegment()
 	}
@@ -138,8 +138,8 @@ func (s *Spool) write(b *event.Batch) (err error) {
 }
 
 func (s *Spool) closeSegment() error {
-	f := s.open
-	s.open = nil
+	f := s.openSegment
+	s.openSegment = nil
 	if f == nil {
 		return nil
 	}
