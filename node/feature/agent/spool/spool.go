@@ -20,8 +20,8 @@ const (
 	batchBytes   = 64 << 10 // single events are batched up to this size
 )
 
-// Spool is a directory of segment files, each a sequence of batches in the agent's wire format. It implements
-// collector.Journal.
+// Spool is the agent's queue on disk, which holds events and logs until they are sent. It is a directory of segment
+// files, each a sequence of batches in the agent's wire format. It implements collector.Journal.
 type Spool struct {
 	dir      string
 	maxBytes int64
@@ -146,8 +146,8 @@ func (s *Spool) closeSegment() error {
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// Oldest returns the oldest segment, or nil if there is none, and whether more segments follow. The segment stays in
-// the spool until RemoveOldest is called.
+// Oldest returns the content of the oldest segment, or nil if there is none, and whether more segments follow. The
+// segment stays in the spool until RemoveOldest is called. If its file is missing, the content is empty but not nil.
 func (s *Spool) Oldest() (batches []byte, more bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -156,6 +156,7 @@ func (s *Spool) Oldest() (batches []byte, more bool, err error) {
 		return nil, false, nil
 	}
 	more = len(s.segments) > 1
+	// The oldest segment is also the newest. Close it, so that nothing is added to it before RemoveOldest deletes it.
 	if !more {
 		if err := s.closeSegment(); err != nil {
 			return nil, false, err
