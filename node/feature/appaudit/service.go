@@ -53,7 +53,7 @@ type Service struct {
 	byAccount, byRole *lwwstore.Collection[business.Day] // keyed by date/system/node
 	systems           atomic.Pointer[[]*business.System]
 	startOnce         sync.Once
-	started           chan struct{}
+	firstSystemSeen   chan struct{}
 	flushMu           sync.Mutex
 }
 
@@ -63,7 +63,7 @@ func New(cfg Config) *Service {
 	const maxKeys = 3 * (DaysMax + 1) * business.SystemsMax
 	const ttl = DaysMax * 24 * time.Hour
 	return &Service{
-		cfg: cfg, started: make(chan struct{}),
+		cfg: cfg, firstSystemSeen: make(chan struct{}),
 		byAccount: lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{
 			Name:             "business-accounts",
 			MaxKeysPerOrigin: maxKeys,
@@ -140,7 +140,7 @@ func (svc *Service) applySystems(list []*business.System) {
 				svc.cfg.OnDamaged()
 			}
 		}
-		close(svc.started)
+		close(svc.firstSystemSeen)
 	})
 	svc.systems.Store(&list)
 	svc.cfg.InstallDetector(business.NewDetector(list, svc.cfg.Site, &svc.Memory))
@@ -180,7 +180,7 @@ func (svc *Service) SystemAt(a netip.Addr) string {
 func (svc *Service) Run(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
-	case <-svc.started:
+	case <-svc.firstSystemSeen:
 	}
 	for stopping := false; !stopping; {
 		select {
@@ -206,7 +206,7 @@ func (svc *Service) flushUsage(now time.Time) error {
 	accounts := map[string]business.Day{}
 	roles := map[string]business.Day{}
 	for _, counted := range svc.Memory.TakeDays() {
-		if counted.Date < dateOf(now, DaysMax) { // too old to be displayed
+		if counted.Date < dateDaysAgo(now, DaysMax) { // too old to be displayed
 			continue
 		}
 		key := counted.Date + "/" + counted.System + "/" + svc.cfg.Node
@@ -223,7 +223,7 @@ func (svc *Service) flushUsage(now time.Time) error {
 	return errors.Join(svc.byAccount.PutAll(accounts), svc.byRole.PutAll(roles))
 }
 
-// dateOf returns the date, in Beijing time, of the day that is daysAgo days before now.
-func dateOf(now time.Time, daysAgo int) string {
+// dateDaysAgo returns the date, in Beijing time, of the day that is daysAgo days before now.
+func dateDaysAgo(now time.Time, daysAgo int) string {
 	return business.Beijing(now).AddDate(0, 0, -daysAgo).Format(time.DateOnly)
 }

@@ -60,7 +60,7 @@ type Graph struct {
 func (svc *Service) List(now time.Time, days int) ([]*System, error) {
 	list := []*System{}
 	known := map[[2]string]*System{}
-	find := func(site identity.Site, name string) *System {
+	findOrAdd := func(site identity.Site, name string) *System {
 		key := [2]string{site.String(), name}
 		if known[key] == nil {
 			known[key] = &System{Site: site, Name: name}
@@ -69,12 +69,12 @@ func (svc *Service) List(now time.Time, days int) ([]*System, error) {
 		return known[key]
 	}
 	for _, s := range svc.Systems() {
-		find(svc.cfg.Observations.Site(), s.Name).Title = s.Title
+		findOrAdd(svc.cfg.Observations.Site(), s.Name).Title = s.Title
 	}
 	// The daily statistics are kept both by account and by role. Only those by role are available for the sites below.
 	const allSites, allSystems = "", ""
 	err := svc.eachDay(svc.byRole, allSites, allSystems, now, days, func(site identity.Site, d *business.Day) {
-		find(site, d.System).add(d)
+		findOrAdd(site, d.System).add(d)
 	})
 	slices.SortFunc(list, func(x, y *System) int {
 		return cmp.Or(cmp.Compare(y.Alerts, x.Alerts), cmp.Compare(y.Acts, x.Acts), cmp.Compare(x.Site, y.Site),
@@ -89,8 +89,8 @@ func (svc *Service) Graph(site identity.Site, name string, now time.Time, days i
 	collection := svc.byRole
 	if g.NamesAccounts {
 		collection = svc.byAccount
-		if described := business.Named(svc.Systems(), name); described != nil {
-			g.Title = described.Title
+		if configured := business.Named(svc.Systems(), name); configured != nil {
+			g.Title = configured.Title
 		}
 	}
 	all := business.Day{Uses: []business.Use{}}
@@ -125,7 +125,7 @@ func (svc *Service) eachDay(
 ) error {
 	err := svc.flushUsage(now)
 	for ago := 0; ago < days && err == nil; ago++ {
-		err = collection.Each(site, dateOf(now, ago)+"/"+prefix, func(item lwwstore.Item[business.Day]) bool {
+		err = collection.Each(site, dateDaysAgo(now, ago)+"/"+prefix, func(item lwwstore.Item[business.Day]) bool {
 			do(item.Origin, &item.Value)
 			return true
 		})
