@@ -43,8 +43,9 @@ type Config struct {
 	OnDamaged       func() // optional; called if File cannot be read
 }
 
-// Service audits the use of business systems (an organization's applications). It holds their active descriptions,
-// which arrive as policies. It is safe for concurrent use.
+// Service audits the use of business systems (an organization's applications). Each system is defined by a description,
+// which gives its name, its servers and so on. Descriptions arrive as policies, and the Service holds the active ones.
+// It is safe for concurrent use.
 type Service struct {
 	// Memory holds the learnt baselines and the usage that has been counted but not yet stored.
 	Memory business.Memory
@@ -69,6 +70,7 @@ func New(cfg Config) *Service {
 			MaxKeysPerOrigin: maxKeys,
 			TTL:              ttl,
 		}),
+		// The statistics by role contain no account names, so only they are replicated to the parent site.
 		byRole: lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{
 			Name:             "business-roles",
 			ReplicateUp:      true,
@@ -100,13 +102,14 @@ func appendSystems(list []*business.System, name string, body []byte) ([]*busine
 	return list, nil
 }
 
-// Build implements policy.Builder. It returns a function that activates the described systems and returns their number,
-// and the reason for each document that it refuses. If two policies describe a system of the same name, that of the
-// higher site wins.
+// Build implements policy.Builder. Its first result is a function that activates the described systems and returns
+// their number. Its second result gives the reason for each document that it refuses. If two policies describe a system
+// of the same name, the policy of the higher site wins.
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*business.System
 	refused := map[policy.Key]string{}
-	// A document's string form begins with the code of its issuer, so the policies of higher sites come first.
+	// A document's string form begins with the site code of its issuer. A site's code sorts before those of the sites
+	// below it, so the policies of higher sites come first.
 	sorted := slices.SortedFunc(slices.Values(docs), func(x, y policy.Document) int {
 		return cmp.Compare(x.String(), y.String())
 	})
@@ -188,6 +191,7 @@ func (svc *Service) Run(ctx context.Context) error {
 			stopping = true
 		case <-time.After(saveInterval):
 		}
+		// Save returns nil if there are no baselines. The existing file is then left as it is.
 		text, err := svc.Memory.Save()
 		if text != nil {
 			err = durable.WriteFile(svc.cfg.File, svc.cfg.Sealer.Seal(nil, text, []byte(baselineAAD)), 0o600)

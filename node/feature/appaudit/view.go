@@ -16,8 +16,9 @@ import (
 // below has reported the system.
 var ErrUnknown = errors.New("no such business system")
 
-// System summarises one business system of one site over a number of days. Acts counts the user actions, and Last is
-// the time of the latest, or zero if there was none. Rows counts the data rows read, of which Sensitive were sensitive.
+// System summarises one business system of one site over a number of days. Acts counts the user actions. Last is the
+// time of the latest action, or zero if no event of these days matched the system's configuration. Rows counts the data
+// rows that were read, and Sensitive counts the sensitive rows among them.
 type System struct {
 	Site      identity.Site `json:"site"`
 	Name      string        `json:"name"`
@@ -46,7 +47,9 @@ func (s *System) add(d *business.Day) {
 	}
 }
 
-// Graph shows which accounts or roles read which resources in one system.
+// Graph shows which accounts or roles read which resources in one system. Hours counts the user actions by hour of the
+// day, in Beijing time. Uses holds the counters for each pair of an account or role and a resource, sorted by the
+// number of rows read, largest first.
 type Graph struct {
 	System
 	// NamesAccounts reports whether Uses names accounts. For a site below, it names only roles.
