@@ -205,32 +205,32 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 			command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			var r TraceEvidenceRequest
-			for name, to := range map[string]*string{
-				"system":  &r.System,
-				"account": &r.Account,
-				"address": &r.Address,
-				"clue":    &r.Clue,
-				"why":     &r.Why,
+			var request TraceEvidenceRequest
+			for name, field := range map[string]*string{
+				"system":  &request.System,
+				"account": &request.Account,
+				"address": &request.Address,
+				"clue":    &request.Clue,
+				"why":     &request.Why,
 			} {
-				f.StringVar(to, name, "", "")
+				f.StringVar(field, name, "", "")
 			}
 			f.Alias("reason", "why")
-			f.BoolVar(&r.Unmasked, "clear", false, "")
+			f.BoolVar(&request.Unmasked, "clear", false, "")
 			last := f.Duration("last", 7*24*time.Hour, "")
 			out := f.String("out", "", "")
 			if err := f.ParseArgs(args, 0, 1, ""); err != nil {
 				return err
 			}
-			r.Alert = strings.Join(f.Args, "") // the only argument, or "" if there is none
-			r.Since = time.Now().Add(-*last)
+			request.Alert = strings.Join(f.Args, "") // the only argument, or "" if there is none
+			request.Since = time.Now().Add(-*last)
 			// Exactly one of an alert and --system must be given.
-			if (r.Alert == "") == (r.System == "") {
+			if (request.Alert == "") == (request.System == "") {
 				return command.Usagef("name an alert, or a --system")
 			}
 			// --out and --reason must be given together, and --clear, which leaves data unmasked, is valid only with
 			// them.
-			if hasOut, hasReason := *out != "", r.Why != ""; hasOut != hasReason || (r.Unmasked && !hasOut) {
+			if hasOut, hasReason := *out != "", request.Why != ""; hasOut != hasReason || (request.Unmasked && !hasOut) {
 				return command.Usagef("an evidence package takes both --out and --reason")
 			}
 			c, err := f.Client()
@@ -238,9 +238,9 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 				return err
 			}
 			if *out != "" {
-				return saveEvidence(ctx, e, f, c, r, *out)
+				return saveEvidence(ctx, e, f, c, request, *out)
 			}
-			t, err := Trace.Call(ctx, c, api.BodyOf(r.Query))
+			t, err := Trace.Call(ctx, c, api.BodyOf(request.Query))
 			if err != nil {
 				return err
 			}
@@ -303,19 +303,19 @@ root, so pass --root the fingerprint that the top site printed when it was creat
 }
 
 func verifyEvidence(e command.Env, f *command.Flags, file string, archive []byte, root *gmcrypto.Fingerprint) error {
-	r, err := bag.Verify(archive, root)
+	report, err := bag.Verify(archive, root)
 	if err != nil {
 		return fmt.Errorf("%s failed verification: %w", terminal.Clean(file), err)
 	}
 	if *f.JSON {
-		return command.PrintJSON(e.Stdout, r)
+		return command.PrintJSON(e.Stdout, report)
 	}
-	trust := f.T("as given")
+	rootOrigin := f.T("as given")
 	if root == nil {
-		trust = f.T("the package's own: compare it with the topmost site's")
+		rootOrigin = f.T("the package's own: compare it with the topmost site's")
 	}
-	return command.PrintPairs(e.Stdout, "intact", strings.Join(slices.Sorted(maps.Keys(r.Files)), ", "),
-		"sealed", f.Sprintf("%s at %s", command.FormatTime(r.At), r.Site),
-		"by", terminal.Clean(r.By), "why", terminal.Clean(r.Why), "digest", r.Digest,
-		"root", fmt.Sprintf("%s (%s)", r.Root, trust))
+	return command.PrintPairs(e.Stdout, "intact", strings.Join(slices.Sorted(maps.Keys(report.Files)), ", "),
+		"sealed", f.Sprintf("%s at %s", command.FormatTime(report.At), report.Site),
+		"by", terminal.Clean(report.By), "why", terminal.Clean(report.Why), "digest", report.Digest,
+		"root", fmt.Sprintf("%s (%s)", report.Root, rootOrigin))
 }

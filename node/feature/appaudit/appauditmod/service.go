@@ -100,7 +100,7 @@ func (m *Module) Graph(_ context.Context, site, name string, days int) (appaudit
 // Trace follows an alert, account, address or leaked value to the sessions, people and machines behind it, and masks
 // the result.
 func (m *Module) Trace(ctx context.Context, q trace.Query) (*trace.Trace, error) {
-	t, _, err := m.trace(ctx, q)
+	t, _, err := m.unmaskedTrace(ctx, q)
 	if err != nil {
 		return nil, err
 	}
@@ -108,10 +108,10 @@ func (m *Module) Trace(ctx context.Context, q trace.Query) (*trace.Trace, error)
 	return t, nil
 }
 
-// trace returns an unmasked trace and, if the query names an alert, that alert. The query is recorded in the audit log
+// unmaskedTrace returns an unmasked trace and, if the query names an alert, that alert. The query is recorded in the audit log
 // like any search of logs.
-func (m *Module) trace(ctx context.Context, q trace.Query) (t *trace.Trace, a *api.PlacedAlert, err error) {
-	tracer, err := m.tracer(ctx)
+func (m *Module) unmaskedTrace(ctx context.Context, q trace.Query) (t *trace.Trace, a *api.PlacedAlert, err error) {
+	tracer, err := m.newTracer(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -121,7 +121,7 @@ func (m *Module) trace(ctx context.Context, q trace.Query) (t *trace.Trace, a *a
 		// The account may be given in the encrypted form that displayMasker shows, so decrypt it.
 		q.Account = m.masking.Seals.WithoutRaw().Open(q.Account)
 		t, err = tracer.FromQuery(ctx, q, time.Now())
-	} else if a, err = m.alert(ctx, q.Alert); err == nil {
+	} else if a, err = m.localAlert(ctx, q.Alert); err == nil {
 		t, err = tracer.FromAlert(ctx, alertOrigin(&a.Alert))
 	}
 	if errors.Is(err, trace.ErrNothingToTrace) {
@@ -130,7 +130,7 @@ func (m *Module) trace(ctx context.Context, q trace.Query) (t *trace.Trace, a *a
 	return t, a, err
 }
 
-func (m *Module) alert(ctx context.Context, text string) (*api.PlacedAlert, error) {
+func (m *Module) localAlert(ctx context.Context, text string) (*api.PlacedAlert, error) {
 	id, err := journal.ParseID(text)
 	if err != nil {
 		return nil, api.Problemf(api.CodeBadRequest, "`fengsui alert list --json` shows ids", "alert: %v", err)
@@ -161,8 +161,8 @@ func alertOrigin(a *api.Alert) trace.AlertOrigin {
 	return origin
 }
 
-// tracer returns a Tracer that reads this site's events and directory with the caller's rights.
-func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
+// newTracer returns a Tracer that reads this site's events and directory with the caller's rights.
+func (m *Module) newTracer(ctx context.Context) (*trace.Tracer, error) {
 	directory, err := m.dispatch.Service.Directory.View()
 	if err != nil {
 		return nil, err
@@ -211,7 +211,7 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 		return nil, api.Problemf(api.CodeNotAllowed,
 			"", "unmasked evidence requires the permission %q, which none of your roles has", user.RightRaw)
 	}
-	t, sourceAlert, err := m.trace(ctx, r.Query)
+	t, sourceAlert, err := m.unmaskedTrace(ctx, r.Query)
 	if err != nil {
 		return nil, err
 	}
