@@ -53,8 +53,9 @@ recognised; FIELD is account, role, session, address, method, path, module, acti
 				return err
 			}
 			for _, p := range proposal.Polls {
-				// A poll is a request that clients repeat periodically. Counted means that it stays in the statistics.
-				// Acts is a number of operations that people or programs performed in the system.
+				// A poll is a request that clients repeat periodically. Counted means that the proposed description
+				// still counts these requests. Acts is their number. In this file, an act is one operation that a
+				// person or a program performed in the business system.
 				if p.Counted {
 					e.Notef("%s is polled every %s but may give out data, so it still counts; if it gives out none, describe it with does: nothing\n",
 						terminal.Clean(p.Pattern()), p.Period)
@@ -113,8 +114,8 @@ func businessCheckCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			// Declare that the output is a plain list of rows. PrintAll would do so, but is not called without
-			// findings.
+			// Rows("") declares that the command's output is a list, for machine-readable formats. PrintAll would
+			// declare that too, but it is not called if there are no findings.
 			f.Rows("")
 			// The totals are printed last, after any table of findings.
 			defer f.Notef("%d systems, %d events, %d acts, %d alerts\n", len(systems), result.Events, result.Operations,
@@ -302,6 +303,8 @@ root, so pass --root the fingerprint that the top site printed when it was creat
 	}
 }
 
+// verifyEvidence verifies an evidence package and prints the result. root is the fingerprint of the trusted root
+// certificate. If it is nil, the root in the package is used, and the user is told to compare it.
 func verifyEvidence(e command.Env, f *command.Flags, file string, archive []byte, root *gmcrypto.Fingerprint) error {
 	report, err := bag.Verify(archive, root)
 	if err != nil {

@@ -72,6 +72,8 @@ func (m *Module) displayMasker() func(event.Name, string) string {
 	masks := m.masking.Builtin.Transforms(privacy.Answers, m.masking.Seals)
 	sealing := m.masking.Seals.Sealing()
 	return func(field event.Name, text string) string {
+		// Sealed reports whether the event store encrypts the field. sealing.Text appends the encrypted value to its
+		// first argument.
 		if field == event.UserName && text != "" && m.masking.Seals.Sealed(field) {
 			return string(sealing.Text(nil, field, []byte(text)))
 		}
@@ -108,17 +110,19 @@ func (m *Module) Trace(ctx context.Context, q trace.Query) (*trace.Trace, error)
 	return t, nil
 }
 
-// unmaskedTrace returns an unmasked trace and, if the query names an alert, that alert. The query is recorded in the audit log
-// like any search of logs.
+// unmaskedTrace returns an unmasked trace and, if the query names an alert, that alert. The query is recorded in the
+// audit log like any search of logs.
 func (m *Module) unmaskedTrace(ctx context.Context, q trace.Query) (t *trace.Trace, a *api.PlacedAlert, err error) {
 	tracer, err := m.newTracer(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
+	// The audit log records the non-empty parts of the query, separated by spaces.
 	terms := strings.Fields(fmt.Sprintln(q.Alert, q.System, q.Account, q.Address, q.Clue))
 	m.search.AuditSearch(ctx, "traced", &api.QueryRequest{Store: search.Logs, Expr: strings.Join(terms, " ")})
 	if q.Alert == "" {
-		// The account may be given in the encrypted form that displayMasker shows, so decrypt it.
+		// The account may be given in the encrypted form that displayMasker shows, so decrypt it. WithoutRaw keeps Open
+		// from also revealing an encrypted password or excerpt that is passed as the account.
 		q.Account = m.masking.Seals.WithoutRaw().Open(q.Account)
 		t, err = tracer.FromQuery(ctx, q, time.Now())
 	} else if a, err = m.localAlert(ctx, q.Alert); err == nil {
@@ -130,6 +134,7 @@ func (m *Module) unmaskedTrace(ctx context.Context, q trace.Query) (t *trace.Tra
 	return t, a, err
 }
 
+// localAlert returns the alert whose ID is text. It refuses an alert that another site raised.
 func (m *Module) localAlert(ctx context.Context, text string) (*api.PlacedAlert, error) {
 	id, err := journal.ParseID(text)
 	if err != nil {
@@ -161,7 +166,8 @@ func alertOrigin(a *api.Alert) trace.AlertOrigin {
 	return origin
 }
 
-// newTracer returns a Tracer that reads this site's events and directory with the caller's rights.
+// newTracer returns a Tracer that reads this site's events with the caller's rights. It looks up names in the
+// directory, which lists the site's people, organizations (units) and assets.
 func (m *Module) newTracer(ctx context.Context) (*trace.Tracer, error) {
 	directory, err := m.dispatch.Service.Directory.View()
 	if err != nil {
@@ -221,6 +227,7 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	}
 	var mask func(trace.Row) trace.Row
 	maskingState := "in clear"
+	// Exports returns the masking rules for data that is exported.
 	if rules := m.masking.Exports(); !r.Unmasked {
 		maskingState = "masked"
 		mask = rules.MaskMap
@@ -241,7 +248,7 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
-	// A bag is a ZIP archive that is signed with the site's key.
+	// bag.Seal packs the files into a ZIP archive, and signs it with the site's key.
 	archive, digest, err := bag.Seal(bag.Label{Site: m.Site, At: time.Now(), By: m.ActorName(ctx), Why: r.Why}, files,
 		m.Cred.SiteKey(), m.Cred.SiteChain())
 	if err != nil {
