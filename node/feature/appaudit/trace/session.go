@@ -23,30 +23,30 @@ func splitSessions(actions []action) (sessions [][]action) {
 	byID := map[string]int{}
 	byAddress := map[netip.Addr]int{}
 	for _, act := range actions {
-		i, known := byID[act.Session]
+		sessionIndex, hasSession := byID[act.Session]
 		// Without a known session ID, continue the latest session from the same address. A login, a logout, a long
 		// pause or a different ID starts a new one.
-		if lastIndex, seen := byAddress[act.Address]; !known && seen {
+		if lastIndex, seen := byAddress[act.Address]; !hasSession && seen {
 			last := &sessions[lastIndex][len(sessions[lastIndex])-1]
 			newLogin := act.Verb == business.Login && last.Verb != business.Login
 			timedOut := act.At.Sub(last.At) > sessionIdleTimeout
 			startsNew := newLogin || last.Verb == business.Logout || timedOut
-			i = lastIndex
+			sessionIndex = lastIndex
 			// If both actions have an ID here, the IDs differ, because this action's ID has not been seen before.
 			differentID := act.Session != "" && last.Session != ""
-			known = !startsNew && !differentID
-			if known {
+			hasSession = !startsNew && !differentID
+			if hasSession {
 				act.Session = cmp.Or(act.Session, last.Session)
 			}
 		}
-		if !known {
-			i = len(sessions)
+		if !hasSession {
+			sessionIndex = len(sessions)
 			sessions = append(sessions, nil)
 		}
-		sessions[i] = append(sessions[i], act)
-		byAddress[act.Address] = i
+		sessions[sessionIndex] = append(sessions[sessionIndex], act)
+		byAddress[act.Address] = sessionIndex
 		if act.Session != "" {
-			byID[act.Session] = i
+			byID[act.Session] = sessionIndex
 		}
 	}
 	return sessions
@@ -145,7 +145,7 @@ func shortID(id string) string {
 // addStep counts an action in the step with the same verb, resource and outcome, and adds that step if it is new.
 // inferred means that the action was linked to the session only by time and row count.
 func (t *traceBuilder) addStep(s *Session, act action, inferred bool) {
-	t.trace.rows[idOf(act.row)] = act.row
+	t.trace.eventsByID[idOf(act.row)] = act.row
 	i := slices.IndexFunc(s.Steps, func(step Step) bool {
 		return step.Verb == act.Verb && step.Resource == act.Resource && step.Table == act.Database &&
 			step.Refused == act.Refused
@@ -206,7 +206,7 @@ func (t *traceBuilder) identifyMachine(ctx context.Context, act action) *Machine
 	if lease != nil {
 		m.Host = cmp.Or(lease["fengsui.dhcp.hostname"], m.Host)
 		m.MAC = cmp.Or(lease["fengsui.dhcp.client_mac"], lease["source.mac"])
-		t.trace.rows[idOf(lease)] = lease
+		t.trace.eventsByID[idOf(lease)] = lease
 	}
 	unidentified := m.Host == "" && m.MAC == "" && m.Asset == ""
 	t.addGapIf(unidentified && !act.isProgram(), NoMachine)

@@ -31,7 +31,7 @@ type Trace struct {
 	// Events is the number of events that the trace is based on.
 	Events int `json:"events" doc:"how many it rests on"`
 
-	rows       map[string]Row  // the supporting events, by ID
+	eventsByID map[string]Row  // the supporting events, by ID
 	sessionIDs map[string]bool // the full IDs of the sessions
 }
 
@@ -131,16 +131,16 @@ func (t *Trace) MaskFields(mask func(field event.Name, text string) string) {
 // Files returns the files of an evidence package, by name. It applies mask to each event, and then truncates the
 // session IDs in the result. If mask is nil, the events are written unchanged.
 func (t *Trace) Files(mask func(Row) Row) (map[string][]byte, error) {
-	var pairs []string
-	for key := range t.sessionIDs {
-		pairs = append(pairs, key, shortID(key))
+	var replacements []string
+	for sessionID := range t.sessionIDs {
+		replacements = append(replacements, sessionID, shortID(sessionID))
 	}
-	shorten := strings.NewReplacer(pairs...)
+	shorten := strings.NewReplacer(replacements...)
 	var events bytes.Buffer
 	out := json.NewEncoder(&events)
 	out.SetEscapeHTML(false)
-	for _, id := range slices.Sorted(maps.Keys(t.rows)) {
-		row := t.rows[id]
+	for _, id := range slices.Sorted(maps.Keys(t.eventsByID)) {
+		row := t.eventsByID[id]
 		if mask != nil {
 			row = mask(row)
 			for name, text := range row {
@@ -171,18 +171,18 @@ func (t *Trace) Report(translate func(string) string) string {
 		// Print the label in a column of width 9, and then the escaped text without its quotation marks.
 		fmt.Fprintf(&b, "%s %s\n", terminal.Pad(translate(name), 9), quoted[1:len(quoted)-1])
 	}
-	when := func(at time.Time) string { return beijing.Format(at, time.DateTime) }
+	formatTime := func(at time.Time) string { return beijing.Format(at, time.DateTime) }
 	line("system", t.System, t.Title, fmt.Sprintf(translate("%d events"), t.Events), translate("Beijing time"))
 	for _, s := range t.Sessions {
 		b.WriteByte('\n')
-		line("session", s.ID, fmt.Sprintf(translate("%s to %s"), when(s.From), when(s.To)),
+		line("session", s.ID, fmt.Sprintf(translate("%s to %s"), formatTime(s.From), formatTime(s.To)),
 			fmt.Sprintf(translate("%d acts, %d rows read"), s.ActionCount, s.Rows),
 			textIf(s.Inferred, translate("inferred from time and amount")))
 		line("account", cmp.Or(s.Account, translate("none")), s.Role, textIf(s.IsProgram, translate("a program")),
 			s.Person, s.Unit)
 		for _, m := range s.Machines {
 			line("machine", m.Address, m.Host, m.MAC,
-				textIf(!m.Leased.IsZero(), fmt.Sprintf(translate("leased %s"), when(m.Leased))), m.Asset, m.Place,
+				textIf(!m.Leased.IsZero(), fmt.Sprintf(translate("leased %s"), formatTime(m.Leased))), m.Asset, m.Place,
 				m.UserAgent)
 		}
 		for _, step := range s.Steps {

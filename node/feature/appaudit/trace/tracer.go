@@ -160,7 +160,7 @@ func (t *Tracer) newBuilder(s *business.System) *traceBuilder {
 		Title:      s.Title,
 		Sessions:   []*Session{},
 		Gaps:       []Gap{},
-		rows:       map[string]Row{},
+		eventsByID: map[string]Row{},
 		sessionIDs: map[string]bool{},
 	}
 	return &traceBuilder{Tracer: t, system: s, trace: empty}
@@ -242,17 +242,17 @@ func systemFilter(s *business.System, store string) string {
 			fmt.Sprintf("(destination.ip:=%q destination.port:=%d)", server.Addr(), server.Port()))
 	}
 	for _, selector := range s.Logs {
-		var all []string
+		var conditions []string
 		for _, c := range selector {
 			var values []string
 			for _, v := range c.Values {
 				values = append(values, fmt.Sprintf("%q:=%q", c.Field, v))
 			}
-			all = append(all, "("+strings.Join(values, " or ")+")")
+			conditions = append(conditions, "("+strings.Join(values, " or ")+")")
 		}
 		// Log selectors apply only to the log store. Traffic is selected by the servers alone.
 		if store == logStore {
-			alternatives = append(alternatives, "("+strings.Join(all, " ")+")")
+			alternatives = append(alternatives, "("+strings.Join(conditions, " ")+")")
 		}
 	}
 	return strings.Join(alternatives, " or ")
@@ -285,7 +285,7 @@ func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action 
 	requests = slices.DeleteFunc(requests, func(act action) bool { return act.Account == "" })
 	isSimultaneous := func(act action) bool { return act.At.Sub(seed.At).Abs() <= simultaneousWindow }
 	sameAddressAndTime := func(act action) bool { return act.Address == seed.Address && isSimultaneous(act) }
-	tests := []func(action) bool{sameAddressAndTime}
+	criteria := []func(action) bool{sameAddressAndTime}
 	if seed.Database {
 		sameRowCount := func(act action) bool { return seed.Rows > 1 && act.Rows == seed.Rows }
 		// A statement that reads a whole table may have been caused by an export.
@@ -296,13 +296,13 @@ func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action 
 		sameTimeAndKind := func(act action) bool {
 			return isSimultaneous(act) && (act.Reads() == seed.Reads() || seed.Verb == business.Alter)
 		}
-		tests = []func(action) bool{sameRowCount, exportOfWholeTable, sameTimeAndKind}
+		criteria = []func(action) bool{sameRowCount, exportOfWholeTable, sameTimeAndKind}
 	}
 	var found []action
-	for i := 0; i < len(tests) && found == nil; i++ {
+	for i := 0; i < len(criteria) && found == nil; i++ {
 		for _, act := range requests {
 			act.inferred = true
-			if tests[i](act) {
+			if criteria[i](act) {
 				found = append(found, act)
 			}
 		}
@@ -345,22 +345,22 @@ func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, erro
 	for _, actions := range sessions[:min(len(sessions), sessionsMax)] {
 		t.trace.Sessions = append(t.trace.Sessions, t.buildSession(ctx, actions))
 	}
-	t.trace.Events = len(t.trace.rows)
+	t.trace.Events = len(t.trace.eventsByID)
 	return t.trace, t.err
 }
 
 // addSurrounding adds an actor's other actions around the seeds, and sorts them by time. A program's other actions are
 // left out, because they are made for other users.
 func (t *traceBuilder) addSurrounding(ctx context.Context, seeds []action) []action {
-	inOrder := func(a, b action) int {
+	compareActions := func(a, b action) int {
 		if !a.At.Equal(b.At) {
 			return a.At.Compare(b.At)
 		}
 		return cmp.Or(cmp.Compare(idOf(a.row), idOf(b.row)), cmp.Compare(a.Resource, b.Resource),
 			cmp.Compare(a.Verb, b.Verb))
 	}
-	first := slices.MinFunc(seeds, inOrder)
-	last := slices.MaxFunc(seeds, inOrder)
+	first := slices.MinFunc(seeds, compareActions)
+	last := slices.MaxFunc(seeds, compareActions)
 	// Search by account if there is one, and otherwise by address.
 	if first.Account != "" {
 		first.Address = netip.Addr{}
@@ -370,6 +370,6 @@ func (t *traceBuilder) addSurrounding(ctx context.Context, seeds []action) []act
 			last.At.Add(sessionSearchWindow))
 		seeds = append(seeds, slices.DeleteFunc(more, func(act action) bool { return act.Account != first.Account })...)
 	}
-	slices.SortStableFunc(seeds, inOrder)
-	return slices.CompactFunc(seeds, func(a, b action) bool { return inOrder(a, b) == 0 })
+	slices.SortStableFunc(seeds, compareActions)
+	return slices.CompactFunc(seeds, func(a, b action) bool { return compareActions(a, b) == 0 })
 }
