@@ -17,8 +17,9 @@ const (
 	stepsMax           = 50
 )
 
-// splitSessions groups the actions of one actor into sessions. It groups by the session ID that the business system
-// logged. An action without an ID is assigned by its address, by logins and logouts, and by pauses.
+// splitSessions groups the actions of one user or program into sessions. An action is one logged operation in a
+// business system, such as a login, a query or an export. Actions are grouped by the session ID that the business
+// system logged. An action without an ID is assigned by its address, by logins and logouts, and by pauses.
 func splitSessions(actions []action) (sessions [][]action) {
 	byID := map[string]int{}
 	byAddress := map[netip.Addr]int{}
@@ -70,8 +71,9 @@ func sessionRank(actions []action) int64 {
 	return rowsRead(actions)
 }
 
-// buildSession summarizes the actions of one session. A seed is an action that the trace started from. The session is
-// marked as inferred unless it contains a seed that was found directly, and not by correlating times and row counts.
+// buildSession summarizes the actions of one session for the trace, which is the report on who did what. A seed is an
+// action that the trace started from. A seed is either found directly, or inferred by correlating times and row counts.
+// The session is marked as inferred unless it contains a seed that was found directly.
 func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Session {
 	first := actions[0]
 	last := actions[len(actions)-1]
@@ -102,21 +104,25 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 		t.addStep(s, act, false)
 		if act.Address.IsValid() &&
 			!slices.ContainsFunc(s.Machines, func(m *Machine) bool { return m.Address == act.Address.String() }) {
-			// A gap is a note in the trace about missing information. Add the gap Cut if this machine exceeds the
-			// limit.
+			// A gap is a note in the trace about missing information. The gap Cut says that the trace is incomplete,
+			// which it is if the list of machines is full.
 			t.addGapIf(len(s.Machines) == machinesMax, Cut)
 			if len(s.Machines) < machinesMax {
 				s.Machines = append(s.Machines, t.identifyMachine(ctx, act))
 			}
 		}
+		// act.Database means that the action is an SQL statement, and not a request to the application.
 		isExport := act.Verb == business.Export && act.Reads() && !act.Database
 		if isExport && (export == nil || act.Rows > export.Rows) {
 			export = &actions[i]
 		}
 	}
 	// Add the database statements that probably served the export. Such a statement is a read by a program at the time
-	// of the export, and it returned as many rows as the export. If either row count is unknown, a read of a whole
-	// table matches too.
+	// of the export, and it returned as many rows as the export. If either row count is unknown (not Counted), a read
+	// of a whole table matches too.
+	//
+	// The search reaches further back than forward, because a request is logged when it ends, and a statement when it
+	// begins.
 	if export != nil {
 		since, until := export.At.Add(-requestStatementWindow), export.At.Add(simultaneousWindow)
 		for _, act := range t.find(ctx, "fengsui.db.statement:*", since, until) {
@@ -142,11 +148,14 @@ func shortID(id string) string {
 	return id
 }
 
-// addStep counts an action in the step with the same verb, resource and outcome, and adds that step if it is new.
-// inferred means that the action was linked to the session only by time and row count.
+// addStep counts an action in a step of the session. A step summarizes all actions with the same verb, resource and
+// outcome, and is created by the first of them. inferred means that the action was linked to the session only by time
+// and row count.
 func (t *traceBuilder) addStep(s *Session, act action, inferred bool) {
+	// Keep the stored event that the action comes from, as evidence for the trace.
 	t.trace.eventsByID[idOf(act.row)] = act.row
 	i := slices.IndexFunc(s.Steps, func(step Step) bool {
+		// Both step.Table and act.Database are flags, which mean that the resource is a database table.
 		return step.Verb == act.Verb && step.Resource == act.Resource && step.Table == act.Database &&
 			step.Refused == act.Refused
 	})

@@ -16,7 +16,8 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// Row is a stored event: its values by field name.
+// Row is a stored event: its values by field name. It is unrelated to the Rows fields below, which count the rows of
+// business data that were read.
 type Row = map[string]string
 
 // Trace is the result of investigating an alert or a query in one business system. It lists the user sessions that were
@@ -54,7 +55,8 @@ var gapMessages = map[Gap]string{
 	NoMachine: "neither a DHCP lease nor the assets say which machine had an address",
 }
 
-// Session is one period of activity of one account.
+// Session is one period of activity of one account. Person and Unit name the account's owner and that person's
+// organization. IsProgram means that the account is used by a program.
 type Session struct {
 	// ID is a prefix of the business system's own session ID. If it is empty, the actions were grouped into a session
 	// by address and time.
@@ -74,7 +76,8 @@ type Session struct {
 	Steps       []Step     `json:"steps"`
 }
 
-// Machine is a client machine that a session came from.
+// Machine is a client machine that a session came from. Host and MAC come from a DHCP lease, and Leased is the time of
+// that lease. Asset and Place are the name and the location under which the machine is registered.
 type Machine struct {
 	Address   string    `json:"address"`
 	Host      string    `json:"host,omitempty"`
@@ -128,8 +131,8 @@ func (t *Trace) MaskFields(mask func(field event.Name, text string) string) {
 	}
 }
 
-// Files returns the files of an evidence package, by name. It applies mask to each event, and then truncates the
-// session IDs in the result. If mask is nil, the events are written unchanged.
+// Files returns the files of an evidence package, by name. It applies mask to each event, and then shortens every
+// session ID in the event to a prefix. If mask is nil, the events are written unchanged.
 func (t *Trace) Files(mask func(Row) Row) (map[string][]byte, error) {
 	var replacements []string
 	for sessionID := range t.sessionIDs {

@@ -25,8 +25,8 @@ const (
 	pageRows    = 5000
 	rowsMax     = 50_000 // rows read for one trace
 	sessionsMax = 20
-	// maxAnonymousSeeds limits the number of seeds for which a missing user is inferred. A seed is an action that a
-	// trace starts from.
+	// maxAnonymousSeeds limits the number of seeds for which a missing user is inferred. A seed is an action that
+	// matches the alert or query, and from which the trace starts.
 	maxAnonymousSeeds = 5
 
 	week                = 7 * 24 * time.Hour
@@ -34,7 +34,8 @@ const (
 	// requestStatementWindow is the longest time between a request and its database statement. A request is logged when
 	// it ends, and a statement when it begins.
 	requestStatementWindow = 30 * time.Second
-	simultaneousWindow     = 2 * time.Second
+	// simultaneousWindow is the largest difference between two times that count as simultaneous.
+	simultaneousWindow = 2 * time.Second
 )
 
 // ErrNothingToTrace means that a query or alert gives no valid starting point.
@@ -47,7 +48,8 @@ type Query struct {
 	System  string `json:"system,omitempty" maxLength:"48"`
 	Account string `json:"account,omitempty" maxLength:"96"`
 	Address string `json:"address,omitempty" maxLength:"45"`
-	Clue    string `json:"clue,omitempty" maxLength:"200" doc:"a value of a record that has leaked, such as an identity number"`
+	// Clue is a value from a leaked record, such as an identity number. It selects the events that contain it.
+	Clue string `json:"clue,omitempty" maxLength:"200" doc:"a value of a record that has leaked, such as an identity number"`
 	// Since defaults to a week before Until.
 	Since time.Time `json:"since,omitzero" doc:"a week before until, without it"`
 	Until time.Time `json:"until,omitzero"`
@@ -56,7 +58,7 @@ type Query struct {
 // AlertOrigin holds the details of an alert from which a trace starts.
 type AlertOrigin struct {
 	System string // if "", the system that has a server at one of the Addresses
-	Event  string // its event.id, if any
+	Event  string // the event.id of the event that raised the alert, if any
 	At     time.Time
 	// Addresses holds the alert's source and destination.
 	Addresses [2]netip.Addr
@@ -96,7 +98,8 @@ func (t *Tracer) FromAlert(ctx context.Context, origin AlertOrigin) (*Trace, err
 	if origin.Event != "" {
 		seeds = builder.find(ctx, fmt.Sprintf("event.id:=%q", origin.Event), time.Time{}, time.Time{})
 	}
-	// If the alert's event gives no seeds, use the actions of its client address at that time.
+	// If the alert's event gives no seeds, use the actions of its client at that time. The client is an address of the
+	// alert that is not one of the system's servers.
 	for _, addr := range origin.Addresses {
 		if len(seeds) == 0 && addr.IsValid() && !builder.system.Serves(addr) {
 			seeds = builder.findMatching(ctx, "", addr, "", origin.At.Add(-simultaneousWindow),
@@ -134,8 +137,8 @@ type traceBuilder struct {
 	err      error
 }
 
-// action is a business.Act (one request or database statement) together with its stored event. inferred marks an action
-// that did not match the query itself, but that inferRequests linked to one that did.
+// action is a business.Act (one request or database statement) together with row, its stored event. inferred marks an
+// action that did not match the query itself, but that inferRequests linked to a seed.
 type action struct {
 	business.Act
 	row              Row
@@ -166,14 +169,15 @@ func (t *Tracer) newBuilder(s *business.System) *traceBuilder {
 	return &traceBuilder{Tracer: t, system: s, trace: empty}
 }
 
-// addGapIf records g in the trace if cond is true. A Gap names information that the trace lacks. For example, Cut means
-// that a limit was reached or a node did not answer.
+// addGapIf records g in the trace if cond is true. A Gap names information that the trace lacks. The gap Cut means that
+// a limit was reached or a node did not answer. The gap NoEvents means that no session was found.
 func (t *traceBuilder) addGapIf(cond bool, g Gap) {
 	if cond && !slices.Contains(t.trace.Gaps, g) {
 		t.trace.Gaps = append(t.trace.Gaps, g)
 	}
 }
 
+// search runs s. After an error, or once rowsMax rows have been read, it returns no rows and an incomplete result.
 func (t *traceBuilder) search(ctx context.Context, s Search) (rows []Row, complete bool) {
 	if t.err == nil && t.rowsRead < rowsMax {
 		rows, complete, t.err = t.Search(ctx, s)
@@ -199,6 +203,7 @@ func (t *traceBuilder) find(ctx context.Context, expr string, since, until time.
 		})
 		t.addGapIf(!complete, Cut)
 		for _, row := range rows {
+			// An event usually gives one action, but SQL gives one for each table of each statement.
 			for _, a := range t.system.Acts(nil, eventOf(&e, row)) {
 				found = append(found, action{Act: a, row: row, store: store})
 			}
@@ -272,12 +277,10 @@ func eventOf(e *event.Event, row Row) *event.Event {
 	return e
 }
 
-// inferRequests returns the user requests that may have caused an action that has no user. These are normally the
-// requests from the same address at the same time.
+// inferRequests returns the user requests that may have caused a seed that has no user. These are normally the requests
+// from the same address at the same time.
 //
-// For a database statement, three tests are tried in order, and the first one that finds any requests is used. They
-// look for requests with the same row count, then for nearby exports, and then for simultaneous requests of a similar
-// kind.
+// For a database statement, three criteria are tried in order. The first one that any request meets is used.
 func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action {
 	// Requests are the nearby events that have an account and no database statement.
 	since, until := seed.At.Add(-requestStatementWindow), seed.At.Add(requestStatementWindow)
@@ -310,7 +313,7 @@ func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action 
 	return found
 }
 
-// follow builds the trace from the sessions that contain the seeds, the actions that the query matched.
+// follow builds the trace from the sessions that contain the seeds.
 func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, error) {
 	// A seed is anonymous if it has no account, or only a program's database account.
 	anonymous := slices.DeleteFunc(slices.Clone(seeds), func(act action) bool {
@@ -320,7 +323,8 @@ func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, erro
 	for _, seed := range anonymous[:min(len(anonymous), maxAnonymousSeeds)] {
 		seeds = append(seeds, t.inferRequests(ctx, seed)...)
 	}
-	// Group the seeds by actor, and split each actor's surrounding actions into sessions.
+	// Group the seeds by actor, which is the account, or the address if there is no account. Then split each actor's
+	// surrounding actions into sessions.
 	var actors []string
 	byActor := map[string][]action{}
 	for _, act := range seeds {
@@ -334,7 +338,8 @@ func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, erro
 	for _, actor := range actors[:min(len(actors), sessionsMax)] {
 		sessions = append(sessions, splitSessions(t.addSurrounding(ctx, byActor[actor]))...)
 	}
-	// Keep only the sessions that contain a seed, with the highest rank first.
+	// Keep only the sessions that contain a seed. Those that read the most rows come first, and those of programs and
+	// anonymous users last.
 	sessions = slices.DeleteFunc(sessions, func(s []action) bool {
 		return !slices.ContainsFunc(s, func(act action) bool { return act.isSeed })
 	})
@@ -349,8 +354,8 @@ func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, erro
 	return t.trace, t.err
 }
 
-// addSurrounding adds an actor's other actions around the seeds, and sorts them by time. A program's other actions are
-// left out, because they are made for other users.
+// addSurrounding takes the seeds of one actor, adds that actor's other actions around them, and sorts the result by
+// time. A program's other actions are left out, because they are made for other users.
 func (t *traceBuilder) addSurrounding(ctx context.Context, seeds []action) []action {
 	compareActions := func(a, b action) int {
 		if !a.At.Equal(b.At) {
@@ -361,15 +366,19 @@ func (t *traceBuilder) addSurrounding(ctx context.Context, seeds []action) []act
 	}
 	first := slices.MinFunc(seeds, compareActions)
 	last := slices.MaxFunc(seeds, compareActions)
-	// Search by account if there is one, and otherwise by address.
+	// Search by account if there is one, and otherwise by address. first is a copy, so clearing its address only
+	// removes the address from the search.
 	if first.Account != "" {
 		first.Address = netip.Addr{}
 	}
 	if !first.isProgram() && first.Actor() != "" {
 		more := t.findMatching(ctx, first.Account, first.Address, "", first.At.Add(-sessionSearchWindow),
 			last.At.Add(sessionSearchWindow))
+		// A search by address also finds the actions of logged-in users at that address. Drop them, because they have
+		// another actor.
 		seeds = append(seeds, slices.DeleteFunc(more, func(act action) bool { return act.Account != first.Account })...)
 	}
+	// The search finds the seeds again. The stable sort keeps each seed before its duplicate, so the seed survives.
 	slices.SortStableFunc(seeds, compareActions)
 	return slices.CompactFunc(seeds, func(a, b action) bool { return compareActions(a, b) == 0 })
 }
