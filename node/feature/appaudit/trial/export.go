@@ -39,7 +39,7 @@ func (p *player) playExport(path string, emit func(*event.Event)) (handled bool,
 	}
 	if err == nil {
 		if records := p.findRecordList(data); records != nil {
-			p.playList(path, records, emit)
+			p.playRecordList(path, records, emit)
 			return true, nil, nil
 		}
 		handled, headings, err = p.playTable(path, data, emit)
@@ -78,9 +78,9 @@ func (p *player) readExport(path string) ([]byte, error) {
 		return nil, nil //nolint:nilerr // it may be a capture
 	}
 	head, _ := io.ReadAll(io.LimitReader(text, headBytes)) // any error recurs below, or in the log reader
-	lines := head
+	completeLines := head
 	if len(head) == headBytes { // the last line may be incomplete, so drop it
-		lines = head[:bytes.LastIndexAny(head, "\r\n")+1]
+		completeLines = head[:bytes.LastIndexAny(head, "\r\n")+1]
 	}
 	isJSONObject := bytes.HasPrefix(bytes.TrimSpace(head), []byte("{"))
 	if isJSONObject {
@@ -88,7 +88,7 @@ func (p *player) readExport(path string) ([]byte, error) {
 		if bytes.Contains(head, []byte("\n{")) {
 			return nil, nil
 		}
-	} else if !hasTableExtension(path) && !p.isTable(lines) {
+	} else if !hasTableExtension(path) && !p.isTable(completeLines) {
 		// Text with neither a table's extension nor its headings is a log too.
 		return nil, nil
 	}
@@ -101,7 +101,7 @@ func (p *player) readExport(path string) ([]byte, error) {
 		return data, nil
 	}
 	// An oversized file is an error only if it is certainly a table. Otherwise it is left to the log reader.
-	certainlyTable := !isJSONObject && p.isTable(lines)
+	certainlyTable := !isJSONObject && p.isTable(completeLines)
 	if certainlyTable {
 		return data, sizeErr
 	}
@@ -135,21 +135,21 @@ func (p *player) isTable(head []byte) bool {
 
 // skippedRecords counts the rows of a file that are left out, and keeps the reason for the first.
 type skippedRecords struct {
-	count int
-	first error
+	count       int
+	firstReason error
 }
 
-func (s *skippedRecords) add(place string, reason error) {
+func (s *skippedRecords) add(position string, reason error) {
 	s.count++
-	if s.first == nil {
-		s.first = fmt.Errorf("%s: %w", place, reason)
+	if s.firstReason == nil {
+		s.firstReason = fmt.Errorf("%s: %w", position, reason)
 	}
 }
 
 func (p *player) noteSkipped(path string, s skippedRecords) {
 	if s.count > 0 {
 		p.warnings = append(p.warnings,
-			fmt.Errorf("%s: %d records are left out, the first at %w", path, s.count, s.first))
+			fmt.Errorf("%s: %d records are left out, the first at %w", path, s.count, s.firstReason))
 	}
 }
 
@@ -179,7 +179,7 @@ func (p *player) playTable(
 		return false, nil, nil
 	}
 	// The rows of an export are always sorted by time before they are replayed, so the limit for sorting applies.
-	const rowsMax = sortedMax
+	const rowsMax = sortableMax
 	source, err := table.Open(data, rowsMax)
 	if err != nil {
 		return false, nil, err
@@ -239,10 +239,10 @@ func (p *player) findRecordList(data []byte) (records []*fastjson.Value) {
 	if err != nil {
 		return nil
 	}
-	var top []string
-	root.GetObject().Visit(func(key []byte, _ *fastjson.Value) { top = append(top, string(key)) })
+	var topLevelKeys []string
+	root.GetObject().Visit(func(key []byte, _ *fastjson.Value) { topLevelKeys = append(topLevelKeys, string(key)) })
 	// Known field names at the top level mean that data is a single record.
-	if p.areHeadings(top) || root.Exists("event_type") || root.Exists("@timestamp") {
+	if p.areHeadings(topLevelKeys) || root.Exists("event_type") || root.Exists("@timestamp") {
 		return nil
 	}
 	var search func(_ []byte, v *fastjson.Value)
@@ -256,7 +256,7 @@ func (p *player) findRecordList(data []byte) (records []*fastjson.Value) {
 	return records
 }
 
-func (p *player) playList(path string, records []*fastjson.Value, emit func(*event.Event)) {
+func (p *player) playRecordList(path string, records []*fastjson.Value, emit func(*event.Event)) {
 	var e event.Event
 	var skippedRows skippedRecords
 	for i, v := range records {

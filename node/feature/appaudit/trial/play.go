@@ -26,7 +26,7 @@ const (
 	fieldNamesMax = 1000    // field names that are remembered
 	listedMax     = 40      // field names listed in a message
 	lookaheadMax  = 1000    // events read to detect a log's order
-	sortedMax     = 500_000 // events of a file that needs sorting
+	sortableMax   = 500_000 // events of a file that needs sorting
 )
 
 // player replays files as events, the events of each file oldest first. systems holds the descriptions of the business
@@ -97,9 +97,9 @@ func (p *player) filesIn(root string) (files []string, err error) {
 // playFile replays one file, and adds warnings about the records that were not understood.
 func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) error {
 	var records, understood, undated int
-	var names []string
+	var fileFieldNames []string
 	began := time.Now().UnixNano()
-	ordered := sorter{sink: sink}
+	timeSorter := sorter{sink: sink}
 	emit := func(e *event.Event) {
 		if e.Class != event.ClassLog {
 			sink(e)
@@ -108,30 +108,30 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 		records++
 		if records <= lookaheadMax || len(p.columns) > 0 {
 			for name := range business.Members(e) {
-				names = addName(names, name)
+				fileFieldNames = addName(fileFieldNames, name)
 			}
 		}
 		// A line without a time gets the time at which it was read, so a time within this run is not the event's own.
 		hasOwnTime := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano())
 		// A record from an exported audit log (KindRecord) already has its time. Any other record gets its time from
 		// setTime. If that fails for a record that is understood, the record is left out.
-		dated := true
+		timeOK := true
 		if e.Kind != business.KindRecord {
-			dated = p.setTime(e, hasOwnTime) == nil
+			timeOK = p.setTime(e, hasOwnTime) == nil
 		}
 		if p.understands(e) {
 			understood++
-			if !dated {
+			if !timeOK {
 				undated++
 				return
 			}
 		}
-		ordered.add(e)
+		timeSorter.add(e)
 	}
 	// First try the file as an exported audit log, which is a table or a JSON list of records. Its records are always
 	// sorted.
-	exported, headings, err := p.playExport(path, func(e *event.Event) { ordered.mustSort = true; emit(e) })
-	if !exported && err == nil {
+	isExport, headings, err := p.playExport(path, func(e *event.Event) { timeSorter.mustSort = true; emit(e) })
+	if !isExport && err == nil {
 		// Read the file as a log or a capture, in the same way as a node would.
 		err = behavior.PlayAsNode(ctx, path, engine.Tap(emit))
 	}
@@ -142,15 +142,15 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 	if err != nil {
 		return err
 	}
-	ordered.flush()
-	if ordered.overflowed {
-		return fmt.Errorf("%s has more than %d records that must be sorted by time: split it", path, sortedMax)
+	timeSorter.flush()
+	if timeSorter.overflowed {
+		return fmt.Errorf("%s has more than %d records that must be sorted by time: split it", path, sortableMax)
 	}
 	// Use the table's headings as the field names if the file was read as an export, or if no record was understood.
-	if len(headings) > 0 && (exported || understood == 0) {
-		names = headings
+	if len(headings) > 0 && (isExport || understood == 0) {
+		fileFieldNames = headings
 	}
-	for _, name := range names {
+	for _, name := range fileFieldNames {
 		p.fieldNames = addName(p.fieldNames, name)
 	}
 	p.anyUnderstood = p.anyUnderstood || understood > undated
@@ -191,12 +191,12 @@ func (p *player) understands(e *event.Event) bool {
 // tried.
 func (p *player) setTime(e *event.Event, hasTime bool) (err error) {
 	for _, s := range p.systems {
-		date, clock, named := s.TimeText(e)
-		if hasTime && !named {
+		date, timeOfDay, namesTimeField := s.TimeText(e)
+		if hasTime && !namesTimeField {
 			continue
 		}
 		var at time.Time
-		at, err = parseTime(date, clock)
+		at, err = parseTime(date, timeOfDay)
 		if err == nil {
 			e.Time = at.UnixNano()
 			return nil
@@ -206,9 +206,9 @@ func (p *player) setTime(e *event.Event, hasTime bool) (err error) {
 }
 
 // parseTime parses a time that may be split over two columns. Without an offset it is Beijing time.
-func parseTime(date, clock string) (time.Time, error) {
+func parseTime(date, timeOfDay string) (time.Time, error) {
 	var firstErr error
-	for _, text := range []string{clock, date + " " + clock, date} {
+	for _, text := range []string{timeOfDay, date + " " + timeOfDay, date} {
 		text = strings.TrimSpace(text)
 		if text == "" {
 			continue
@@ -270,7 +270,7 @@ func (s *sorter) add(e *event.Event) {
 	switch {
 	case s.orderKnown && !s.mustSort:
 		s.sink(e)
-	case len(s.buffered) == sortedMax:
+	case len(s.buffered) == sortableMax:
 		s.overflowed = true
 	default:
 		s.buffered = append(s.buffered, e.Clone())
