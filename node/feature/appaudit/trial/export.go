@@ -29,9 +29,9 @@ func hasTableExtension(path string) bool {
 		strings.ToLower(filepath.Ext(strings.TrimSuffix(path, ".gz"))))
 }
 
-// playExport replays a file if it is an exported audit log: a table, or a JSON response that holds a list of records.
-// For other files handled is false, and they are left to the log reader. headings are the table's headings, even if
-// they were not recognized.
+// playExport replays a file as events if it is an export: an audit log that a business system has written as a table,
+// or as a JSON response with a list of records. For any other file handled is false, and the caller passes the file to
+// the ordinary log reader. headings are the table's headings, even if they were not recognized.
 func (p *player) playExport(path string, emit func(*event.Event)) (handled bool, headings []string, err error) {
 	data, err := p.readExport(path)
 	if notAnExport := data == nil && err == nil; notAnExport {
@@ -50,7 +50,8 @@ func (p *player) playExport(path string, emit func(*event.Event)) (handled bool,
 	return handled, headings, nil
 }
 
-// readExport returns the content of a file, or nil if the beginning of the file shows that it cannot be an export.
+// readExport returns the content of a file that may be an export. It returns nil data and a nil error for a file that
+// is not an export, and that is therefore left to the log reader.
 func (p *player) readExport(path string) ([]byte, error) {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return nil, nil //nolint:nilerr // the reader of logs says what is wrong
@@ -73,11 +74,12 @@ func (p *player) readExport(path string) ([]byte, error) {
 		}
 		// Any other ZIP file may be an archive of text files, which is unpacked below.
 	}
+	// Unpack decompresses the file if necessary, and returns its text.
 	text, err := logfile.Unpack(f)
 	if err != nil {
 		return nil, nil //nolint:nilerr // it may be a capture
 	}
-	head, _ := io.ReadAll(io.LimitReader(text, headBytes)) // any error recurs below, or in the log reader
+	head, _ := io.ReadAll(io.LimitReader(text, headBytes)) // a read error occurs again below, or in the log reader
 	completeLines := head
 	if len(head) == headBytes { // the last line may be incomplete, so drop it
 		completeLines = head[:bytes.LastIndexAny(head, "\r\n")+1]
@@ -115,12 +117,14 @@ func checkSize(data []byte) error {
 	return nil
 }
 
+// areHeadings reports whether names look like the columns of an audit log for one of the audited business systems.
 func (p *player) areHeadings(names []string) bool {
 	return slices.ContainsFunc(p.systems, func(s *business.System) bool { return s.AreHeadings(names) })
 }
 
-// isTable reports whether the beginning of a file is a table with headings that one of the systems recognizes.
+// isTable reports whether the beginning of a file is a table whose headings are those of an audit log.
 func (p *player) isTable(head []byte) bool {
+	// The row limit applies only to workbooks. head is text, so it needs none.
 	source, err := table.Open(head, 0)
 	if err != nil || bytes.HasPrefix(head, []byte("#separator")) { // Zeek logs have their own reader
 		return false
@@ -153,8 +157,8 @@ func (p *player) noteSkipped(path string, s skippedRecords) {
 	}
 }
 
-// emitRecord emits an event whose fields are set. It returns an error if the event has no time, or no system recognizes
-// it.
+// emitRecord completes an event that holds the fields of one record, and emits it. It returns an error if the record
+// has no time, or if none of the business systems can interpret it.
 func (p *player) emitRecord(e *event.Event, emit func(*event.Event)) error {
 	e.Time = 0
 	e.Class = event.ClassLog
@@ -178,7 +182,8 @@ func (p *player) playTable(
 	if bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
 		return false, nil, nil
 	}
-	// The rows of an export are always sorted by time before they are replayed, so the limit for sorting applies.
+	// The rows of an export are always sorted by time before they are replayed. They are therefore limited to
+	// sortableMax, the number of records that can be sorted.
 	const rowsMax = sortableMax
 	source, err := table.Open(data, rowsMax)
 	if err != nil {
@@ -199,6 +204,9 @@ func (p *player) playTable(
 		for i, heading := range r.Headings[:min(len(r.Headings), len(r.Cells))] {
 			// A heading that --column maps to "" is left out.
 			if key, mapped := p.columns[heading]; !mapped || key != "" {
+				// Fold converts full-width characters to ASCII. UnescapeFormula removes the apostrophe that exporters
+				// put before a cell that looks like a formula. An empty cell becomes "-", because Str would omit an
+				// empty field.
 				value := document.UnescapeFormula(document.Fold(r.Cells[i]))
 				e.Str(e.Name(heading), cmp.Or(value, "-"))
 			}
@@ -245,6 +253,8 @@ func (p *player) findRecordList(data []byte) (records []*fastjson.Value) {
 	if p.areHeadings(topLevelKeys) || root.Exists("event_type") || root.Exists("@timestamp") {
 		return nil
 	}
+	// search walks the nested objects, and keeps the longest list of objects in records. Its unused first parameter is
+	// the key that Visit passes.
 	var search func(_ []byte, v *fastjson.Value)
 	search = func(_ []byte, v *fastjson.Value) {
 		if items := v.GetArray(); len(items) > len(records) && items[0].Type() == fastjson.TypeObject {

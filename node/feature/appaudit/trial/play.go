@@ -56,6 +56,7 @@ func newPlayer(systems []*business.System, columns Columns) (*player, error) {
 	return &player{systems: systems, columns: columns}, nil
 }
 
+// play passes the events of all files under paths to sink.
 func (p *player) play(ctx context.Context, paths []string, sink engine.Tap) error {
 	p.warnings = nil
 	for _, root := range paths {
@@ -83,7 +84,7 @@ func (p *player) filesIn(root string) (files []string, err error) {
 		if err == nil && !info.Mode().IsRegular() {
 			p.hasPipeInput = true
 		}
-		return []string{root}, nil // the code that opens it reports the error
+		return []string{root}, nil // an error from Stat is reported later, when the file is opened
 	}
 	err = filepath.WalkDir(root+string(filepath.Separator), func(path string, d fs.DirEntry, err error) error {
 		if err == nil && d.Type().IsRegular() && (sigma.IsLog(path) || hasTableExtension(path)) {
@@ -100,18 +101,22 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 	var fileFieldNames []string
 	began := time.Now().UnixNano()
 	timeSorter := sorter{sink: sink}
+	// emit passes traffic events straight to sink. For a log record, it collects the field names, sets the time and
+	// updates the counts, and then hands the record to the sorter.
 	emit := func(e *event.Event) {
 		if e.Class != event.ClassLog {
 			sink(e)
 			return
 		}
 		records++
+		// The first records suffice for messages, but checking --column needs the field names of all of them.
 		if records <= lookaheadMax || len(p.columns) > 0 {
 			for name := range business.Members(e) {
 				fileFieldNames = addName(fileFieldNames, name)
 			}
 		}
-		// A line without a time gets the time at which it was read, so a time within this run is not the event's own.
+		// The reader gives a line without a time the time at which it was read. A time between the start of this call
+		// and now is therefore not the event's own.
 		hasOwnTime := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano())
 		// A record from an exported audit log (KindRecord) already has its time. Any other record gets its time from
 		// setTime. If that fails for a record that is understood, the record is left out.
@@ -135,6 +140,7 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 		// Read the file as a log or a capture, in the same way as a node would.
 		err = behavior.PlayAsNode(ctx, path, engine.Tap(emit))
 	}
+	// A DamageError means that the file was read except for some damaged records, so it is only a warning.
 	if errors.As(err, new(*sigma.DamageError)) {
 		p.warnings = append(p.warnings, err)
 		err = nil
@@ -188,7 +194,7 @@ func (p *player) understands(e *event.Event) bool {
 
 // setTime sets a record's time from the record's date and time fields, using the first system description that yields a
 // valid time. If the record already has a time (hasTime), only descriptions that explicitly name a time field are
-// tried.
+// tried. If none is tried, the time stays as it is and the result is nil.
 func (p *player) setTime(e *event.Event, hasTime bool) (err error) {
 	for _, s := range p.systems {
 		date, timeOfDay, namesTimeField := s.TimeText(e)
@@ -205,7 +211,8 @@ func (p *player) setTime(e *event.Event, hasTime bool) (err error) {
 	return err
 }
 
-// parseTime parses a time that may be split over two columns. Without an offset it is Beijing time.
+// parseTime parses a time that may be split over two columns. It tries timeOfDay alone, both columns together, and date
+// alone, because either column may hold the whole time. A time without a UTC offset is Beijing time.
 func parseTime(date, timeOfDay string) (time.Time, error) {
 	var firstErr error
 	for _, text := range []string{timeOfDay, date + " " + timeOfDay, date} {
@@ -214,7 +221,8 @@ func parseTime(date, timeOfDay string) (time.Time, error) {
 			continue
 		}
 		d, err := document.ParseDate(text, logs.China())
-		// Accept a date with a time of day, or a five-digit spreadsheet serial number, which means midnight.
+		// Accept a date with a time of day. Also accept a spreadsheet's five-digit day number, which means midnight.
+		// Any other plain date is refused below.
 		isSerialNumber := len(text) == 5 && !strings.ContainsAny(text, "-/.年")
 		if err == nil && d.Year() < 2200 && (d.HasClock || isSerialNumber) {
 			return d.Time, nil
@@ -222,7 +230,8 @@ func parseTime(date, timeOfDay string) (time.Time, error) {
 		if err == nil {
 			err = fmt.Errorf("%.40q has no time of day", text)
 		} else {
-			// Try the time formats of log headers, one of which must match the whole text.
+			// The text is not a date of a kind that documents use. Try the time formats of log headers, one of which
+			// must match the whole text.
 			at, _, size := logs.ReadTime([]byte(text), time.Now(), logs.China())
 			if size == len(text) && !isAmbiguousDate(text) {
 				return at, nil
@@ -256,8 +265,9 @@ func (p *player) explainNothingUnderstood(err error) error {
 		formatNames(p.fieldNames), strings.Join(business.FieldKeys(), ", "))
 }
 
-// sorter passes events through in their order, unless they arrive newest first, as in most exports; then it buffers and
-// sorts them.
+// sorter passes events to sink, oldest first. It buffers the first lookaheadMax events to detect their order. If they
+// are oldest first, it passes the rest straight through. If they are newest first, as in most exports, it buffers and
+// sorts them all. overflowed is set if there are more than sortableMax to sort.
 type sorter struct {
 	sink       engine.Tap
 	mustSort   bool // sort the events regardless of their order
