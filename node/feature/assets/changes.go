@@ -21,10 +21,10 @@ const Detector = "asset"
 // recorded as an event.
 const maxAlertsPerHour = 100
 
-// change describes how one observation of an address has changed a machine in the inventory. The embedded Effect holds
+// machineUpdate describes how one observation of an address has changed a machine in the inventory. The embedded Effect holds
 // the machine Before and After, and a list of Turns. A turn is one individual change, such as an opened port, and its
 // What field gives its kind. source is where the observation came from, such as traffic.
-type change struct {
+type machineUpdate struct {
 	asset.Effect
 	source string
 }
@@ -41,7 +41,7 @@ var changeKinds = map[string]struct {
 	level alert.Level
 }{
 	unregistered:             {"Unregistered machine", 0},
-	Shadow:                   {"Shadow asset", alert.Low},
+	StatusShadow:             {"Shadow asset", alert.Low},
 	tooMany:                  {"Further changes of assets in this hour are events only", alert.Medium},
 	leaseIgnored:             {"DHCP contradicts a server's address and was ignored", alert.Low},
 	asset.Found:              {"Registered asset seen for the first time", 0},
@@ -62,30 +62,30 @@ var changeKinds = map[string]struct {
 //
 // learning is true during a site's initial learning period (asset.Learning). In that period, shadow assets seen in
 // traffic raise no alert.
-func (svc *Service) reportChanges(changes []change, learning bool) error {
+func (svc *Service) reportChanges(updates []machineUpdate, learning bool) error {
 	view, err := svc.cfg.Directory.View()
 	if err != nil {
 		return err
 	}
 	var batch event.Batch
-	for _, c := range changes {
-		fromTraffic := c.source == asset.Traffic
+	for _, update := range updates {
+		fromTraffic := update.source == asset.Traffic
 		noDirectory := len(view.Assets) == 0
-		entry := svc.entryOf(c.After, view)
+		registration := svc.registrationOf(update.After, view)
 		// at a site without a directory, an unregistered machine is not worth reporting
-		if entry == nil && fromTraffic && noDirectory {
+		if registration == nil && fromTraffic && noDirectory {
 			continue
 		}
-		for _, t := range c.turnsToReport(entry != nil) {
-			batch.Add(eventOf(c, t, entry))
+		for _, assetChange := range update.changesToReport(registration != nil) {
+			batch.Add(eventOf(update, assetChange, registration))
 			// A shadow asset raises an alert, with two exceptions. At a site without a directory, every server would be
 			// a shadow asset. During the learning period, those seen in traffic are expected. A change to a registered
 			// asset raises an alert if its kind has a level.
 			stillLearning := fromTraffic && learning
-			alertsAsShadow := t.What == Shadow && !noDirectory && !stillLearning
-			alertsAsRegistered := entry != nil && changeKinds[t.What].level != 0
+			alertsAsShadow := assetChange.What == StatusShadow && !noDirectory && !stillLearning
+			alertsAsRegistered := registration != nil && changeKinds[assetChange.What].level != 0
 			if alertsAsShadow || alertsAsRegistered {
-				svc.changeAlerts.raise(alertOf(c.After.Addr(), t, entry), svc.cfg.Raise)
+				svc.changeAlerts.raiseWithinLimit(alertOf(update.After.Addr(), assetChange, registration), svc.cfg.Raise)
 			}
 		}
 	}
@@ -95,98 +95,98 @@ func (svc *Service) reportChanges(changes []change, learning bool) error {
 	return nil
 }
 
-// entryOf returns a machine's registration, from the directory or from the description of a business system.
-func (svc *Service) entryOf(m *asset.Machine, v *directory.View) *directory.Asset {
-	entry := cmp.Or(svc.entriesOf(svc.cfg.Site, m, v, nil)...) // the first entry, or nil
+// registrationOf returns a machine's registration, from the directory or from the description of a business system.
+func (svc *Service) registrationOf(m *asset.Machine, v *directory.View) *directory.Asset {
+	registration := cmp.Or(svc.entriesOf(svc.cfg.Site, m, v, nil)...) // the first entry, or nil
 	if svc.cfg.SystemAt != nil {
 		if name := svc.cfg.SystemAt(m.Addr()); name != "" {
 			// Change a copy, because the entry belongs to the directory.
 			var copied directory.Asset
-			if entry != nil {
-				copied = *entry
+			if registration != nil {
+				copied = *registration
 			}
-			entry = &copied
-			entry.System = name // the system's page finds alerts by this name, even if the directory uses another
+			registration = &copied
+			registration.System = name // the system's page finds alerts by this name, even if the directory uses another
 		}
 	}
-	return entry
+	return registration
 }
 
-// turnsToReport returns the individual changes (turns) to report, adjusted for whether the machine is registered.
-func (c *change) turnsToReport(registered bool) (turns []asset.Change) {
-	for _, t := range c.Turns {
-		if t.What == asset.Found {
+// changesToReport returns the individual changes (turns) to report, adjusted for whether the machine is registered.
+func (u *machineUpdate) changesToReport(registered bool) (changes []asset.Change) {
+	for _, assetChange := range u.Turns {
+		if assetChange.What == asset.Found {
 			// For a newly found machine, To holds the source of the observation, which is left out of the message.
-			t.To = ""
+			assetChange.To = ""
 			if !registered {
-				t.What = unregistered
+				assetChange.What = unregistered
 			}
 		}
-		turns = append(turns, t)
+		changes = append(changes, assetChange)
 	}
 	// An unregistered machine becomes a shadow asset when it offers its first service.
-	hadServices := c.Before != nil && len(c.Before.Services) > 0
-	if !registered && len(c.After.Services) > 0 && !hadServices {
-		first := c.After.Services[0]
-		turns = append(turns, asset.Change{At: c.After.Last, What: Shadow, Port: first.Name(), To: first.Software()})
+	hadServices := u.Before != nil && len(u.Before.Services) > 0
+	if !registered && len(u.After.Services) > 0 && !hadServices {
+		first := u.After.Services[0]
+		changes = append(changes, asset.Change{At: u.After.Last, What: StatusShadow, Port: first.Name(), To: first.Software()})
 	}
-	return turns
+	return changes
 }
 
-// describeTurn returns the title followed by the details of a change.
-func describeTurn(title, colon string, t asset.Change) string {
-	detail := cmp.Or(t.To, t.From)
-	if t.From != "" && t.To != "" {
-		detail = t.From + " → " + t.To
+// describeChange returns the title followed by the details of a change.
+func describeChange(title, colon string, assetChange asset.Change) string {
+	detail := cmp.Or(assetChange.To, assetChange.From)
+	if assetChange.From != "" && assetChange.To != "" {
+		detail = assetChange.From + " → " + assetChange.To
 	}
-	detail = strings.TrimSpace(t.Port + " " + detail)
+	detail = strings.TrimSpace(assetChange.Port + " " + detail)
 	return strings.TrimSuffix(title+colon+detail, colon) // no colon if there are no details
 }
 
-func portOf(t asset.Change) (port uint16, transport string) {
-	number, transport, _ := strings.Cut(t.Port, "/")
+func portOf(assetChange asset.Change) (port uint16, transport string) {
+	number, transport, _ := strings.Cut(assetChange.Port, "/")
 	n, _ := strconv.ParseUint(number, 10, 16) // 0 for a change to the whole machine
 	return uint16(n), transport
 }
 
-func eventOf(c change, t asset.Change, entry *directory.Asset) *event.Event {
+func eventOf(update machineUpdate, assetChange asset.Change, registration *directory.Asset) *event.Event {
 	var e event.Event
 	e.Reset(Detector, time.Now())
 	e.Class = event.ClassLog
 	e.Str(event.EventCategory, "host")
-	e.Str(event.EventAction, t.What)
-	e.Str(event.EventProvider, c.source)
-	e.Str(event.Message, describeTurn(changeKinds[t.What].title, ": ", t))
-	e.Addr(event.DestinationIP, c.After.Addr())
-	if port, transport := portOf(t); port != 0 {
+	e.Str(event.EventAction, assetChange.What)
+	e.Str(event.EventProvider, update.source)
+	e.Str(event.Message, describeChange(changeKinds[assetChange.What].title, ": ", assetChange))
+	e.Addr(event.DestinationIP, update.After.Addr())
+	if port, transport := portOf(assetChange); port != 0 {
 		e.Uint(event.DestinationPort, uint64(port))
 		e.Str(event.NetworkTransport, transport)
 	}
-	if entry != nil {
-		e.Str(event.DestinationAsset, entry.Name)
-		e.Str(event.ServiceName, entry.System)
+	if registration != nil {
+		e.Str(event.DestinationAsset, registration.Name)
+		e.Str(event.ServiceName, registration.System)
 	}
 	return &e
 }
 
-func alertOf(addr netip.Addr, t asset.Change, entry *directory.Asset) *alert.Alert {
-	kind := changeKinds[t.What]
+func alertOf(addr netip.Addr, assetChange asset.Change, registration *directory.Asset) *alert.Alert {
+	kind := changeKinds[assetChange.What]
 	zh := i18n.Printer{Language: i18n.Chinese}.T(kind.title)
-	port, transport := portOf(t)
+	port, transport := portOf(assetChange)
 	a := &alert.Alert{
 		Detector:  Detector,
-		Rule:      t.What,
-		Indicator: t.Port,
-		Msg:       describeTurn(kind.title, ": ", t),
+		Rule:      assetChange.What,
+		Indicator: assetChange.Port,
+		Msg:       describeChange(kind.title, ": ", assetChange),
 		Class:     "Asset change",
 		Grade:     kind.level,
 		Severity:  int(kind.level),
 		Proto:     strings.ToUpper(transport),
 		Dst:       netip.AddrPortFrom(addr, port),
-		Metadata:  map[string][]string{"title_zh": {describeTurn(zh, "：", t)}},
+		Metadata:  map[string][]string{"title_zh": {describeChange(zh, "：", assetChange)}},
 	}
-	if entry != nil {
-		a.Metadata["business_system"] = []string{entry.System}
+	if registration != nil {
+		a.Metadata["business_system"] = []string{registration.System}
 	}
 	return a
 }
@@ -198,14 +198,14 @@ type alertLimiter struct {
 	shadows, changes int
 }
 
-// raise passes the alert to the callback while the count is within the hourly limit. The first alert over the limit is
+// raiseWithinLimit passes the alert to the callback while the count is within the hourly limit. The first alert over the limit is
 // replaced by an alert that announces the limit, and later ones are dropped.
-func (l *alertLimiter) raise(a *alert.Alert, raise func(*alert.Alert)) {
+func (l *alertLimiter) raiseWithinLimit(a *alert.Alert, raise func(*alert.Alert)) {
 	if time.Since(l.windowStart) > time.Hour {
 		*l = alertLimiter{windowStart: time.Now()}
 	}
 	count := &l.changes
-	if a.Rule == Shadow {
+	if a.Rule == StatusShadow {
 		count = &l.shadows
 	}
 	*count++

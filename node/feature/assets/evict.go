@@ -14,7 +14,7 @@ import (
 // the parent, and the machines of the sites below.
 func (svc *Service) evictAtLimits() {
 	machines := cmp.Or(svc.cfg.MachinesMax, asset.MachinesMax)
-	svc.own.Evict(machines, svc.machinePriority)
+	svc.ownMachines.Evict(machines, svc.machinePriority)
 	svc.replicated.Evict(machines, svc.machinePriority)
 	svc.externalAddresses.Evict(cmp.Or(svc.cfg.ExternalAddressesMax, externalAddressesMax),
 		func(it lwwstore.Item[SeenPeriod]) lwwstore.Priority {
@@ -32,7 +32,7 @@ func (svc *Service) machinePriority(it lwwstore.Item[*asset.Machine]) lwwstore.P
 	}
 	// Keep a machine that is registered in the asset directory. If the directory cannot be read, any machine may be
 	// registered, so keep it too.
-	if view, err := svc.cfg.Directory.View(); err != nil || svc.entryOf(m, view) != nil {
+	if view, err := svc.cfg.Directory.View(); err != nil || svc.registrationOf(m, view) != nil {
 		return lwwstore.Referenced
 	}
 	// If a source other than traffic has confirmed the machine, it need not have been observed over a span of more than
@@ -53,7 +53,7 @@ func priorityByTime(first, last time.Time, retention time.Duration) lwwstore.Pri
 
 // MachinesHeld returns the number of this site's machines, and the number that this node has evicted.
 func (svc *Service) MachinesHeld() (held int64, evicted uint64) {
-	return svc.own.Len(), svc.own.Evicted()
+	return svc.ownMachines.Len(), svc.ownMachines.Evicted()
 }
 
 // ExternalAddressesHeld is like MachinesHeld for external addresses.
@@ -65,12 +65,12 @@ func (svc *Service) ExternalAddressesHeld() (held int64, evicted uint64) {
 // processed, and on the machines that are known from UDP alone.
 func (svc *Service) limitSightings() {
 	svc.Listener.Limit(svc.cfg.SightingsMax)
-	svc.sites[svc.cfg.Site].LimitUDPOnly(svc.cfg.UDPOnlyMax)
+	svc.indexBySite[svc.cfg.Site].LimitUDPOnly(svc.cfg.UDPOnlyMax)
 }
 
 // UDPOnlyHeld returns the number of this site's machines that are known from UDP alone, and the number of sightings of
 // further ones that were refused.
 func (svc *Service) UDPOnlyHeld() (held int64, refused uint64) {
-	svc.read(svc.cfg.Site, func(index *asset.Index) { held = int64(index.UDPOnly()) })
+	svc.withIndex(svc.cfg.Site, func(index *asset.Index) { held = int64(index.UDPOnly()) })
 	return held, svc.refusedUDP.Load()
 }

@@ -28,10 +28,10 @@ func (svc *Service) alertLeaseConflicts(conflicts []leaseConflict) error {
 		return err
 	}
 	for _, c := range conflicts {
-		if entry := svc.entryOf(c.server, view); entry != nil {
+		if entry := svc.registrationOf(c.server, view); entry != nil {
 			// An asset.Change describes a change to a machine. The lease's Mark identifies the machine that claimed the
 			// address, for example by its MAC address.
-			svc.leaseAlerts.raise(alertOf(c.server.Addr(),
+			svc.leaseAlerts.raiseWithinLimit(alertOf(c.server.Addr(),
 				asset.Change{What: leaseIgnored, To: c.lease.Mark + " " + c.lease.Addr.String()}, entry), svc.cfg.Raise)
 		}
 	}

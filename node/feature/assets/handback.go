@@ -17,7 +17,7 @@ func (svc *Service) TakeBack() error {
 	svc.writeMu.Lock()
 	defer svc.writeMu.Unlock()
 	localMachines := map[string]lwwstore.Item[*asset.Machine]{}
-	if err := svc.own.Each(svc.cfg.Site, "", func(it lwwstore.Item[*asset.Machine]) bool {
+	if err := svc.ownMachines.Each(svc.cfg.Site, "", func(it lwwstore.Item[*asset.Machine]) bool {
 		localMachines[it.Key] = it
 		return true
 	}); err != nil {
@@ -43,5 +43,5 @@ func (svc *Service) TakeBack() error {
 	for key := range localMachines {
 		forgotten = append(forgotten, key)
 	}
-	return errors.Join(svc.own.PutAll(newer), svc.own.Delete(forgotten...))
+	return errors.Join(svc.ownMachines.PutAll(newer), svc.ownMachines.Delete(forgotten...))
 }

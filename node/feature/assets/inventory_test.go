@@ -296,7 +296,7 @@ func BenchmarkListOfAHundredThousand(b *testing.B) {
 	s := newSite(b, lwwstoretest.New(b, county))
 	rows := []string{"name,type,ip,system,place,owner"}
 	for i, a := 0, addr("10.0.0.1"); i < 100_000; i, a = i+1, a.Next() {
-		if s.sites[county].See(server(a, asset.Scan)); i%5 == 0 {
+		if s.indexBySite[county].See(server(a, asset.Scan)); i%5 == 0 {
 			rows = append(rows, fmt.Sprintf("主机 %d,服务器,%s,系统 %d,机房,何俊杰", i, a, i%300))
 		}
 	}
@@ -305,7 +305,7 @@ func BenchmarkListOfAHundredThousand(b *testing.B) {
 	for name, f := range map[string]Filter{
 		"first page": {},
 		"last page":  {Offset: 99_900},
-		"shadows":    {Only: Shadow},
+		"shadows":    {Only: StatusShadow},
 		"words":      {Text: "nginx 机房"},
 	} {
 		b.Run(name, func(b *testing.B) {

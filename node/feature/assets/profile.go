@@ -110,12 +110,12 @@ func (svc *Service) Profile(
 ) (Profile, error) {
 	a = a.Unmap().WithZone("")
 	p := Profile{IP: a, Alerts: []triage.Group{}}
-	views, err := svc.views(scope)
+	directories, err := svc.views(scope)
 	if err != nil {
 		return p, err
 	}
-	for _, site := range slices.Sorted(maps.Keys(views)) {
-		row := svc.rowAt(site, views[site], a)
+	for _, site := range slices.Sorted(maps.Keys(directories)) {
+		row := svc.rowAt(site, directories[site], a)
 		if row == nil {
 			continue
 		}

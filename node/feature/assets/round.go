@@ -36,13 +36,13 @@ func (s *Scans) run(ctx context.Context) {
 		changed := s.scanDocs.Watch()
 		list, err := s.List()
 		busy := false
-		for _, p := range list {
+		for _, progress := range list {
 			// A recurring scan that is due starts a new round.
-			if !p.Next.IsZero() && !p.Next.After(time.Now()) {
-				p.Round = Round{ScanVersion: p.Scan.Version, State: Queued}
+			if !progress.Next.IsZero() && !progress.Next.After(time.Now()) {
+				progress.Round = Round{ScanVersion: progress.Scan.Version, State: Queued}
 			}
-			if p.Round.Ended.IsZero() && s.service.cfg.IsLeader() {
-				if hasMore := s.advance(ctx, p.Scan, p.Round); hasMore {
+			if progress.Round.Ended.IsZero() && s.service.cfg.IsLeader() {
+				if hasMore := s.advance(ctx, progress.Scan, progress.Round); hasMore {
 					busy = true
 				}
 			}
@@ -50,14 +50,14 @@ func (s *Scans) run(ctx context.Context) {
 		if busy {
 			continue
 		}
-		var later <-chan time.Time
+		var pollTimer <-chan time.Time
 		if len(list) > 0 || err != nil {
-			later = time.After(scanPollInterval)
+			pollTimer = time.After(scanPollInterval)
 		}
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-later:
+		case <-pollTimer:
 		}
 	}
 }
@@ -66,10 +66,10 @@ func (s *Scans) run(ctx context.Context) {
 func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 	before := r
 	if r.State == Queued {
-		all, _ := scan.addresses() // validated when the scan was ordered
+		allAddrs, _ := scan.addresses() // validated when the scan was ordered
 		r.State = Running
 		r.Began = time.Now()
-		r.Total = len(all)
+		r.Total = len(allAddrs)
 	} else {
 		err := s.scanBatch(ctx, scan, &r)
 		switch {
@@ -80,17 +80,17 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 		case errors.Is(err, errSuperseded) || errors.Is(err, scanpermit.ErrExcluded):
 			return true
 		case errors.Is(err, scanpermit.ErrNotNow):
-			r.State, r.Why = Waiting, err.Error()
+			r.State, r.Reason = Waiting, err.Error()
 		case err != nil:
-			r.State, r.Why, r.Ended = Failed, err.Error(), time.Now()
+			r.State, r.Reason, r.Ended = Failed, err.Error(), time.Now()
 			s.alertScanFailed(scan, err)
 		case r.Processed == r.Total:
 			r.State = Done
-			r.Why = ""
+			r.Reason = ""
 			r.Ended = time.Now()
 		default:
 			r.State = Running
-			r.Why = ""
+			r.Reason = ""
 		}
 	}
 	if r == before {
@@ -121,20 +121,20 @@ func (s *Scans) alertScanFailed(scan *Scan, cause error) {
 
 // scanBatch probes the next addresses of a round. On error, r is unchanged.
 func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
-	all, errTargets := scan.addresses()
+	allAddrs, errTargets := scan.addresses()
 	ports, errPorts := scan.Ports.List()
 	if err := errors.Join(errTargets, errPorts); err != nil {
 		return err
 	}
 	var addrs []netip.Addr
-	next, rate := *r, math.MaxInt
+	updated, rate := *r, math.MaxInt
 	// Collect a batch of authorised addresses of one IP version. It runs at the lowest rate that their authorisations
 	// allow.
-	for ; next.Processed < len(all) && len(addrs) < batchSize(len(ports)); next.Processed++ {
-		a := all[next.Processed]
+	for ; updated.Processed < len(allAddrs) && len(addrs) < batchSize(len(ports)); updated.Processed++ {
+		a := allAddrs[updated.Processed]
 		permit, err := s.permitFor(a)
 		if errors.Is(err, scanpermit.ErrExcluded) {
-			next.Excluded++
+			updated.Excluded++
 			continue
 		}
 		if len(addrs) > 0 && (err != nil || a.Is4() != addrs[0].Is4()) {
@@ -151,7 +151,7 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 		if scan.Nmap && len(addrs) > 0 {
 			sightings, err = portscan.Nmap(ctx, addrs, ports, rate)
 		} else {
-			brief := len(all) > maxThoroughAddresses
+			brief := len(allAddrs) > maxThoroughAddresses
 			sightings, err = s.probeAddresses(ctx, addrs, ports, brief)
 		}
 		return err
@@ -159,19 +159,19 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 	if err != nil {
 		return err
 	}
-	for i, seen := range sightings {
+	for i, sighting := range sightings {
 		// A sighting is the result for one address, and is Silent if nothing answered. Record which ports were probed,
 		// and count the addresses that answered and those that are new.
 		sightings[i].Probed = scan.Ports
-		if !seen.Silent {
-			next.Answered++
-			if s.service.MachineAt(s.service.cfg.Site, seen.Addr) == nil {
-				next.New++
+		if !sighting.Silent {
+			updated.Answered++
+			if s.service.MachineAt(s.service.cfg.Site, sighting.Addr) == nil {
+				updated.New++
 			}
 		}
 	}
 	if err = s.service.AddSightings(sightings...); err == nil {
-		*r = next
+		*r = updated
 	}
 	return err
 }
@@ -287,14 +287,14 @@ func (svc *Service) Rescan(ctx context.Context, a netip.Addr, ports asset.Ports)
 		return nil, err
 	}
 	const brief = false // probe every port, even if the address does not answer at once
-	seen, err := svc.Scans.probeAddresses(ctx, []netip.Addr{a.Unmap()}, list, brief)
+	sightings, err := svc.Scans.probeAddresses(ctx, []netip.Addr{a.Unmap()}, list, brief)
 	if err != nil {
 		return nil, err
 	}
-	seen[0].Probed = ports
-	if seen[0].Silent {
+	sightings[0].Probed = ports
+	if sightings[0].Silent {
 		return nil, fmt.Errorf("%s does not answer: it is switched off, or out of this node's reach", a)
 	}
-	err = svc.AddSightings(seen...)
+	err = svc.AddSightings(sightings...)
 	return svc.MachineAt(svc.cfg.Site, a), err
 }

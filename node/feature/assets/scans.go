@@ -49,7 +49,7 @@ const (
 type Round struct {
 	ScanVersion uint32    `json:"of" doc:"the version of the scan"`
 	State       string    `json:"state" enum:"queued,running,waiting,done,failed"`
-	Why         string    `json:"why,omitempty"`
+	Reason      string    `json:"why,omitempty"`
 	Began       time.Time `json:"began,omitzero"`
 	Ended       time.Time `json:"ended,omitzero"`
 	Total       int       `json:"total" doc:"addresses"`
@@ -174,7 +174,7 @@ func (s *Scans) List() ([]Progress, error) {
 				ScanVersion: scan.Version,
 				State:       Failed,
 				Ended:       scan.Changed,
-				Why:         "nothing is known of its round, as after a restore: order it again if it is still wanted",
+				Reason:      "nothing is known of its round, as after a restore: order it again if it is still wanted",
 			}
 		case r.ScanVersion != scan.Version:
 			r = Round{ScanVersion: scan.Version, State: Queued}

@@ -22,7 +22,7 @@ import (
 const (
 	StatusKnown   = "known"   // registered and found
 	StatusUnseen  = "unseen"  // registered, and not found
-	Shadow        = "shadow"  // not registered, and offers services
+	StatusShadow  = "shadow"  // not registered, and offers services
 	StatusUnknown = "unknown" // not registered, and only a client
 )
 
@@ -92,8 +92,8 @@ func (svc *Service) entriesOf(
 	// Otherwise use the entry of the latest former address that no other machine has taken.
 	for i := len(m.History) - 1; i >= 0 && len(list) == 0; i-- {
 		// A change of the kind Moved has the machine's former address in From.
-		if t := &m.History[i]; t.What == asset.Moved {
-			former, err := netip.ParseAddr(t.From)
+		if change := &m.History[i]; change.What == asset.Moved {
+			former, err := netip.ParseAddr(change.From)
 			if err == nil && v.AssetAt(former) != nil && svc.MachineAt(site, former) == nil {
 				list = append(list, v.AssetAt(former))
 			}
@@ -118,7 +118,7 @@ func rowOf(site identity.Site, m *asset.Machine, entries []*directory.Asset, v *
 	}
 	r.IP = m.Addr()
 	if r.Asset == nil && len(m.Services) > 0 {
-		r.Registration = Shadow
+		r.Registration = StatusShadow
 	}
 	return r
 }
@@ -153,7 +153,7 @@ func (svc *Service) views(scope triage.Scope) (map[identity.Site]*directory.View
 		return nil, err
 	}
 	svc.mu.RLock()
-	for site := range svc.sites {
+	for site := range svc.indexBySite {
 		if views[site] == nil && svc.cfg.Tree.Above(svc.cfg.Site, site) {
 			views[site] = &directory.View{}
 		}
@@ -250,7 +250,7 @@ func (svc *Service) Search(ctx context.Context, f Filter, includeThreats bool) (
 // The keys of Listing.Counts and Listing.Groups. They are read-only.
 var (
 	selections = [...]string{
-		"all", "exposed", "targeted", "unclaimed", Shadow, StatusUnseen, "important", "cii", "overdue", "unapproved",
+		"all", "exposed", "targeted", "unclaimed", StatusShadow, StatusUnseen, "important", "cii", "overdue", "unapproved",
 	}
 	groupings = [...]string{"type", "place", "system", "zone", "tag"}
 )
@@ -260,21 +260,21 @@ func (r *Row) isTargeted() bool { return r.Attacked && r.Vulnerabilities.Count >
 // rowCollector counts rows, and keeps the most urgent ones that match its filter without sorting them all.
 type rowCollector struct {
 	Filter
-	selection int
-	words     []string
-	text      []byte
-	counts    [len(selections)]int
-	groups    [len(groupings)]map[string]int
-	best      []Row
-	cutoff    *Row // last row of the page, once the page has overflowed
+	selectionIndex int
+	words          []string
+	text           []byte
+	counts         [len(selections)]int
+	groups         [len(groupings)]map[string]int
+	candidates     []Row
+	cutoff         *Row // last row of the page, once the page has overflowed
 }
 
 func newRowCollector(f Filter) *rowCollector {
 	f.Limit = max(f.Limit, 1)
 	c := &rowCollector{
-		Filter:    f,
-		selection: max(slices.Index(selections[:], f.Only), 0),
-		words:     strings.Fields(strings.ToLower(f.Text)),
+		Filter:         f,
+		selectionIndex: max(slices.Index(selections[:], f.Only), 0),
+		words:          strings.Fields(strings.ToLower(f.Text)),
 	}
 	for i := range c.groups {
 		// Each grouping counts the rows by their value of one attribute.
@@ -291,9 +291,9 @@ func (c *rowCollector) add(r *Row) {
 	if m == nil {
 		m = &asset.Machine{}
 	}
-	values := [...]string{a.Type, a.Place, a.System, m.Zone}
+	groupValues := [...]string{a.Type, a.Place, a.System, m.Zone}
 	for i, want := range [...]string{c.Type, c.Place, c.System, c.Zone} {
-		if want != "" && want != values[i] {
+		if want != "" && want != groupValues[i] {
 			return
 		}
 	}
@@ -309,7 +309,7 @@ func (c *rowCollector) add(r *Row) {
 		m.Exposed(),
 		r.isTargeted(),
 		r.Unit == "",
-		r.Registration == Shadow,
+		r.Registration == StatusShadow,
 		r.Registration == StatusUnseen,
 		a.Importance != directory.General,
 		a.CII,
@@ -321,23 +321,23 @@ func (c *rowCollector) add(r *Row) {
 			c.counts[i]++
 		}
 	}
-	if !inSelection[c.selection] {
+	if !inSelection[c.selectionIndex] {
 		return
 	}
-	for i, v := range values {
+	for i, v := range groupValues {
 		if v != "" {
 			c.groups[i][v]++
 		}
 	}
 	for _, tag := range a.Tags {
 		// values is in the order of groupings, whose last item is "tag".
-		c.groups[len(values)][tag]++
+		c.groups[len(groupValues)][tag]++
 	}
 	// Keep the row if it may belong on the page. Sort and trim only when about twice as many rows as needed are kept.
 	if c.cutoff == nil || byUrgency(r, c.cutoff) < 0 {
-		c.best = append(c.best, *r)
+		c.candidates = append(c.candidates, *r)
 		// paging.End is the number of rows up to the end of the requested page.
-		if len(c.best)/2 > paging.End(c.Offset, c.Limit) {
+		if len(c.candidates)/2 > paging.End(c.Offset, c.Limit) {
 			c.truncate()
 		}
 	}
@@ -398,20 +398,20 @@ func byUrgency(a, b *Row) int {
 
 // truncate sorts the kept rows and drops those beyond the requested page.
 func (c *rowCollector) truncate() {
-	slices.SortFunc(c.best, func(a, b Row) int { return byUrgency(&a, &b) })
-	if end := paging.End(c.Offset, c.Limit); len(c.best) > end {
-		lastRow := c.best[end-1]
+	slices.SortFunc(c.candidates, func(a, b Row) int { return byUrgency(&a, &b) })
+	if end := paging.End(c.Offset, c.Limit); len(c.candidates) > end {
+		lastRow := c.candidates[end-1]
 		c.cutoff = &lastRow
-		c.best = c.best[:end]
+		c.candidates = c.candidates[:end]
 	}
 }
 
 func (c *rowCollector) listing() Listing {
 	c.truncate()
-	page, _ := paging.Slice(c.best, c.Offset, c.Limit)
+	page, _ := paging.Slice(c.candidates, c.Offset, c.Limit)
 	out := Listing{
 		Rows:   append([]Row{}, page...),
-		Total:  c.counts[c.selection],
+		Total:  c.counts[c.selectionIndex],
 		Counts: map[string]int{},
 		Groups: map[string][]directory.Group{},
 	}

@@ -72,9 +72,9 @@ type Service struct {
 	Scans    *Scans
 
 	cfg Config
-	// own holds this site's machines in full. replicated holds anonymized copies of them, which are replicated to the
+	// ownMachines holds this site's machines in full. replicated holds anonymized copies of them, which are replicated to the
 	// sites above. It also holds the machines of the sites below.
-	own               *lwwstore.Collection[*asset.Machine]
+	ownMachines       *lwwstore.Collection[*asset.Machine]
 	replicated        *lwwstore.Collection[*asset.Machine]
 	externalAddresses *lwwstore.Collection[SeenPeriod]
 	load              func() error
@@ -86,9 +86,9 @@ type Service struct {
 	changeAlerts alertLimiter
 	leaseAlerts  alertLimiter
 
-	mu        sync.RWMutex
-	sites     map[identity.Site]*asset.Index
-	firstSeen time.Time // when the first machine of this site was seen
+	mu          sync.RWMutex
+	indexBySite map[identity.Site]*asset.Index
+	firstSeen   time.Time // when the first machine of this site was seen
 }
 
 // New returns a Service. It loads its data on first use.
@@ -97,11 +97,11 @@ type Service struct {
 // receives new items before it learns of the evictions.
 func New(cfg Config) *Service {
 	svc := &Service{
-		cfg:      cfg,
-		Listener: asset.NewListener(cfg.BelongsToSite),
-		Permits:  scanpermit.New(cfg.Docs),
-		sites:    map[identity.Site]*asset.Index{cfg.Site: asset.NewIndex()},
-		own: lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{
+		cfg:         cfg,
+		Listener:    asset.NewListener(cfg.BelongsToSite),
+		Permits:     scanpermit.New(cfg.Docs),
+		indexBySite: map[identity.Site]*asset.Index{cfg.Site: asset.NewIndex()},
+		ownMachines: lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{
 			Name:             "machines",
 			MaxKeysPerOrigin: 2 * asset.MachinesMax,
 			TTL:              machineRetention,
@@ -124,7 +124,7 @@ func New(cfg Config) *Service {
 	svc.load = sync.OnceValue(func() error {
 		const thisSite, otherSites = true, false
 		return errors.Join(
-			svc.own.Watch(svc.indexUpdater(thisSite)),
+			svc.ownMachines.Watch(svc.indexUpdater(thisSite)),
 			svc.replicated.Watch(svc.indexUpdater(otherSites)),
 		)
 	})
@@ -133,28 +133,28 @@ func New(cfg Config) *Service {
 
 // indexUpdater returns a watcher that keeps the in-memory indexes in step with a collection. If own is set it handles
 // this site's items, and otherwise those of other sites.
-func (svc *Service) indexUpdater(own bool) func(lwwstore.Item[*asset.Machine]) {
+func (svc *Service) indexUpdater(forThisSite bool) func(lwwstore.Item[*asset.Machine]) {
 	return func(it lwwstore.Item[*asset.Machine]) {
 		fromThisSite := it.Origin == svc.cfg.Site
-		if fromThisSite != own {
+		if fromThisSite != forThisSite {
 			return
 		}
 		svc.mu.Lock()
 		defer svc.mu.Unlock()
-		if svc.sites[it.Origin] == nil {
-			svc.sites[it.Origin] = asset.NewIndex()
+		if svc.indexBySite[it.Origin] == nil {
+			svc.indexBySite[it.Origin] = asset.NewIndex()
 		}
 		keyAddr, _ := netip.ParseAddr(it.Key)
 		switch {
 		case it.Deleted:
-			svc.sites[it.Origin].Remove(keyAddr)
+			svc.indexBySite[it.Origin].Remove(keyAddr)
 		// Reject a record that is not Sound, meaning that it exceeds the limits for locally created records. Also
 		// reject a record whose key is not its own address.
 		case !it.Value.Valid() || it.Value.Addr() != keyAddr:
 			svc.refused.Add(1)
 		default:
-			svc.sites[it.Origin].Set(it.Value)
-			if own && (svc.firstSeen.IsZero() || it.Value.First.Before(svc.firstSeen)) {
+			svc.indexBySite[it.Origin].Set(it.Value)
+			if forThisSite && (svc.firstSeen.IsZero() || it.Value.First.Before(svc.firstSeen)) {
 				svc.firstSeen = it.Value.First
 			}
 		}
@@ -166,22 +166,22 @@ func (svc *Service) Refused() uint64 { return svc.refused.Load() + svc.Listener.
 
 // Machines lists the machines discovered at a site, in no particular order.
 func (svc *Service) Machines(site identity.Site) (list []*asset.Machine) {
-	svc.read(site, func(index *asset.Index) { list = slices.Collect(index.All()) })
+	svc.withIndex(site, func(index *asset.Index) { list = slices.Collect(index.All()) })
 	return list
 }
 
 // MachineAt returns the machine with an address; nil when none was found.
 func (svc *Service) MachineAt(site identity.Site, a netip.Addr) (m *asset.Machine) {
-	svc.read(site, func(index *asset.Index) { m = index.At(a) })
+	svc.withIndex(site, func(index *asset.Index) { m = index.At(a) })
 	return m
 }
 
-func (svc *Service) read(site identity.Site, f func(*asset.Index)) {
+func (svc *Service) withIndex(site identity.Site, f func(*asset.Index)) {
 	_ = svc.load() // AddSightings and Search report the error; here partial data is enough
 	svc.mu.RLock()
 	defer svc.mu.RUnlock()
-	if x := svc.sites[site]; x != nil {
-		f(x)
+	if index := svc.indexBySite[site]; index != nil {
+		f(index)
 	}
 }
 
@@ -193,7 +193,7 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	}
 	svc.writeMu.Lock()
 	defer svc.writeMu.Unlock()
-	var changes []change
+	var changes []machineUpdate
 	var conflicts []leaseConflict
 	var fullErr error
 	writes := map[netip.Addr]*asset.Machine{}
@@ -210,7 +210,7 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 		//
 		// Contested is set if the sighting is a DHCP lease that was ignored, and is the server that keeps the address.
 		// Full means that the index is at its limit. After is the updated machine, or nil if nothing changed.
-		effect := svc.sites[svc.cfg.Site].See(s)
+		effect := svc.indexBySite[svc.cfg.Site].See(s)
 		switch {
 		case effect.Contested != nil:
 			conflicts = append(conflicts, leaseConflict{effect.Contested, s})
@@ -226,7 +226,7 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 				asset.MachinesMax)
 		case effect.After != nil:
 			maps.Copy(writes, effect.Writes)
-			changes = append(changes, change{Effect: effect, source: s.Source})
+			changes = append(changes, machineUpdate{Effect: effect, source: s.Source})
 		}
 	}
 	svc.mu.Unlock()
@@ -234,12 +234,12 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	if len(changes) == 0 {
 		return errors.Join(fullErr, alertErr)
 	}
-	return errors.Join(fullErr, alertErr, svc.store(writes), svc.reportChanges(changes, learning),
+	return errors.Join(fullErr, alertErr, svc.storeMachines(writes), svc.reportChanges(changes, learning),
 		svc.matchVulnerabilities(changes, writes))
 }
 
-// store writes machines to both collections. A nil machine is deleted.
-func (svc *Service) store(writes map[netip.Addr]*asset.Machine) error {
+// storeMachines writes machines to both collections. A nil machine is deleted.
+func (svc *Service) storeMachines(writes map[netip.Addr]*asset.Machine) error {
 	own := map[string]*asset.Machine{}
 	replicated := map[string]*asset.Machine{}
 	var deleted []string
@@ -250,14 +250,14 @@ func (svc *Service) store(writes map[netip.Addr]*asset.Machine) error {
 			own[a.String()], replicated[a.String()] = m, m.Anonymous()
 		}
 	}
-	return errors.Join(svc.own.PutAll(own), svc.replicated.PutAll(replicated), svc.own.Delete(deleted...),
+	return errors.Join(svc.ownMachines.PutAll(own), svc.replicated.PutAll(replicated), svc.ownMachines.Delete(deleted...),
 		svc.replicated.Delete(deleted...))
 }
 
 // matchVulnerabilities submits the software of machines for matching against known vulnerabilities, if it has changed
 // or a scan has confirmed it.
-func (svc *Service) matchVulnerabilities(changes []change, writes map[netip.Addr]*asset.Machine) error {
-	s := vuln.Survey{Source: "assets"}
+func (svc *Service) matchVulnerabilities(changes []machineUpdate, writes map[netip.Addr]*asset.Machine) error {
+	survey := vuln.Survey{Source: "assets"}
 	covered := map[netip.Addr]bool{}
 	for _, c := range changes {
 		a := c.After.Addr()
@@ -271,15 +271,15 @@ func (svc *Service) matchVulnerabilities(changes []change, writes map[netip.Addr
 			continue
 		}
 		covered[a] = true
-		s.Covered = append(s.Covered, vuln.Host{Address: a.String()})
-		s.Products = append(s.Products, products(m)...)
+		survey.Covered = append(survey.Covered, vuln.Host{Address: a.String()})
+		survey.Products = append(survey.Products, products(m)...)
 	}
 	if len(covered) == 0 || svc.cfg.SubmitSurvey == nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	return svc.cfg.SubmitSurvey(ctx, s)
+	return svc.cfg.SubmitSurvey(ctx, survey)
 }
 
 func products(m *asset.Machine) (list []vuln.Product) {
@@ -309,17 +309,17 @@ func (svc *Service) Forget(a netip.Addr) error {
 	if m == nil {
 		return fmt.Errorf("%w: a machine at %s", docstore.ErrUnknown, a)
 	}
-	return svc.store(map[netip.Addr]*asset.Machine{m.Addr(): nil})
+	return svc.storeMachines(map[netip.Addr]*asset.Machine{m.Addr(): nil})
 }
 
 // Run records the Listener's sightings and executes scans until ctx ends. It sleeps while there is no work.
 func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	scans := task.Group{Stop: cancel}
-	defer scans.Wait()
+	background := task.Group{Stop: cancel}
+	defer background.Wait()
 	defer cancel()
-	scans.Go(func() { svc.Scans.run(ctx) })
-	scans.Go(func() { svc.runZoneLog(ctx) })
+	background.Go(func() { svc.Scans.run(ctx) })
+	background.Go(func() { svc.runZoneLog(ctx) })
 	var lastWarning time.Time
 	for ctx.Err() == nil {
 		select {

@@ -223,7 +223,7 @@ another round of the same scan.
 				}
 				p, err := followScan(ctx, f.Env, c, scan.ID, *wait)
 				if err == nil && p.Round.State == assets.Failed {
-					err = fmt.Errorf("the scan has failed: %s", p.Round.Why)
+					err = fmt.Errorf("the scan has failed: %s", p.Round.Reason)
 				}
 				return command.Present(f, p, err, func(p assets.Progress) string {
 					return assettext.For(f).Scans([]assets.Progress{p})
@@ -247,8 +247,8 @@ func followScan(ctx context.Context, e command.Env, c *api.Client, id string, wa
 			return all[i], nil
 		}
 		// Why is the reason for which an unfinished round is waiting.
-		if r := all[i].Round; r.Why != "" {
-			progress.Show("%s …", e.Message(r.Why))
+		if r := all[i].Round; r.Reason != "" {
+			progress.Show("%s …", e.Message(r.Reason))
 		} else {
 			progress.Count("addresses scanned", int64(r.Processed), int64(r.Total))
 		}

@@ -78,7 +78,7 @@ func (te Text) List(l assets.Listing) string {
 			}
 		}) +
 		te.Sprintf("%d of %d; shadow %d, exposed %d, registered and not seen %d\n", len(l.Rows), l.Total,
-			l.Counts[assets.Shadow], l.Counts["exposed"], l.Counts[assets.StatusUnseen])
+			l.Counts[assets.StatusShadow], l.Counts["exposed"], l.Counts[assets.StatusUnseen])
 }
 
 // Address holds what is known about one IP address: its profile, and its logins and connections of the last day.
@@ -202,7 +202,7 @@ func (te Text) Scans(list []assets.Progress) string {
 			r.New,
 			r.Excluded,
 			FormatTime(p.Next),
-			te.Message(r.Why),
+			te.Message(r.Reason),
 		}
 	})
 }
