@@ -21,9 +21,9 @@ const Detector = "asset"
 // recorded as an event.
 const maxAlertsPerHour = 100
 
-// machineUpdate describes how one observation of an address has changed a machine in the inventory. The embedded Effect holds
-// the machine Before and After, and a list of Turns. A turn is one individual change, such as an opened port, and its
-// What field gives its kind. source is where the observation came from, such as traffic.
+// machineUpdate describes how one observation of an address has changed a machine in the inventory. The embedded Effect
+// holds the machine Before and After the observation. Its Turns field lists the individual changes, such as an opened
+// port, and the What field of each change gives its kind. source is where the observation came from, such as traffic.
 type machineUpdate struct {
 	asset.Effect
 	source string
@@ -95,9 +95,10 @@ func (svc *Service) reportChanges(updates []machineUpdate, learning bool) error 
 	return nil
 }
 
-// registrationOf returns a machine's registration, from the directory or from the description of a business system.
+// registrationOf returns a machine's registration, from the directory or from the description of a business system. It
+// returns nil for an unregistered machine.
 func (svc *Service) registrationOf(m *asset.Machine, v *directory.View) *directory.Asset {
-	registration := cmp.Or(svc.entriesOf(svc.cfg.Site, m, v, nil)...) // the first entry, or nil
+	registration := cmp.Or(svc.entriesOf(svc.cfg.Site, m, v, nil)...) // the first directory entry, or nil
 	if svc.cfg.SystemAt != nil {
 		if name := svc.cfg.SystemAt(m.Addr()); name != "" {
 			// Change a copy, because the entry belongs to the directory.
@@ -106,13 +107,13 @@ func (svc *Service) registrationOf(m *asset.Machine, v *directory.View) *directo
 				copied = *registration
 			}
 			registration = &copied
-			registration.System = name // the system's page finds alerts by this name, even if the directory uses another
+			registration.System = name // the business system's console page finds alerts by this name
 		}
 	}
 	return registration
 }
 
-// changesToReport returns the individual changes (turns) to report, adjusted for whether the machine is registered.
+// changesToReport returns the individual changes to report, adjusted for whether the machine is registered.
 func (u *machineUpdate) changesToReport(registered bool) (changes []asset.Change) {
 	for _, assetChange := range u.Turns {
 		if assetChange.What == asset.Found {
@@ -124,7 +125,8 @@ func (u *machineUpdate) changesToReport(registered bool) (changes []asset.Change
 		}
 		changes = append(changes, assetChange)
 	}
-	// An unregistered machine becomes a shadow asset when it offers its first service.
+	// An unregistered machine becomes a shadow asset when it offers its first service. The change is dated at Last, the
+	// time at which the machine was last seen.
 	hadServices := u.Before != nil && len(u.Before.Services) > 0
 	if !registered && len(u.After.Services) > 0 && !hadServices {
 		first := u.After.Services[0]
@@ -133,7 +135,7 @@ func (u *machineUpdate) changesToReport(registered bool) (changes []asset.Change
 	return changes
 }
 
-// describeChange returns the title followed by the details of a change.
+// describeChange returns the title followed by the details of a change. colon is the separator in the title's language.
 func describeChange(title, colon string, assetChange asset.Change) string {
 	detail := cmp.Or(assetChange.To, assetChange.From)
 	if assetChange.From != "" && assetChange.To != "" {
@@ -191,15 +193,15 @@ func alertOf(addr netip.Addr, assetChange asset.Change, registration *directory.
 	return a
 }
 
-// alertLimiter limits the alerts per hour. Alerts about shadow assets are counted separately, so that they cannot
-// displace one about a port that opens on a business system.
+// alertLimiter limits the alerts per hour. Alerts about shadow assets are counted separately, so that they cannot crowd
+// out alerts about registered assets, such as a port that opens on a business system.
 type alertLimiter struct {
 	windowStart      time.Time
 	shadows, changes int
 }
 
-// raiseWithinLimit passes the alert to the callback while the count is within the hourly limit. The first alert over the limit is
-// replaced by an alert that announces the limit, and later ones are dropped.
+// raiseWithinLimit passes the alert to raise while the count is within the hourly limit. The first alert over the limit
+// is replaced by an alert that announces the limit, and later alerts are dropped.
 func (l *alertLimiter) raiseWithinLimit(a *alert.Alert, raise func(*alert.Alert)) {
 	if time.Since(l.windowStart) > time.Hour {
 		*l = alertLimiter{windowStart: time.Now()}

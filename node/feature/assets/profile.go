@@ -140,6 +140,7 @@ func (svc *Service) Profile(
 		// Add only the vulnerabilities. The nil set of attacked addresses leaves Row.Attacked unchanged.
 		svc.addThreats(p.Row, nil)
 	}
+	// The text search is only a first filter. Keep the groups whose source or target is exactly this address.
 	found, err := svc.cfg.Alerts(ctx, triage.Filter{Scope: scope, Text: a.String(), Limit: 10_000})
 	groups := slices.DeleteFunc(found.Groups, func(g triage.Group) bool {
 		return g.Source != a.String() && g.Target != a.String()
@@ -159,6 +160,7 @@ func (svc *Service) rowAt(site identity.Site, v *directory.View, a netip.Addr) *
 	var entries []*directory.Asset
 	switch {
 	case m != nil:
+		// entriesOf appends the machine's directory entries to its last argument.
 		entries = svc.entriesOf(site, m, v, nil)
 	case registered != nil:
 		entries = []*directory.Asset{registered}
@@ -166,6 +168,7 @@ func (svc *Service) rowAt(site identity.Site, v *directory.View, a netip.Addr) *
 		return nil
 	}
 	r := rowOf(site, m, entries, v, time.Now())
+	// The machine is not registered, so derive its unit (the owning organization) from its address.
 	if r.Asset == nil {
 		r.Unit = v.UnitName(v.UnitAt(a))
 	}

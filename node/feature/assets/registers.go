@@ -17,8 +17,11 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// RecordStore gives access to the registers of the emergency plan, which are tables of records such as network
-// admissions and zone changes.
+// RecordStore gives access to the registers that the site's emergency response plan defines. A register is a table of
+// records. This package reads the register of admissions, which approves devices for the network, and writes the
+// register of changes to network zones.
+//
+// KeyedRecords returns the records of the register with the given ID, and Record adds a record to it.
 type RecordStore interface {
 	KeyedRecords(ctx context.Context, id string) ([]cases.Record, error)
 	Record(ctx context.Context, who cases.Caller, id string, in cases.Entry) (cases.RecordList, error)
@@ -51,14 +54,14 @@ func (svc *Service) admissions(ctx context.Context) (admissions, error) {
 }
 
 // isUnapproved reports whether none of a machine's addresses is admitted. The most specific record decides, so one
-// device can be refused within an admitted network.
+// device can be refused within an admitted network. If the register is empty, no machine is unapproved.
 func (ad admissions) isUnapproved(m *asset.Machine) bool {
 	if len(ad) == 0 || m == nil {
 		return false
 	}
 	return !slices.ContainsFunc(m.Addresses, func(a netip.Addr) bool {
 		for bits := a.BitLen(); bits >= 0; bits-- {
-			network, _ := a.Prefix(bits) // bits is within the address
+			network, _ := a.Prefix(bits) // cannot fail, because bits is at most the address's length
 			if inForce, ok := ad[network]; ok {
 				return inForce
 			}
@@ -73,7 +76,8 @@ const (
 	zoneLogDelay   = time.Minute
 )
 
-// runZoneLog records the zones in their register once, because they change only when the node starts.
+// runZoneLog records the zones in their register, and retries every hour until that succeeds. Once is enough, because
+// zones change only when the node starts.
 func (svc *Service) runZoneLog(ctx context.Context) {
 	if svc.cfg.Registers == nil {
 		return
@@ -118,6 +122,7 @@ func (svc *Service) logZones(ctx context.Context) error {
 		return maps.Equal(logged[name], wanted[name])
 	})
 	for _, name := range changed[:min(len(changed), zonesLoggedMax)] {
+		// The record is written with the rights of the site's own staff.
 		if _, err := svc.cfg.Registers.Record(ctx, cases.Caller{Staff: true}, zoneRegister,
 			cases.Entry{Fields: wanted[name]}); err != nil {
 			return err
@@ -126,8 +131,8 @@ func (svc *Service) logZones(ctx context.Context) error {
 	return nil
 }
 
-// membersOf lists a zone's networks, VLANs and VNIs as text. A list that is too long is cut, and followed by the number
-// of members.
+// membersOf lists a zone's networks, VLANs and VNIs as text. The networks include those in Anywhere, which belong to
+// the zone regardless of a packet's tags. A list that is too long is cut, and followed by the number of members.
 func membersOf(z zone.Zone) string {
 	var members []string
 	for _, p := range slices.Concat(z.Networks, z.Anywhere) {

@@ -21,7 +21,9 @@ import (
 const (
 	maxBatchAddresses = 64   // addresses that are probed concurrently
 	maxBatchProbes    = 8192 // keeps batches with many ports small, because an interrupted batch is repeated
-	// larger scans skip an unknown address if neither a ping nor the most common ports get an answer
+	// A scan of more addresses than this is brief. It skips an unknown address if neither a ping nor the most common
+	// ports get an answer. An address is unknown if it is in neither the inventory nor the directory of registered
+	// assets.
 	maxThoroughAddresses = 256
 	scanPollInterval     = 15 * time.Second
 )
@@ -37,7 +39,8 @@ func (s *Scans) run(ctx context.Context) {
 		list, err := s.List()
 		busy := false
 		for _, progress := range list {
-			// A recurring scan that is due starts a new round.
+			// Next is the time at which a recurring scan is due again, or zero if no further round is scheduled. A scan
+			// that is due starts a new round.
 			if !progress.Next.IsZero() && !progress.Next.After(time.Now()) {
 				progress.Round = Round{ScanVersion: progress.Scan.Version, State: Queued}
 			}
@@ -66,7 +69,7 @@ func (s *Scans) run(ctx context.Context) {
 func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 	before := r
 	if r.State == Queued {
-		allAddrs, _ := scan.addresses() // validated when the scan was ordered
+		allAddrs, _ := scan.addresses() // the targets were validated when the scan was created
 		r.State = Running
 		r.Began = time.Now()
 		r.Total = len(allAddrs)
@@ -79,6 +82,7 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 		// state.
 		case errors.Is(err, errSuperseded) || errors.Is(err, scanpermit.ErrExcluded):
 			return true
+		// The scan is permitted only at other times, so the round waits.
 		case errors.Is(err, scanpermit.ErrNotNow):
 			r.State, r.Reason = Waiting, err.Error()
 		case err != nil:
@@ -93,6 +97,7 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 			r.Reason = ""
 		}
 	}
+	// Nothing needs to be saved, for example because the round is still waiting.
 	if r == before {
 		return false
 	}
@@ -128,8 +133,9 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 	}
 	var addrs []netip.Addr
 	updated, rate := *r, math.MaxInt
-	// Collect a batch of authorised addresses of one IP version. It runs at the lowest rate that their authorisations
-	// allow.
+	// Collect a batch of addresses of one IP version. Each address needs a permit, which authorises scanning it and
+	// limits the rate of probes. The batch runs at the lowest rate among its permits. Excluded addresses are counted
+	// and skipped.
 	for ; updated.Processed < len(allAddrs) && len(addrs) < batchSize(len(ports)); updated.Processed++ {
 		a := allAddrs[updated.Processed]
 		permit, err := s.permitFor(a)

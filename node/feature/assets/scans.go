@@ -23,8 +23,8 @@ const (
 	addressesMax = 1 << addressBits // per scan
 )
 
-// Scan is an order to scan networks. A round is one pass over all of its targets. Each time the order is saved it gets
-// a new version, which starts a round at once.
+// Scan is a stored request to scan networks. A round is one pass over all of its targets. Each time the scan is saved
+// it gets a new version, which starts a round at once.
 type Scan struct {
 	docstore.Head
 	Targets []string `json:"targets" maxItems:"256" doc:"networks and addresses, 65536 addresses in all"`
@@ -47,16 +47,19 @@ const (
 
 // Round is the progress of the latest run of a scan. A new leader resumes from it.
 type Round struct {
-	ScanVersion uint32    `json:"of" doc:"the version of the scan"`
-	State       string    `json:"state" enum:"queued,running,waiting,done,failed"`
-	Reason      string    `json:"why,omitempty"`
-	Began       time.Time `json:"began,omitzero"`
-	Ended       time.Time `json:"ended,omitzero"`
-	Total       int       `json:"total" doc:"addresses"`
-	Processed   int       `json:"passed"`
-	Excluded    int       `json:"excluded"`
-	Answered    int       `json:"answered"`
-	New         int       `json:"new" doc:"machines that were not known"`
+	ScanVersion uint32 `json:"of" doc:"the version of the scan"`
+	State       string `json:"state" enum:"queued,running,waiting,done,failed"`
+	// Why is the reason for the state, such as the error of a failed round.
+	Reason string    `json:"why,omitempty"`
+	Began  time.Time `json:"began,omitzero"`
+	Ended  time.Time `json:"ended,omitzero"`
+	Total  int       `json:"total" doc:"addresses"`
+	// Processed counts the addresses, out of Total, that the round has dealt with. Of those, Excluded were skipped
+	// because they are excluded from scanning, and Answered replied to a probe.
+	Processed int `json:"passed"`
+	Excluded  int `json:"excluded"`
+	Answered  int `json:"answered"`
+	New       int `json:"new" doc:"machines that were not known"`
 }
 
 // Progress is a scan with the state of its latest round.
@@ -111,8 +114,9 @@ func (s *Scan) addresses() (list []netip.Addr, err error) {
 	return slices.Compact(list), nil
 }
 
-// Save orders a scan, or another round of the scan that has the same ID, or the same targets and ports. It is refused
-// unless authorisations on file cover every target.
+// Save stores a scan, which starts a round. If a stored scan has the same ID, or scan has no ID and a stored scan has
+// the same targets and ports, Save updates that scan. It fails unless the stored scan authorisations cover every
+// target.
 func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
 	scans, err := s.scanDocs.All()
 	if err != nil {
@@ -157,11 +161,12 @@ func (s *Scans) Remove(ctx context.Context, id string) error {
 	return s.rounds.Delete(id)
 }
 
-// List returns all scans, the most recently ordered first.
+// List returns all scans, the most recently saved first.
 func (s *Scans) List() ([]Progress, error) {
 	scans, err := s.scanDocs.All()
 	list := []Progress{}
 	for _, scan := range scans {
+		// If no round is recorded, r is the zero Round, whose ScanVersion is 0.
 		r, _, err := s.rounds.Get(s.service.cfg.Site, scan.ID)
 		if err != nil {
 			return nil, err
@@ -176,6 +181,7 @@ func (s *Scans) List() ([]Progress, error) {
 				Ended:       scan.Changed,
 				Reason:      "nothing is known of its round, as after a restore: order it again if it is still wanted",
 			}
+		// No round has started since the scan was last saved.
 		case r.ScanVersion != scan.Version:
 			r = Round{ScanVersion: scan.Version, State: Queued}
 		}
@@ -186,7 +192,8 @@ func (s *Scans) List() ([]Progress, error) {
 			}
 			p.Next = r.Began.Add(every)
 			if time.Until(r.Began) > every {
-				// The last round ran while the clock was ahead, so make the next one due now.
+				// The last round began more than one interval in the future, so it ran while the clock was ahead. Make
+				// the next round due now, instead of waiting for that date.
 				p.Next = time.Now().Add(-time.Second)
 			}
 		}

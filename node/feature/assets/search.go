@@ -60,23 +60,28 @@ type Row struct {
 	// address.
 	Unit    string `json:"unit,omitempty" doc:"its name; without an entry, whose network it stands in"`
 	Overdue bool   `json:"overdue,omitempty"`
-	// Unapproved means that this site keeps a network admission register, and the machine has no valid record in it.
-	Unapproved      bool                 `json:"unapproved,omitempty" doc:"it was found at this site, which keeps the register admission, and has no record in force there"`
-	Asset           *directory.Asset     `json:"asset,omitempty"`
+	// Unapproved means that this site keeps a list of the machines that are admitted to its network, and that the
+	// machine has no valid record in that list.
+	Unapproved bool             `json:"unapproved,omitempty" doc:"it was found at this site, which keeps the register admission, and has no record in force there"`
+	Asset      *directory.Asset `json:"asset,omitempty"`
+	// OtherEntries holds any further directory entries that refer to the same machine.
 	OtherEntries    []*directory.Asset   `json:"twins,omitempty" doc:"further entries that are this machine"`
 	Machine         *asset.Machine       `json:"machine,omitempty"`
 	Vulnerabilities VulnerabilitySummary `json:"weak,omitzero"`
-	Attacked        bool                 `json:"attacked,omitempty" doc:"it is the target of alerts of the last day that are not settled"`
+	// Attacked means that the asset is the target of unresolved alerts from the last day.
+	Attacked bool `json:"attacked,omitempty" doc:"it is the target of alerts of the last day that are not settled"`
 }
 
 // Listing is a page of rows, with statistics about all rows that match the filter.
 type Listing struct {
-	// Rows lists assets that are both vulnerable and attacked first, and unknown clients last. Within that order it is
-	// sorted by worst vulnerability, site and address.
+	// Rows begins with the assets that are both vulnerable and attacked, and ends with the unknown clients. Within that
+	// order it is sorted by worst vulnerability, site and address.
 	Rows  []Row `json:"rows" doc:"the weak and attacked first, then by the worst weakness, site and address; unknown clients last"`
 	Total int   `json:"total"`
-	// Counts holds the number of rows for each value of Filter.Only, and under "all" the number without it.
-	Counts map[string]int               `json:"counts" doc:"the total for each value of only, and for none (all)"`
+	// Counts holds, for each possible value of Filter.Only, the number of rows that this value would select. The key
+	// "all" holds the number for an empty Only.
+	Counts map[string]int `json:"counts" doc:"the total for each value of only, and for none (all)"`
+	// Groups counts the matching rows by type, place, system, tag and zone. Each list begins with its largest group.
 	Groups map[string][]directory.Group `json:"groups" doc:"by type, place, system, tag and zone, the largest first"`
 }
 
@@ -89,7 +94,7 @@ func (svc *Service) entriesOf(
 			list = append(list, entry)
 		}
 	}
-	// Otherwise use the entry of the latest former address that no other machine has taken.
+	// If no current address has an entry, use the entry of the latest former address that no other machine has taken.
 	for i := len(m.History) - 1; i >= 0 && len(list) == 0; i-- {
 		// A change of the kind Moved has the machine's former address in From.
 		if change := &m.History[i]; change.What == asset.Moved {
@@ -247,7 +252,8 @@ func (svc *Service) Search(ctx context.Context, f Filter, includeThreats bool) (
 	return out, nil
 }
 
-// The keys of Listing.Counts and Listing.Groups. They are read-only.
+// selections are the values of Filter.Only, and the keys of Listing.Counts. groupings are the keys of Listing.Groups.
+// Both are read-only.
 var (
 	selections = [...]string{
 		"all", "exposed", "targeted", "unclaimed", StatusShadow, StatusUnseen, "important", "cii", "overdue", "unapproved",
@@ -260,13 +266,14 @@ func (r *Row) isTargeted() bool { return r.Attacked && r.Vulnerabilities.Count >
 // rowCollector counts rows, and keeps the most urgent ones that match its filter without sorting them all.
 type rowCollector struct {
 	Filter
+	// selectionIndex is the index of Filter.Only in selections.
 	selectionIndex int
 	words          []string
 	text           []byte
 	counts         [len(selections)]int
 	groups         [len(groupings)]map[string]int
 	candidates     []Row
-	cutoff         *Row // last row of the page, once the page has overflowed
+	cutoff         *Row // last row of the page so far; nil until truncate has dropped rows
 }
 
 func newRowCollector(f Filter) *rowCollector {
@@ -330,10 +337,11 @@ func (c *rowCollector) add(r *Row) {
 		}
 	}
 	for _, tag := range a.Tags {
-		// values is in the order of groupings, whose last item is "tag".
+		// groupValues covers the first four groupings. The next one is "tag", of which a row can have several.
 		c.groups[len(groupValues)][tag]++
 	}
-	// Keep the row if it may belong on the page. Sort and trim only when about twice as many rows as needed are kept.
+	// Keep the row if it may belong on the page. To save work, sort and trim the candidates only when there are about
+	// twice as many as needed.
 	if c.cutoff == nil || byUrgency(r, c.cutoff) < 0 {
 		c.candidates = append(c.candidates, *r)
 		// paging.End is the number of rows up to the end of the requested page.

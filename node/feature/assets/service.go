@@ -31,10 +31,14 @@ import (
 const (
 	day              = 24 * time.Hour
 	machineRetention = 90 * day
-	flushDelay       = 2 * time.Second // time to collect sightings (observations of addresses) for one write
+	flushDelay       = 2 * time.Second // how long sightings are collected for one write
 )
 
 // Config holds the dependencies and limits of a Service.
+//
+// Observations is the store for the machines, and Directory lists the assets that users have registered. BelongsToSite
+// reports whether an address is in the site's own networks. Raise raises an alert. Vulnerabilities returns the number
+// of vulnerabilities at an address, and their worst severity level.
 type Config struct {
 	Site          identity.Site
 	Node          string
@@ -51,7 +55,7 @@ type Config struct {
 	SightingsMax, UDPOnlyMax          int // limits on queued sightings and on machines seen only in UDP; 0 = default
 
 	Raise  func(*alert.Alert)
-	Record func(*event.Batch) bool // stores events; it counts those that it drops
+	Record func(*event.Batch) bool // stores events, and itself counts any that it has to drop
 	Alerts func(context.Context, triage.Filter) (triage.Listing, error)
 
 	// These may be nil. SubmitSurvey passes discovered software on for vulnerability matching. InKeyPeriod reports
@@ -65,15 +69,17 @@ type Config struct {
 	Registers RecordStore
 }
 
-// Service is the inventory of a site and of those below it.
+// Service keeps the inventory of the machines discovered at a site and at the sites below it. The inventory is built
+// from sightings. A sighting is one observation of an address, for example in traffic or in a scan. Listener collects
+// the sightings from traffic.
 type Service struct {
 	Listener *asset.Listener
 	Permits  *scanpermit.Service
 	Scans    *Scans
 
 	cfg Config
-	// ownMachines holds this site's machines in full. replicated holds anonymized copies of them, which are replicated to the
-	// sites above. It also holds the machines of the sites below.
+	// ownMachines holds this site's machines in full. replicated holds anonymized copies of them, which are sent to the
+	// sites above. replicated also holds the machines received from the sites below.
 	ownMachines       *lwwstore.Collection[*asset.Machine]
 	replicated        *lwwstore.Collection[*asset.Machine]
 	externalAddresses *lwwstore.Collection[SeenPeriod]
@@ -131,8 +137,8 @@ func New(cfg Config) *Service {
 	return svc
 }
 
-// indexUpdater returns a watcher that keeps the in-memory indexes in step with a collection. If own is set it handles
-// this site's items, and otherwise those of other sites.
+// indexUpdater returns a watcher that keeps the in-memory indexes in step with a collection. If forThisSite is set, the
+// watcher handles only this site's items. Otherwise it handles only those of other sites.
 func (svc *Service) indexUpdater(forThisSite bool) func(lwwstore.Item[*asset.Machine]) {
 	return func(it lwwstore.Item[*asset.Machine]) {
 		fromThisSite := it.Origin == svc.cfg.Site
@@ -148,8 +154,8 @@ func (svc *Service) indexUpdater(forThisSite bool) func(lwwstore.Item[*asset.Mac
 		switch {
 		case it.Deleted:
 			svc.indexBySite[it.Origin].Remove(keyAddr)
-		// Reject a record that is not Sound, meaning that it exceeds the limits for locally created records. Also
-		// reject a record whose key is not its own address.
+		// Reject a record that exceeds the limits that apply to locally created records (Sound checks those). Also
+		// reject a record that is stored under a key other than its own address.
 		case !it.Value.Valid() || it.Value.Addr() != keyAddr:
 			svc.refused.Add(1)
 		default:
@@ -185,8 +191,8 @@ func (svc *Service) withIndex(site identity.Site, f func(*asset.Index)) {
 	}
 }
 
-// AddSightings records sightings in a single write. A sighting is one source's observation of an address. One without a
-// time, or with a time in the future, gets the current time.
+// AddSightings records sightings in a single write. A sighting without a time, or with a time in the future, gets the
+// current time.
 func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	if err := svc.load(); err != nil {
 		return err
@@ -199,17 +205,18 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	writes := map[netip.Addr]*asset.Machine{}
 	now := time.Now()
 	svc.mu.Lock()
-	// For the period asset.Learning after the first sighting, traffic is still revealing the site's usual machines and
-	// services.
+	// The learning period follows the site's first sighting. Traffic is then still revealing the site's usual machines,
+	// so unregistered machines seen in traffic raise no alert.
 	learning := now.Sub(cmp.Or(svc.firstSeen, now)) < asset.Learning
 	for _, s := range sightings {
 		if s.At.IsZero() || s.At.After(now) {
 			s.At = now
 		}
-		// See applies the sighting to the index and returns its effect:
+		// See applies the sighting to the index, and returns its effect.
 		//
-		// Contested is set if the sighting is a DHCP lease that was ignored, and is the server that keeps the address.
-		// Full means that the index is at its limit. After is the updated machine, or nil if nothing changed.
+		// If the sighting is a DHCP lease for an address that a server is using, the lease is ignored and
+		// effect.Contested is that server. effect.Full means that the index has no space for another machine.
+		// effect.After is the updated machine, or nil if nothing changed. effect.Writes holds the records to store.
 		effect := svc.indexBySite[svc.cfg.Site].See(s)
 		switch {
 		case effect.Contested != nil:
@@ -254,8 +261,8 @@ func (svc *Service) storeMachines(writes map[netip.Addr]*asset.Machine) error {
 		svc.replicated.Delete(deleted...))
 }
 
-// matchVulnerabilities submits the software of machines for matching against known vulnerabilities, if it has changed
-// or a scan has confirmed it.
+// matchVulnerabilities submits a survey, a list of the software on some machines, for matching against known
+// vulnerabilities. It includes a machine if its software has changed, or if a scan has confirmed the software.
 func (svc *Service) matchVulnerabilities(changes []machineUpdate, writes map[netip.Addr]*asset.Machine) error {
 	survey := vuln.Survey{Source: "assets"}
 	covered := map[netip.Addr]bool{}
@@ -271,6 +278,7 @@ func (svc *Service) matchVulnerabilities(changes []machineUpdate, writes map[net
 			continue
 		}
 		covered[a] = true
+		// For a covered host, earlier findings that this survey does not repeat count as fixed.
 		survey.Covered = append(survey.Covered, vuln.Host{Address: a.String()})
 		survey.Products = append(survey.Products, products(m)...)
 	}
@@ -312,7 +320,8 @@ func (svc *Service) Forget(a netip.Addr) error {
 	return svc.storeMachines(map[netip.Addr]*asset.Machine{m.Addr(): nil})
 }
 
-// Run records the Listener's sightings and executes scans until ctx ends. It sleeps while there is no work.
+// Run records the Listener's sightings and executes scans until ctx ends. It also enters the configured network zones
+// into their record book once (runZoneLog). It sleeps while there is no work.
 func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	background := task.Group{Stop: cancel}
