@@ -67,7 +67,7 @@ func assetShowCommand() command.Command {
 				page := assettext.Address{Profile: profile}
 				// The profile supplies queries instead of events. The client runs them, so that the user's rights,
 				// masking and audit apply.
-				s := profile.Searches
+				searches := profile.Searches
 				// query searches the last 24 hours of a store. If top names a field, the result holds the most frequent
 				// values of that field instead of events. A failure only marks the page as incomplete.
 				query := func(store, expr, top string) api.QueryResult {
@@ -75,7 +75,7 @@ func assetShowCommand() command.Command {
 						Expr:  expr,
 						Store: store,
 						Top:   top,
-						Scope: s.Scope,
+						Scope: searches.Scope,
 						Since: time.Now().Add(-24 * time.Hour),
 						Limit: 20,
 					})
@@ -86,8 +86,8 @@ func assetShowCommand() command.Command {
 					}
 					return found
 				}
-				page.Logins = slices.Concat(query("logs", s.Logins, "").Events, query("events", s.Logins, "").Events)
-				page.Peers = query("events", s.OutgoingFlows, "destination.ip").Top
+				page.Logins = slices.Concat(query("logs", searches.Logins, "").Events, query("events", searches.Logins, "").Events)
+				page.Peers = query("events", searches.OutgoingFlows, "destination.ip").Top
 				return command.Present(f, page, nil, assettext.For(f).Address)
 			}
 		})
@@ -162,12 +162,12 @@ rate is probes per second.
 			f.Alias("purpose", "for")
 			return func(ctx context.Context, c *api.Client) error {
 				// The authorisation lasts until the end of its last day, which defaults to 30 days from now.
-				last, err := time.ParseInLocation(time.DateOnly,
+				lastDay, err := time.ParseInLocation(time.DateOnly,
 					cmp.Or(*until, beijing.Format(time.Now().AddDate(0, 0, 30), time.DateOnly)), duty.Zone)
 				if err != nil {
 					return command.Usagef("--until %q is not a date like 2027-06-30", *until)
 				}
-				p.Until = last.AddDate(0, 0, 1).Add(-time.Second)
+				p.Until = lastDay.AddDate(0, 0, 1).Add(-time.Second)
 				p.Targets = f.Args
 				p.Purposes = strings.Split(*purposes, ",")
 				saved, err := Authorise.Call(ctx, c, api.BodyOf(p))

@@ -44,8 +44,8 @@ type Module struct {
 // Hooks holds the dependencies that are provided by modules which are constructed after this one.
 type Hooks struct {
 	// vulnmgmtmod sets the next three hooks.
-	Survey    vuln.Intake // passes the findings of a scan to vulnerability management
-	KeyPeriod func() bool // reports whether the site is in a period of heightened protection
+	SubmitSurvey vuln.Intake // passes the findings of a scan to vulnerability management
+	InKeyPeriod  func() bool // reports whether the site is in a period of heightened protection
 	// Vulnerabilities returns the count and the worst level of an address's vulnerabilities.
 	Vulnerabilities func(identity.Site, netip.Addr) (count, level int)
 
@@ -101,8 +101,8 @@ func (m *Module) open(h *module.Host) error {
 		Raise:                m.Alerts.Raise,
 		SystemAt:             m.Hooks.SystemAt,
 		Record:               m.events.Journal.Offer,
-		SubmitSurvey:         m.Hooks.Survey,
-		InKeyPeriod:          m.Hooks.KeyPeriod,
+		SubmitSurvey:         m.Hooks.SubmitSurvey,
+		InKeyPeriod:          m.Hooks.InKeyPeriod,
 		Vulnerabilities:      m.Hooks.Vulnerabilities,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			// The query is not made on behalf of a user, so the person is empty.

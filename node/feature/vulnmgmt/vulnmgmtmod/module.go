@@ -63,8 +63,8 @@ func New(
 		intel:     intel,
 		assets:    assets,
 	}
-	m.assets.Hooks.Survey = m.Survey
-	m.assets.Hooks.KeyPeriod = m.KeyPeriod
+	m.assets.Hooks.SubmitSurvey = m.Survey
+	m.assets.Hooks.InKeyPeriod = m.KeyPeriod
 	m.assets.Hooks.Vulnerabilities = func(site identity.Site, a netip.Addr) (count, level int) {
 		return m.svc.CountAndWorstLevel(site, a)
 	}
