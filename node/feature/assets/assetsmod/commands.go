@@ -159,6 +159,7 @@ rate is probes per second.
 			f.Var((*command.List)(&p.Exclude), "exclude", "what is never probed")
 			until := f.String("until", "", "its last day")
 			purposes := f.String("for", scanpermit.Inventory, "purposes")
+			// --purpose and --for are two names for the same flag.
 			f.Alias("purpose", "for")
 			return func(ctx context.Context, c *api.Client) error {
 				// The authorisation lasts until the end of its last day, which defaults to 30 days from now.
@@ -246,13 +247,14 @@ func followScan(ctx context.Context, e command.Env, c *api.Client, id string, wa
 		if !wait || !all[i].Round.Ended.IsZero() {
 			return all[i], nil
 		}
-		// Why is the reason for which an unfinished round is waiting.
+		// If an unfinished round is waiting, r.Why gives the reason.
 		if r := all[i].Round; r.Reason != "" {
 			progress.Show("%s …", e.Message(r.Reason))
 		} else {
 			progress.Count("addresses scanned", int64(r.Processed), int64(r.Total))
 		}
 		select {
+		// After cancellation, the next Scans.Call fails, which ends the loop.
 		case <-ctx.Done():
 		case <-time.After(time.Second / 4):
 		}

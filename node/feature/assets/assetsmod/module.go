@@ -83,13 +83,15 @@ func (m *Module) open(h *module.Host) error {
 		zones = m.enrich.Zones.BaseZones()
 	}
 	m.Service = assets.New(assets.Config{
-		Site:                 m.Site,
-		Tree:                 &m.Lineage,
-		Observations:         m.Observations,
-		Directory:            m.dispatch.Service.Directory,
-		IsLeader:             m.Cluster.IsLeader,
-		Logger:               m.Log.With("part", "assets"),
-		Docs:                 m.Documents(),
+		Site:         m.Site,
+		Tree:         &m.Lineage,
+		Observations: m.Observations,
+		Directory:    m.dispatch.Service.Directory,
+		IsLeader:     m.Cluster.IsLeader,
+		Logger:       m.Log.With("part", "assets"),
+		Docs:         m.Documents(),
+		// Registers are the record books that the emergency plan requires, such as that of network admissions. The case
+		// engine stores them.
 		Registers:            m.cases.Engine,
 		Node:                 m.Config.Node,
 		Zones:                zones,
@@ -100,10 +102,11 @@ func (m *Module) open(h *module.Host) error {
 		UDPOnlyMax:           m.Limits.Value(limits.UDPOnlyMachines),
 		Raise:                m.Alerts.Raise,
 		SystemAt:             m.Hooks.SystemAt,
-		Record:               m.events.Journal.Offer,
-		SubmitSurvey:         m.Hooks.SubmitSurvey,
-		InKeyPeriod:          m.Hooks.InKeyPeriod,
-		Vulnerabilities:      m.Hooks.Vulnerabilities,
+		// Record stores the events that the service produces.
+		Record:          m.events.Journal.Offer,
+		SubmitSurvey:    m.Hooks.SubmitSurvey,
+		InKeyPeriod:     m.Hooks.InKeyPeriod,
+		Vulnerabilities: m.Hooks.Vulnerabilities,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			// The query is not made on behalf of a user, so the person is empty.
 			return m.triage.Service.List(ctx, triage.Person{}, f)
@@ -112,6 +115,7 @@ func (m *Module) open(h *module.Host) error {
 	// A tap is a detector that sees every event but raises no alerts. This one produces sightings, which are
 	// observations of machines in the traffic.
 	m.detection.Rules.Use("assets", engine.Tap(m.Service.Listener.Event))
+	// Register the functions that report the current usage of each limit.
 	m.Limits.Watch(limits.Machines, m.Service.MachinesHeld)
 	m.Limits.Watch(limits.ExternalAddresses, m.Service.ExternalAddressesHeld)
 	m.Limits.Watch(limits.PendingSightings, m.Service.Listener.QueueStats)
@@ -120,8 +124,9 @@ func (m *Module) open(h *module.Host) error {
 		"Sightings of machines that found no room, or came from below and made no sense.", m.Service.Refused)
 	m.Counter("fengsui_asset_leases_ignored_total", "DHCP leases that would have taken an address from a server.",
 		m.Service.LeasesIgnored)
-	// Services start in ascending Order and stop in reverse, and Budget is the time allowed for stopping. This Order
-	// lets the machines seen in the last flows before a shutdown still enter the inventory.
+	// Services start in ascending Order and stop in reverse, and Budget is the time allowed for stopping. Why documents
+	// the reason for the Order: machines that appear in the last flows before a shutdown must still enter the
+	// inventory.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "assets",
 		Order:   330,
