@@ -125,14 +125,14 @@ func (te Text) Address(address Address) (out string) {
 			func(g triage.Group) []any {
 				return []any{FormatTime(g.Last), severityWord(g.Level), g.Count, g.Source, g.Target, g.Msg}
 			})
-	at := func(text string) string {
+	formatTimestamp := func(text string) string {
 		t, _ := time.Parse(time.RFC3339, text) // an invalid time is shown as "-"
 		return FormatTime(t)
 	}
 	out += te.T("\nLogins of the last day\n") +
 		Table(te, address.Logins, []string{"time", "by", "user", "from", "to", "outcome"}, func(e api.Event) []any {
 			return []any{
-				at(e["@timestamp"]),
+				formatTimestamp(e["@timestamp"]),
 				e["event.dataset"],
 				cmp.Or(e["user.name"], e["fengsui.db.user"]),
 				e["source.ip"],
