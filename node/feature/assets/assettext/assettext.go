@@ -19,7 +19,8 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// Text writes in the language of a command's user.
+// Text formats output in the language of a command's user. Its methods T, Sprintf and Message, from command.Env,
+// translate the text that they are given. Tables translate values of the type command.Word.
 type Text struct{ command.Env }
 
 // For returns the Text of a command.
@@ -47,12 +48,13 @@ func FormatTime(t time.Time) string {
 	return beijing.Format(t, "2006-01-02 15:04")
 }
 
+// severityWord names a severity level from 1 (critical) to 4 (low). It returns "" for 0.
 func severityWord(n int) command.Word {
 	return [...]command.Word{"", "critical", "high", "medium", "low"}[min(max(n, 0), 4)]
 }
 
-// entryAndMachine returns a row's entry in the asset register and its discovered machine. A missing one is returned as
-// an empty value, never as nil.
+// entryAndMachine returns the two sources of a row: the asset as users have registered it, and the machine as it was
+// discovered on the network. A missing one is returned as an empty value, never as nil.
 func entryAndMachine(r *assets.Row) (*directory.Asset, *asset.Machine) {
 	return cmp.Or(r.Asset, &directory.Asset{}), cmp.Or(r.Machine, &asset.Machine{})
 }
@@ -110,7 +112,9 @@ func translateAll[T ~string](text Text, list []T) string {
 
 func formatList(list any) string { return strings.Trim(fmt.Sprint(list), "[]") }
 
-// Address formats the details of an address.
+// Address formats the details of an address. address.Row is nil unless an asset is known at the address.
+// address.Elsewhere lists the other sites that have an asset with the same address, and address.Inside means that the
+// address is internal.
 func (te Text) Address(address Address) (out string) {
 	switch {
 	case address.Row != nil:
@@ -167,6 +171,7 @@ func (te Text) internalAsset(r *assets.Row) string {
 		Table(te, m.Services, []string{"port", "protocol", "software", "since", "serves…"},
 			func(port asset.OpenPort) []any {
 				serves := formatList(port.Clients)
+				// Exposed is the time at which the port last served a client on the Internet.
 				if !port.Exposed.IsZero() {
 					serves = te.T("the Internet") + " " + serves
 				}
@@ -190,7 +195,7 @@ func (te Text) Scans(list []assets.Progress) string {
 	return Table(te, list, []string{
 		"id", "targets", "ports", "state", "addresses", "answered", "new", "excluded", "next", "why…",
 	}, func(p assets.Progress) []any {
-		// A round is one run of a scan. This is the latest one.
+		// Round is the latest run of the scan. Its Why field is the reason for its state, such as why it is waiting.
 		r := p.Round
 		return []any{
 			p.Scan.ID,
