@@ -29,14 +29,14 @@ type Context struct {
 // Covers reports whether a site is within a scope. A scope is a site code, which includes the sites below it unless it
 // ends in "!". The empty scope is this site's subtree.
 func (c *Context) Covers(scope string, site identity.Site) bool {
-	code, alone := strings.CutSuffix(scope, "!")
+	code, siteOnly := strings.CutSuffix(scope, "!")
 	if !c.Tree.Contains(c.Site, site) {
 		return false
 	}
 	if code == "" || identity.Site(code) == site {
 		return true
 	}
-	return !alone && c.Tree.Contains(identity.Site(code), site)
+	return !siteOnly && c.Tree.Contains(identity.Site(code), site)
 }
 
 // View is a snapshot of the directories, used while answering one query.
