@@ -18,7 +18,9 @@ type MachineIndex interface {
 	MachineAt(identity.Site, netip.Addr) *asset.Machine
 }
 
-// Context gives access to the assets of a site and of the sites below it.
+// Context gives access to the assets of a site and of the sites below it. Assets come from two sources. Each site has a
+// directory, in which users register assets as entries. Machines are discovered on the network, and may or may not be
+// registered.
 type Context struct {
 	Site        identity.Site
 	Tree        *topology.Lineage // if nil, the hierarchy follows from the site codes
@@ -88,8 +90,8 @@ func (a *Asset) lookUpEntry(addr netip.Addr) bool {
 	return a.Entry != nil
 }
 
-// All yields each asset of a site once. Unregistered machines are included only if they offer a service; the others are
-// workstations.
+// All yields each asset of a site once. An unregistered machine is included only if it offers a service and is not
+// offline. Machines without a service are taken to be workstations.
 func (v View) All(site identity.Site) iter.Seq[Asset] {
 	return func(yield func(Asset) bool) {
 		if d := v.directories[site]; d != nil {
@@ -119,14 +121,15 @@ func (a *Asset) Important() bool {
 			a.Entry.Importance == directory.EspeciallyImportant)
 }
 
-// Exposed reports whether a port, or any port if it is 0, has served the Internet. Where no sensor can observe that, a
-// tag in the directory marks all ports as exposed.
+// Exposed reports whether the port has served clients on the Internet. Port 0 means any port. For assets that no sensor
+// observes, users can add the tag "internet" (互联网) in the directory, which marks all ports as exposed.
 func (a *Asset) Exposed(port uint16) bool {
 	if a.Entry != nil && (slices.Contains(a.Entry.Tags, "internet") || slices.Contains(a.Entry.Tags, "互联网")) {
 		return true
 	}
 	if a.Machine != nil {
 		for i := range a.Machine.Services {
+			// s.Exposed is a time. It is zero if the service has never been seen serving the Internet.
 			if s := &a.Machine.Services[i]; !s.Exposed.IsZero() && (port == 0 || s.Port == port) {
 				return true
 			}
@@ -157,7 +160,8 @@ func (a *Asset) Value() (confidentiality, integrity, availability int) {
 	return confidentiality, integrity, availability
 }
 
-// Label identifies an asset in lists.
+// Label identifies an asset in lists by its name, its information system and its unit (the organisation that owns it).
+// Name is empty if the asset is not registered.
 type Label struct {
 	Name   string `json:"name,omitempty" doc:"absent: it is not registered"`
 	System string `json:"system,omitempty"`
