@@ -132,37 +132,37 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 	replies := make(chan reply, len(ports))
 	pending := slices.Sorted(slices.Values(ports))
 	handlePacket := func(b []byte) {
-		var in layers.TCP
+		var segment layers.TCP
 		// Ignore every packet that does not acknowledge one of our SYNs.
-		if in.DecodeFromBytes(b, gopacket.NilDecodeFeedback) != nil {
+		if segment.DecodeFromBytes(b, gopacket.NilDecodeFeedback) != nil {
 			return
 		}
-		if in.DstPort != srcPort || !in.ACK || in.Ack != sequence+1 {
+		if segment.DstPort != srcPort || !segment.ACK || segment.Ack != sequence+1 {
 			return
 		}
-		if i, asked := slices.BinarySearch(pending, uint16(in.SrcPort)); asked {
+		if i, isPending := slices.BinarySearch(pending, uint16(segment.SrcPort)); isPending {
 			pending = slices.Delete(pending, i, i+1)
-			replies <- reply{port: uint16(in.SrcPort), open: in.SYN}
+			replies <- reply{port: uint16(segment.SrcPort), open: segment.SYN}
 		}
 	}
 	stopListening := listen(conn, handlePacket)
 	defer stopListening()
 	// The option announces a maximum segment size of 1460 bytes.
-	out := layers.TCP{
+	syn := layers.TCP{
 		SrcPort: srcPort,
 		Seq:     sequence,
 		SYN:     true,
 		Window:  64240,
 		Options: []layers.TCPOption{{OptionType: layers.TCPOptionKindMSS, OptionData: []byte{0x05, 0xb4}}},
 	}
-	if err := out.SetNetworkLayerForChecksum(pseudoHeader(conn, to)); err != nil {
+	if err := syn.SetNetworkLayerForChecksum(pseudoHeader(conn, to)); err != nil {
 		return nil, err
 	}
 	states := portStates{}
 	for range 2 {
 		for _, port := range states.unanswered(ports) {
-			out.DstPort = layers.TCPPort(port)
-			if err := p.send(ctx, conn, to, &out); err != nil {
+			syn.DstPort = layers.TCPPort(port)
+			if err := p.send(ctx, conn, to, &syn); err != nil {
 				return nil, err
 			}
 		}

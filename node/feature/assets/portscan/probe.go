@@ -55,21 +55,21 @@ func (p *Prober) Probe(ctx context.Context, target Target) (asset.Sighting, erro
 			return s, err
 		}
 	}
-	portsSeen, err := p.scanPorts(ctx, target.Addr, target.Ports)
+	isOpen, err := p.scanPorts(ctx, target.Addr, target.Ports)
 	if err != nil {
 		return s, err
 	}
 	// Scanned ports that were open before and gave no answer are tried again with ordinary connections.
 	notScanned := func(port uint16) bool { return !slices.Contains(target.Ports, port) }
-	unconfirmed := slices.DeleteFunc(portsSeen.unanswered(target.KnownOpen), notScanned)
-	more, err := p.connectScan(ctx, target.Addr, unconfirmed)
+	unconfirmed := slices.DeleteFunc(isOpen.unanswered(target.KnownOpen), notScanned)
+	retried, err := p.connectScan(ctx, target.Addr, unconfirmed)
 	if err != nil {
 		return s, err
 	}
-	maps.Copy(portsSeen, more)
-	s.Silent = !alive && len(portsSeen) == 0
-	for _, port := range slices.Sorted(maps.Keys(portsSeen)) {
-		if !portsSeen[port] || len(s.Services) == asset.ServicesMax {
+	maps.Copy(isOpen, retried)
+	s.Silent = !alive && len(isOpen) == 0
+	for _, port := range slices.Sorted(maps.Keys(isOpen)) {
+		if !isOpen[port] || len(s.Services) == asset.ServicesMax {
 			continue
 		}
 		result, err := p.grabBanner(ctx, netip.AddrPortFrom(target.Addr, port))
@@ -92,11 +92,11 @@ func (s portStates) unanswered(ports []uint16) []uint16 {
 // likeliestPorts returns the few ports that are used to test whether a machine is up.
 func likeliestPorts(ports []uint16) []uint16 {
 	usual := []uint16{22, 80, 443, 445, 3389, 8080}
-	few := min(len(ports), len(usual))
+	count := min(len(ports), len(usual))
 	ranked := slices.Clone(ports)
 	// The usual ports sort first, because all others have the index -1.
 	slices.SortStableFunc(ranked, func(a, b uint16) int { return slices.Index(usual, b) - slices.Index(usual, a) })
-	return ranked[:few]
+	return ranked[:count]
 }
 
 func (p *Prober) scanPorts(ctx context.Context, to netip.Addr, ports []uint16) (portStates, error) {
