@@ -17,6 +17,8 @@ import (
 // Nmap scans addresses of one IP family with the nmap program, using its lightest version detection and at most rate
 // probes per second. ports must be sorted.
 func Nmap(ctx context.Context, addrs []netip.Addr, ports []uint16, rate int) ([]asset.Sighting, error) {
+	// Write XML to standard output (-oX -), skip DNS (-n) and ping (-Pn), use TCP connects (-sT), and detect versions
+	// (-sV).
 	args := []string{
 		"-oX", "-", "-n", "-Pn", "-sT", "-sV",
 		"--version-light", "--max-retries", "1", "--max-rate", strconv.Itoa(rate), "-p", portRanges(ports),
@@ -111,6 +113,7 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 // toOpenPort converts an nmap service, using our own protocol and product names where they exist.
 func (n *nmapService) toOpenPort(port uint16) (s asset.OpenPort) {
 	if n.Method == "probed" && n.Name != "tcpwrapped" { // otherwise nmap guessed the name from the port number
+		// Treat nmap's product and version as a banner of unknown protocol. If it is not recognized, keep nmap's names.
 		s = asset.Recognise("", n.Product+" "+n.Version)
 		if s.Product == "" {
 			s.Product = n.Product

@@ -23,7 +23,7 @@ func (p *Prober) openRawSocket(to netip.Addr, protocol int) *net.IPConn {
 	if p.Connect {
 		return nil
 	}
-	// on error, the caller falls back to ordinary connections
+	// The error is ignored, because on nil the caller falls back to ordinary connections.
 	conn, _ := net.DialIP(fmt.Sprint("ip:", protocol), nil, &net.IPAddr{IP: to.AsSlice()})
 	return conn
 }
@@ -112,6 +112,7 @@ func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 		return false, err
 	}
 	select {
+	// Either a reply has arrived, or ctx has ended. In the second case, ctx.Err() is not nil.
 	case <-replyCtx.Done():
 		return true, ctx.Err()
 	case <-time.After(probeTimeout):
@@ -126,10 +127,13 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 		port uint16
 		open bool
 	}
-	// The source port is above the range that Linux gives to clients.
+	// The source port is above Linux's range of ephemeral ports, so that it does not collide with an ordinary
+	// connection.
 	srcPort := layers.TCPPort(61000 + rand.N(4000))
 	sequence := rand.Uint32()
 	replies := make(chan reply, len(ports))
+	// pending holds the ports that have not replied. Only the listener's goroutine uses it. Each port replies at most
+	// once on the channel, so that sending never blocks.
 	pending := slices.Sorted(slices.Values(ports))
 	handlePacket := func(b []byte) {
 		var segment layers.TCP

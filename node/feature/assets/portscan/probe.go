@@ -85,6 +85,7 @@ func (p *Prober) Probe(ctx context.Context, target Target) (asset.Sighting, erro
 	return s, ctx.Err()
 }
 
+// unanswered returns those of ports that have no entry in s.
 func (s portStates) unanswered(ports []uint16) []uint16 {
 	return slices.DeleteFunc(slices.Clone(ports), func(port uint16) bool { _, has := s[port]; return has })
 }
@@ -94,11 +95,12 @@ func likeliestPorts(ports []uint16) []uint16 {
 	usual := []uint16{22, 80, 443, 445, 3389, 8080}
 	count := min(len(ports), len(usual))
 	ranked := slices.Clone(ports)
-	// The usual ports sort first, because all others have the index -1.
+	// Sort by descending index in usual. The usual ports come first, because all others have the index -1.
 	slices.SortStableFunc(ranked, func(a, b uint16) int { return slices.Index(usual, b) - slices.Index(usual, a) })
 	return ranked[:count]
 }
 
+// scanPorts runs a SYN scan if a raw socket is available, and otherwise uses ordinary connections.
 func (p *Prober) scanPorts(ctx context.Context, to netip.Addr, ports []uint16) (portStates, error) {
 	conn := p.openRawSocket(to, syscall.IPPROTO_TCP)
 	if conn == nil {
@@ -119,7 +121,7 @@ func (p *Prober) connectScan(ctx context.Context, to netip.Addr, ports []uint16)
 		group.Go(func() error {
 			conn, refused, err := p.dial(groupCtx, netip.AddrPortFrom(to, port))
 			if conn != nil {
-				_ = conn.Close() // nothing was written
+				_ = conn.Close() // nothing was written, so the error does not matter
 			}
 			if conn != nil || refused {
 				mu.Lock()
