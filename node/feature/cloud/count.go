@@ -18,8 +18,8 @@ import (
 const (
 	zonePairsMax         = 5_000  // per node and hour
 	alertBucketsMax      = 20_000 // for the alerts of one day
-	valuesMax            = 32     // sources, or targets, per bucket
-	latestMax            = 10
+	addressesMax         = 32     // sources, or targets, per bucket
+	latestAlertsMax      = 10
 	trafficFlushInterval = time.Minute
 	secondsPerHour       = 3600
 )
@@ -96,21 +96,21 @@ func (m *meter) countFlow(e *event.Event) {
 		m.overflowed = true
 	default:
 		m.volumes[zonePair{string(from), string(to), string(trafficKind)}] = new(flow)
-		notify(m.wake)
+		signalChange(m.wake)
 	}
 }
 
 // runTrafficWriter stores the first flows after an idle period promptly, and then once a minute.
 func (svc *Service) runTrafficWriter(ctx context.Context) {
-	var last time.Time
-	for ; ctx.Err() == nil; last = time.Now() {
+	var lastWrite time.Time
+	for ; ctx.Err() == nil; lastWrite = time.Now() {
 		select {
 		case <-ctx.Done():
 		case <-svc.trafficMeter.wake:
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(max(time.Until(last.Add(trafficFlushInterval)), time.Second)):
+		case <-time.After(max(time.Until(lastWrite.Add(trafficFlushInterval)), time.Second)):
 		}
 		if err := svc.writeTraffic(time.Now()); err != nil {
 			svc.cfg.Logger.Warn("one minute of cloud traffic is missing from the statistics", "error", err)
@@ -134,10 +134,10 @@ func (svc *Service) writeTraffic(now time.Time) error {
 	if err != nil {
 		return err
 	}
-	for i, c := range stored.Pairs {
-		if more := volumes[c.zonePair]; more != nil {
+	for i, storedPair := range stored.Pairs {
+		if more := volumes[storedPair.zonePair]; more != nil {
 			stored.Pairs[i].add(*more)
-			delete(volumes, c.zonePair)
+			delete(volumes, storedPair.zonePair)
 		}
 	}
 	for pair, v := range volumes {
@@ -195,7 +195,7 @@ func (tc *threatCounter) dropBefore(before time.Time) {
 // zone labels. The caller holds mu.
 func (tc *threatCounter) count(t Threat, labels map[string][]string) {
 	label := func(name string) string { return strings.Join(labels[name], " ") }
-	k := alertBucketKey{
+	key := alertBucketKey{
 		zonePair: zonePair{
 			From:        label(zone.LabelSource),
 			To:          label(zone.LabelDestination),
@@ -205,26 +205,26 @@ func (tc *threatCounter) count(t Threat, labels map[string][]string) {
 		hour:   t.At.Unix() / secondsPerHour,
 	}
 	const labelBytesMax = 256
-	involvesVPC := strings.Contains(k.From+k.To, "/")
-	if !involvesVPC || len(k.From+k.To+k.TrafficKind) > labelBytesMax {
+	involvesVPC := strings.Contains(key.From+key.To, "/")
+	if !involvesVPC || len(key.From+key.To+key.TrafficKind) > labelBytesMax {
 		return
 	}
-	c := tc.buckets[k]
-	if c == nil {
+	bucket := tc.buckets[key]
+	if bucket == nil {
 		if len(tc.buckets) == alertBucketsMax {
 			tc.lastOverflow = time.Now()
 			return
 		}
-		c = &alertBucket{sources: map[string]int{}, targets: map[string]int{}}
-		tc.buckets[k] = c
+		bucket = &alertBucket{sources: map[string]int{}, targets: map[string]int{}}
+		tc.buckets[key] = bucket
 	}
 	t.Level = min(max(t.Level, 1), 4)
 	t.Msg = fmt.Sprintf("%.120s", t.Msg)
 	t.TitleZH = fmt.Sprintf("%.60s", label("title_zh"))
-	c.levels[t.Level-1]++
-	c.latest = newest(append(c.latest, t))
-	tally(c.sources, t.Source)
-	tally(c.targets, t.Target)
+	bucket.levels[t.Level-1]++
+	bucket.latest = keepNewestThreats(append(bucket.latest, t))
+	tally(bucket.sources, t.Source)
+	tally(bucket.targets, t.Target)
 }
 
 // tally counts a value with the Misra-Gries algorithm. If counts is full, all other values are decremented instead,
@@ -232,7 +232,7 @@ func (tc *threatCounter) count(t Threat, labels map[string][]string) {
 func tally(counts map[string]int, value string) {
 	switch {
 	case value == "":
-	case counts[value] > 0 || len(counts) < valuesMax:
+	case counts[value] > 0 || len(counts) < addressesMax:
 		counts[value]++
 	default:
 		for other := range counts {
@@ -244,7 +244,7 @@ func tally(counts map[string]int, value string) {
 	}
 }
 
-func newest(list []Threat) []Threat {
+func keepNewestThreats(list []Threat) []Threat {
 	slices.SortFunc(list, func(a, b Threat) int { return b.At.Compare(a.At) })
-	return list[:min(len(list), latestMax)]
+	return list[:min(len(list), latestAlertsMax)]
 }

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	listTimeout = 3 * time.Minute // the longest list spends 100 s in pauses between its requests
-	seenMax     = 25_000
+	listTimeout   = 3 * time.Minute // the longest list spends 100 s in pauses between its requests
+	maxSeenHashes = 25_000
 )
 
 // feedCursor records how far a feed has been processed. Everything before Until is done. The next window starts there,
@@ -21,10 +21,10 @@ const (
 type feedCursor struct {
 	Until time.Time       `json:"until"`
 	Seen  map[uint64]bool `json:"seen"` // hashes of the items in the last window, which the next window overlaps
-	// UnreadEnd and End are set after an interrupted read. Lists arrive newest first, so the part of the window from
-	// UnreadEnd to End has been processed, and the part before UnreadEnd has not.
+	// UnreadEnd and WindowEnd are set after an interrupted read. Lists arrive newest first, so the part of the window from
+	// UnreadEnd to WindowEnd has been processed, and the part before UnreadEnd has not.
 	UnreadEnd time.Time `json:"rest,omitzero"`
-	End       time.Time `json:"end,omitzero"`
+	WindowEnd time.Time `json:"end,omitzero"`
 }
 
 // feed is a list from a cloud's API that is read in time windows. The windows overlap by lag, the maximum delay with
@@ -34,7 +34,7 @@ type feed[T any] struct {
 	lag    time.Duration
 	list   func(ctx context.Context, from, to time.Time) ([]T, error)
 	id     func(T) string
-	at     func(T) time.Time // the time that the window filters on; nil if unknown
+	timeOf func(T) time.Time // the time that the window filters on; nil if unknown
 	handle func([]T) error
 }
 
@@ -48,12 +48,12 @@ func (f feed[T]) poll(ctx context.Context, syncer *tenantSyncer) error {
 	}
 	// The window runs from "from" to "end". This read stops at "to", which is earlier if the newer part of the window
 	// has been read already.
-	from := cmp.Or(cursor.Until, syncer.now)
-	end := cmp.Or(cursor.End, from.Add(min(syncer.now.Sub(from), maxCatchUpWindow)))
-	to := cmp.Or(cursor.UnreadEnd, end)
-	limited, cancel := context.WithTimeout(ctx, listTimeout)
+	windowStart := cmp.Or(cursor.Until, syncer.now)
+	windowEnd := cmp.Or(cursor.WindowEnd, windowStart.Add(min(syncer.now.Sub(windowStart), maxCatchUpWindow)))
+	readEnd := cmp.Or(cursor.UnreadEnd, windowEnd)
+	listCtx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	items, listErr := f.list(limited, from.Add(-f.lag), to)
+	items, listErr := f.list(listCtx, windowStart.Add(-f.lag), readEnd)
 	tooMany := errors.Is(listErr, provider.ErrTooMany)
 	if listErr != nil && !tooMany && len(items) == 0 {
 		return listErr
@@ -73,25 +73,25 @@ func (f feed[T]) poll(ctx context.Context, syncer *tenantSyncer) error {
 		}
 	}
 
-	unreadEnd := f.unreadEnd(items, from.Add(-f.lag), to)
+	unreadEnd := f.findUnreadEnd(items, windowStart.Add(-f.lag), readEnd)
 	// If the list was too long, another read may be useless: it would return only the same items or the overlap.
-	cannotReadMore := tooMany && !unreadEnd.After(from)
+	cannotReadMore := tooMany && !unreadEnd.After(windowStart)
 	// In every case next.Seen is the map seen itself, so the changes to seen below are stored too.
 	var next feedCursor
 	switch {
 	case listErr == nil || cannotReadMore:
 		// Advance to the next window.
-		next = feedCursor{Until: end, Seen: seen}
+		next = feedCursor{Until: windowEnd, Seen: seen}
 	case unreadEnd.IsZero():
 		// The read failed and the unread part is unknown, so repeat it.
-		next = feedCursor{Until: from, Seen: seen, UnreadEnd: cursor.UnreadEnd, End: cursor.End}
+		next = feedCursor{Until: windowStart, Seen: seen, UnreadEnd: cursor.UnreadEnd, WindowEnd: cursor.WindowEnd}
 	default:
 		// The newer part of the window was read. Continue with the older part next time.
-		next = feedCursor{Until: from, Seen: seen, UnreadEnd: unreadEnd, End: end}
+		next = feedCursor{Until: windowStart, Seen: seen, UnreadEnd: unreadEnd, WindowEnd: windowEnd}
 		for _, item := range items {
 			// Forget the items that cannot be listed again: they are newer than the unread part, and older than the
 			// overlap with the next window.
-			if at := f.at(item); at.After(unreadEnd.Add(time.Second)) && at.Before(end.Add(-f.lag-time.Second)) {
+			if at := f.timeOf(item); at.After(unreadEnd.Add(time.Second)) && at.Before(windowEnd.Add(-f.lag-time.Second)) {
 				delete(seen, f.hash(item))
 			}
 		}
@@ -105,7 +105,7 @@ func (f feed[T]) poll(ctx context.Context, syncer *tenantSyncer) error {
 	startedEarlier := !cursor.UnreadEnd.IsZero()
 	if readFailed || continuesLater || startedEarlier {
 		for h := range cursor.Seen {
-			if len(seen) < seenMax { // beyond this limit a log may be stored twice
+			if len(seen) < maxSeenHashes { // beyond this limit a log may be stored twice
 				seen[h] = true
 			}
 		}
@@ -119,15 +119,15 @@ func (f feed[T]) hash(item T) uint64 {
 	return h.Sum64()
 }
 
-// unreadEnd returns the end of the unread part of a window, if the items show that the list is ordered newest first.
+// findUnreadEnd returns the end of the unread part of a window, if the items show that the list is ordered newest first.
 // Otherwise it returns the zero time.
-func (f feed[T]) unreadEnd(items []T, from, to time.Time) time.Time {
-	newestFirst := func(a, b T) int { return f.at(b).Compare(f.at(a)) }
-	if f.at == nil || len(items) == 0 || !slices.IsSortedFunc(items, newestFirst) {
+func (f feed[T]) findUnreadEnd(items []T, from, to time.Time) time.Time {
+	newestFirst := func(a, b T) int { return f.timeOf(b).Compare(f.timeOf(a)) }
+	if f.timeOf == nil || len(items) == 0 || !slices.IsSortedFunc(items, newestFirst) {
 		return time.Time{}
 	}
-	newest := f.at(items[0])
-	oldest := f.at(items[len(items)-1])
+	newest := f.timeOf(items[0])
+	oldest := f.timeOf(items[len(items)-1])
 	unreadEnd := oldest.Add(time.Second) // the next page may have more items from the same second
 	// The items must span some time to prove the order, and the result must lie inside the window.
 	if !newest.After(oldest) || !unreadEnd.After(from) || !unreadEnd.Before(to) {

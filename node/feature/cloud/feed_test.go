@@ -169,10 +169,10 @@ func TestInterruptedListsLoseAndRepeatNothing(t *testing.T) {
 		newestFirst, calm, taken := seed%4 != 0, true, map[string]int{}
 		var all []provider.AuditEvent
 		f := feed[provider.AuditEvent]{
-			name: fmt.Sprint(seed),
-			lag:  auditLag,
-			id:   func(a provider.AuditEvent) string { return a.ID },
-			at:   func(a provider.AuditEvent) time.Time { return a.At },
+			name:   fmt.Sprint(seed),
+			lag:    auditLag,
+			id:     func(a provider.AuditEvent) string { return a.ID },
+			timeOf: func(a provider.AuditEvent) time.Time { return a.At },
 		}
 		f.handle = func(acts []provider.AuditEvent) error {
 			for _, a := range acts {
@@ -217,7 +217,7 @@ func TestMoreThanAPollHoldsIsReadInTheNext(t *testing.T) {
 	f := feed[provider.AuditEvent]{
 		lag:    auditLag,
 		id:     func(a provider.AuditEvent) string { return a.ID },
-		at:     func(a provider.AuditEvent) time.Time { return a.At },
+		timeOf: func(a provider.AuditEvent) time.Time { return a.At },
 		handle: func(acts []provider.AuditEvent) error { taken += len(acts); return nil },
 		list: func(_ context.Context, from, to time.Time) ([]provider.AuditEvent, error) {
 			acts := slices.DeleteFunc(slices.Clone(all), func(a provider.AuditEvent) bool {

@@ -18,9 +18,9 @@ import (
 )
 
 const (
-	postureHours   = 24
-	instancesShown = 200
-	topCount       = 5
+	postureHours    = 24
+	instancesShown  = 200
+	topAddressCount = 5
 )
 
 // tenantSummary is the data about a tenant that is replicated to the sites above.
@@ -41,10 +41,10 @@ func (s *tenantSyncer) summarizeTenant() tenantSummary {
 	summary := tenantSummary{Name: s.tenant.Name, Platform: s.tenant.Platform, SyncFailed: s.status.Failures > 0}
 	for _, v := range s.mergeVPCs(s.tenant) {
 		vpc := vpcSummary{VPC: v}
-		for _, in := range s.Instances {
-			if in.VPC == v.ID {
+		for _, instance := range s.Instances {
+			if instance.VPC == v.ID {
 				vpc.Instances++
-				if len(in.Public) > 0 {
+				if len(instance.Public) > 0 {
 					vpc.Public++
 				}
 			}
@@ -116,8 +116,8 @@ type Posture struct {
 	Targets   []directory.Group   `json:"targets"`
 	Latest    []Threat            `json:"latest"`
 	Instances []provider.Instance `json:"instances" doc:"the first 200 of this site's own tenants"`
-	// Probes is empty in the posture shown to a tenant.
-	Probes     []*Probe `json:"probes" doc:"not for tenants"`
+	// Sensors is empty in the posture shown to a tenant.
+	Sensors    []*Probe `json:"probes" doc:"not for tenants"`
 	Incomplete bool     `json:"rough,omitempty" doc:"not everything is counted, or not yet"`
 	ZoneError  string   `json:"trouble,omitempty" doc:"why VPCs are not told apart as they should be"`
 }
@@ -138,7 +138,7 @@ func (svc *Service) PostureOf(ctx context.Context, f Filter, units []string) (Po
 	p, err := svc.posture(ctx, f, func(site identity.Site, t *Tenant) bool {
 		return site == svc.cfg.Site && t.Unit != "" && slices.Contains(units, t.Unit)
 	})
-	p.Probes = []*Probe{}
+	p.Sensors = []*Probe{}
 	return p, err
 }
 
@@ -152,8 +152,8 @@ type postureBuilder struct {
 	tenantSites map[string][]identity.Site
 	// by "site/tenant/vpc": the rows of the platform, the tenant and the VPC; the key "site/tenant/" has only the first
 	// two
-	rows     map[string][]*Stats
-	interVPC map[*Stats]bool // VPCs with traffic or alerts to or from other VPCs
+	rowsByZone map[string][]*Stats
+	interVPC   map[*Stats]bool // VPCs with traffic or alerts to or from other VPCs
 }
 
 // posture builds the posture of the tenants that f selects and include accepts. include receives the tenant's site, and
@@ -166,10 +166,10 @@ func (svc *Service) posture(ctx context.Context, f Filter, include func(identity
 			VPCs:      []*Stats{},
 			Latest:    []Threat{},
 			Instances: []provider.Instance{},
-			Probes:    []*Probe{},
+			Sensors:   []*Probe{},
 		},
 		Filter: f, service: svc, since: time.Now().UTC().Truncate(time.Hour).Add(-(postureHours - 1) * time.Hour),
-		tenantSites: map[string][]identity.Site{}, rows: map[string][]*Stats{}, interVPC: map[*Stats]bool{},
+		tenantSites: map[string][]identity.Site{}, rowsByZone: map[string][]*Stats{}, interVPC: map[*Stats]bool{},
 	}
 	for _, k := range []zone.Kind{zone.Boundary, zone.InVPC, zone.InterVPC, zone.Management} {
 		builder.Views = append(builder.Views, &Stats{Key: k.String()})
@@ -244,7 +244,7 @@ func (b *postureBuilder) addTenant(key string, summary tenantSummary) {
 	platform.SyncFailed = platform.SyncFailed || summary.SyncFailed
 	if wholeTenant {
 		// A zone name without a VPC stands for the tenant as a whole.
-		b.rows[key+"/"] = []*Stats{platform, tenant}
+		b.rowsByZone[key+"/"] = []*Stats{platform, tenant}
 	}
 	// A tenant has at most vpcsMax VPCs that users entered, and as many that its cloud reported.
 	for _, v := range summary.VPCs[:min(len(summary.VPCs), 2*vpcsMax)] {
@@ -258,7 +258,7 @@ func (b *postureBuilder) addTenant(key string, summary tenantSummary) {
 			continue
 		}
 		b.VPCs = append(b.VPCs, vpc)
-		b.rows[vpc.Key] = []*Stats{platform, tenant, vpc}
+		b.rowsByZone[vpc.Key] = []*Stats{platform, tenant, vpc}
 		kind := zone.InVPC
 		if v.Management {
 			kind = zone.Management
@@ -282,11 +282,11 @@ func (b *postureBuilder) addInstances(tenants []string) error {
 		if err != nil {
 			return err
 		}
-		for _, in := range resources.Instances {
-			vpcSelected := b.rows[key+"/"+in.VPC] != nil
-			inView := b.View != zone.Boundary.String() || len(in.Public) > 0
+		for _, instance := range resources.Instances {
+			vpcSelected := b.rowsByZone[key+"/"+instance.VPC] != nil
+			inView := b.View != zone.Boundary.String() || len(instance.Public) > 0
 			if vpcSelected && inView && len(b.Instances) < instancesShown {
-				b.Instances = append(b.Instances, in)
+				b.Instances = append(b.Instances, instance)
 			}
 		}
 	}
@@ -297,21 +297,21 @@ func (b *postureBuilder) addInstances(tenants []string) error {
 // use the same tenant ID, so the tenant is the origin's own if it has one, and otherwise that of the nearest site
 // above. For an unknown VPC, rowsOf returns the rows of the whole tenant.
 func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Stats {
-	tenant, _, isVPC := strings.Cut(name, "/")
+	tenant, _, isTenantZone := strings.Cut(name, "/")
 	var tenantSite identity.Site
 	for _, site := range b.tenantSites[tenant] {
 		tree := b.service.cfg.Tree
-		if !isVPC || !tree.Contains(site, origin) {
+		if !isTenantZone || !tree.Contains(site, origin) {
 			continue
 		}
 		if nearer := tenantSite == "" || tree.Above(tenantSite, site); nearer {
 			tenantSite = site
 		}
 	}
-	if rows := b.rows[tenantSite.String()+"/"+name]; rows != nil {
+	if rows := b.rowsByZone[tenantSite.String()+"/"+name]; rows != nil {
 		return rows
 	}
-	return b.rows[tenantSite.String()+"/"+tenant+"/"]
+	return b.rowsByZone[tenantSite.String()+"/"+tenant+"/"]
 }
 
 // countPair calls count once for each row that the zone pair touches, and reports whether the filter selects the pair.
@@ -357,16 +357,16 @@ func (b *postureBuilder) addTraffic(it lwwstore.Item[hourlyTraffic]) bool {
 		return true
 	}
 	// The items of one node are consecutive, so merge this hour into the node's existing entry.
-	if last := len(b.Probes) - 1; last >= 0 && b.Probes[last].Node == probe.Node {
-		probe.add(b.Probes[last].Volume)
-		b.Probes = b.Probes[:last]
+	if last := len(b.Sensors) - 1; last >= 0 && b.Sensors[last].Node == probe.Node {
+		probe.add(b.Sensors[last].Volume)
+		b.Sensors = b.Sensors[:last]
 	}
-	b.Probes = append(b.Probes, probe)
+	b.Sensors = append(b.Sensors, probe)
 	b.Incomplete = b.Incomplete || it.Value.Truncated
 	return true
 }
 
-func addLevels(to *[4]int, more [4]int) {
+func addAlertCounts(to *[4]int, more [4]int) {
 	for i, n := range more {
 		to[i] += n
 	}
@@ -392,20 +392,20 @@ func (b *postureBuilder) addAlerts(ctx context.Context) error {
 		if hour < 0 {
 			continue
 		}
-		selected := b.countPair(k.origin, k.zonePair, func(stats *Stats) { addLevels(&stats.Alerts, bucket.levels) })
+		selected := b.countPair(k.origin, k.zonePair, func(stats *Stats) { addAlertCounts(&stats.Alerts, bucket.levels) })
 		if !selected {
 			continue
 		}
-		addLevels(&b.Hours[hour].Levels, bucket.levels)
-		b.Latest = newest(append(b.Latest, bucket.latest...))
-		for a, n := range bucket.sources {
-			sources[a] += n
+		addAlertCounts(&b.Hours[hour].Levels, bucket.levels)
+		b.Latest = keepNewestThreats(append(b.Latest, bucket.latest...))
+		for address, n := range bucket.sources {
+			sources[address] += n
 		}
-		for a, n := range bucket.targets {
-			targets[a] += n
+		for address, n := range bucket.targets {
+			targets[address] += n
 		}
 	}
-	b.Sources = directory.Largest(sources)[:min(len(sources), topCount)]
-	b.Targets = directory.Largest(targets)[:min(len(targets), topCount)]
+	b.Sources = directory.Largest(sources)[:min(len(sources), topAddressCount)]
+	b.Targets = directory.Largest(targets)[:min(len(targets), topAddressCount)]
 	return nil
 }

@@ -65,14 +65,14 @@ func (svc *Service) syncAll(ctx context.Context) {
 		if err := group.Wait(); err != nil && ctx.Err() == nil {
 			svc.cfg.Logger.Error("data read from a cloud cannot be saved", "error", err)
 		}
-		var later <-chan time.Time
+		var nextPoll <-chan time.Time
 		if len(tenants) > 0 || err != nil {
-			later = time.After(pollInterval)
+			nextPoll = time.After(pollInterval)
 		}
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-later:
+		case <-nextPoll:
 		}
 	}
 }
@@ -100,7 +100,7 @@ func (svc *Service) syncTenant(ctx context.Context, t *Tenant, now time.Time) (e
 	if err != nil {
 		return err
 	}
-	failed := map[string]string{}
+	partErrors := map[string]string{}
 	if t.Provider != "" {
 		syncer.cloud, err = provider.Open(t.Access)
 		if err != nil {
@@ -113,7 +113,7 @@ func (svc *Service) syncTenant(ctx context.Context, t *Tenant, now time.Time) (e
 			"findings": syncer.syncFindings(ctx),
 		} {
 			if err != nil {
-				failed[part] = strings.ReplaceAll(err.Error(), "\n", "; ")
+				partErrors[part] = strings.ReplaceAll(err.Error(), "\n", "; ")
 			}
 		}
 	}
@@ -123,12 +123,12 @@ func (svc *Service) syncTenant(ctx context.Context, t *Tenant, now time.Time) (e
 	}
 	syncer.status.TenantVersion = t.Version
 	syncer.status.At = now
-	syncer.status.Errors = failed
+	syncer.status.Errors = partErrors
 	syncer.status.Failures++
-	if len(failed) == 0 {
+	if len(partErrors) == 0 {
 		syncer.status.Failures = 0
 	} else if syncer.status.Failures == failuresBeforeAlert {
-		reason := cmp.Or(failed["assets"], failed["logs"], failed["findings"])
+		reason := cmp.Or(partErrors["assets"], partErrors["logs"], partErrors["findings"])
 		syncer.raise(&alert.Alert{
 			Rule:  "unread",
 			Msg:   "A cloud cannot be read: " + reason,
@@ -226,11 +226,11 @@ func (s *tenantSyncer) syncAuditLogs(ctx context.Context) error {
 	// A feed reads one list of the cloud's API in overlapping time windows, and passes the items to its handle
 	// function.
 	regional := feed[provider.AuditEvent]{
-		name: "acts",
-		lag:  auditLag,
-		list: s.cloud.AuditEvents,
-		id:   func(a provider.AuditEvent) string { return fmt.Sprint(a.ID, a.At, a.Name) },
-		at:   func(a provider.AuditEvent) time.Time { return a.At },
+		name:   "acts",
+		lag:    auditLag,
+		list:   s.cloud.AuditEvents,
+		id:     func(a provider.AuditEvent) string { return fmt.Sprint(a.ID, a.At, a.Name) },
+		timeOf: func(a provider.AuditEvent) time.Time { return a.At },
 	}
 	regional.handle = func(events []provider.AuditEvent) error {
 		if err := recordEvents(ctx, s, events, fillAuditEvent); err != nil {
@@ -300,7 +300,7 @@ func (s *tenantSyncer) syncFindings(ctx context.Context) error {
 		open := slices.DeleteFunc(all, func(f provider.Finding) bool { return f.Settled })
 		slices.SortStableFunc(open, func(a, b provider.Finding) int { return cmp.Compare(level(a), level(b)) })
 		for _, f := range open[:min(len(open), findingAlertsMax)] {
-			vpc, class := s.locate(f)
+			vpc, trafficKind := s.locate(f)
 			s.raise(&alert.Alert{
 				Time:      s.plausibleTime(f.At),
 				Rule:      f.Kind,
@@ -310,7 +310,7 @@ func (s *tenantSyncer) syncFindings(ctx context.Context) error {
 				Indicator: f.Instance,
 				Src:       netip.AddrPortFrom(f.Source, 0),
 				Dst:       netip.AddrPortFrom(f.Host, 0),
-			}, f.Title, vpc, class)
+			}, f.Title, vpc, trafficKind)
 		}
 		if more := len(open) - findingAlertsMax; more > 0 {
 			s.raise(&alert.Alert{
@@ -337,7 +337,7 @@ func fillFindingEvent(e *event.Event, f provider.Finding) time.Time {
 
 // locate returns the VPC of a finding, if known, and the kind of traffic, which follows from the finding's source
 // address.
-func (r *tenantResources) locate(f provider.Finding) (vpc string, class zone.Kind) {
+func (r *tenantResources) locate(f provider.Finding) (vpc string, trafficKind zone.Kind) {
 	for _, in := range r.Instances {
 		// A match by instance ID overrides a match by address.
 		firstAddressMatch := vpc == "" && slices.Contains(in.Private, f.Host)
@@ -359,13 +359,13 @@ func (r *tenantResources) locate(f provider.Finding) (vpc string, class zone.Kin
 
 // raise adds the tenant and the zone labels to an alert, as a sensor would, and raises it. titleZH is the alert's
 // Chinese title, and class is the kind of traffic. An empty vpc means that the alert concerns the whole tenant.
-func (s *tenantSyncer) raise(a *alert.Alert, titleZH, vpc string, class zone.Kind) {
+func (s *tenantSyncer) raise(a *alert.Alert, titleZH, vpc string, trafficKind zone.Kind) {
 	a.Detector = Detector
 	a.Entity = "cloud:" + s.tenant.ID
 	a.Severity = int(a.Grade)
 	a.Metadata = map[string][]string{"title_zh": {titleZH}}
-	path := zone.Path{Dst: &zone.Zone{Name: s.tenant.ID + "/" + vpc}, Class: class}
-	if class == zone.InVPC {
+	path := zone.Path{Dst: &zone.Zone{Name: s.tenant.ID + "/" + vpc}, Class: trafficKind}
+	if trafficKind == zone.InVPC {
 		path.Src = path.Dst
 	}
 	path.Label(a.Metadata)

@@ -179,10 +179,10 @@ func (svc *Service) Save(ctx context.Context, t Tenant) error {
 	} else if t.Unit != "" {
 		return docstore.Invalidf("the directory has no unit %q", t.Unit)
 	}
-	next := map[string]*Tenant{}
-	maps.Copy(next, all)
-	next[t.ID] = &t
-	zones, _, err := svc.buildZones(next)
+	updatedTenants := map[string]*Tenant{}
+	maps.Copy(updatedTenants, all)
+	updatedTenants[t.ID] = &t
+	zones, _, err := svc.buildZones(updatedTenants)
 	if err != nil {
 		return err
 	}
@@ -217,13 +217,13 @@ func (svc *Service) Tenants() ([]TenantStatus, error) {
 	all, err := svc.tenants.All()
 	list := []TenantStatus{}
 	for _, id := range slices.Sorted(maps.Keys(all)) {
-		c := TenantStatus{Tenant: *all[id]}
-		c.Reading, _, err = svc.syncStatuses.Get(svc.cfg.Site, id)
+		status := TenantStatus{Tenant: *all[id]}
+		status.Reading, _, err = svc.syncStatuses.Get(svc.cfg.Site, id)
 		if err != nil {
 			return nil, err
 		}
-		c.Tenant.Secret = ""
-		list = append(list, c)
+		status.Tenant.Secret = ""
+		list = append(list, status)
 	}
 	return list, err
 }

@@ -84,12 +84,12 @@ func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, ow
 		for _, v := range tenants[id].VPCs {
 			anywhere[v.ID] = parsePrefixes(v.Networks)
 		}
-		for _, in := range resources.Instances {
-			for _, a := range in.Private {
-				owners.add(id+"/"+in.VPC, hostPrefix(a))
+		for _, instance := range resources.Instances {
+			for _, a := range instance.Private {
+				owners.add(id+"/"+instance.VPC, hostPrefix(a))
 			}
-			for _, a := range in.Public {
-				anywhere[in.VPC] = append(anywhere[in.VPC], hostPrefix(a))
+			for _, a := range instance.Public {
+				anywhere[instance.VPC] = append(anywhere[instance.VPC], hostPrefix(a))
 			}
 		}
 		for _, v := range resources.mergeVPCs(tenants[id]) {
@@ -152,15 +152,15 @@ func (svc *Service) updateZones() error {
 // fetches the clouds' resources. It is idle while there are no clouds.
 func (svc *Service) Run(ctx context.Context) error {
 	resourcesChanged := make(chan struct{}, 1)
-	if err := svc.resources.Watch(func(lwwstore.Item[tenantResources]) { notify(resourcesChanged) }); err != nil {
+	if err := svc.resources.Watch(func(lwwstore.Item[tenantResources]) { signalChange(resourcesChanged) }); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	all := task.Group{Stop: cancel}
-	defer all.Wait()
+	tasks := task.Group{Stop: cancel}
+	defer tasks.Wait()
 	defer cancel()
-	all.Go(func() { svc.syncAll(ctx) })
-	all.Go(func() { svc.runTrafficWriter(ctx) })
+	tasks.Go(func() { svc.syncAll(ctx) })
+	tasks.Go(func() { svc.runTrafficWriter(ctx) })
 	for ctx.Err() == nil {
 		changed := svc.tenants.Watch()
 		var retry <-chan time.Time
@@ -178,7 +178,7 @@ func (svc *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-func notify(c chan<- struct{}) {
+func signalChange(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:
 	default:

@@ -144,7 +144,7 @@ func postureText(text assettext.Text, p cloud.Posture) string {
 	}
 	return statsTable("view", p.Views) + statsTable("platform", p.Platforms) + statsTable("tenant", p.Tenants) +
 		statsTable("vpc", p.VPCs) + text.T("Probes\n") +
-		assettext.Table(text, p.Probes, []string{"node", "last", "flows", "bytes"}, func(p *cloud.Probe) []any {
+		assettext.Table(text, p.Sensors, []string{"node", "last", "flows", "bytes"}, func(p *cloud.Probe) []any {
 			return []any{p.Node, assettext.FormatTime(p.Last), p.Flows, p.Bytes}
 		}) +
 		text.Fields("trouble", problems)
