@@ -18,7 +18,7 @@ import (
 const (
 	zonePairsMax         = 5_000  // per node and hour
 	alertBucketsMax      = 20_000 // for the alerts of one day
-	addressesMax         = 32     // sources, or targets, per bucket
+	addressesMax         = 32     // distinct source addresses, and likewise target addresses, that are counted per bucket
 	latestAlertsMax      = 10
 	trafficFlushInterval = time.Minute
 	secondsPerHour       = 3600
@@ -43,7 +43,7 @@ func (v *Volume) add(more Volume) {
 	v.Bytes = v.Bytes + more.Bytes
 }
 
-// hourlyTraffic is the traffic that one node saw in one hour.
+// hourlyTraffic is the traffic that one node saw in one hour. Last is the time of the latest write.
 type hourlyTraffic struct {
 	Node      string       `json:"node"`
 	Last      time.Time    `json:"last"`
@@ -103,6 +103,8 @@ func (m *meter) countFlow(e *event.Event) {
 // runTrafficWriter stores the first flows after an idle period promptly, and then once a minute.
 func (svc *Service) runTrafficWriter(ctx context.Context) {
 	var lastWrite time.Time
+	// Each round waits until there are flows to store, and then until a minute has passed since the last write, but for
+	// at least a second. When ctx ends, both waits are skipped, so that the remaining flows are still written.
 	for ; ctx.Err() == nil; lastWrite = time.Now() {
 		select {
 		case <-ctx.Done():
@@ -169,7 +171,8 @@ type alertBucketKey struct {
 	hour   int64
 }
 
-// alertBucket holds the alerts of one zone pair in one hour.
+// alertBucket summarizes the alerts of one zone pair in one hour. sources and targets count the most frequent addresses
+// (see tally), and latest holds the newest alerts.
 type alertBucket struct {
 	// levels counts the alerts by level, from critical to low.
 	levels           [4]int
@@ -227,8 +230,8 @@ func (tc *threatCounter) count(t Threat, labels map[string][]string) {
 	tally(bucket.targets, t.Target)
 }
 
-// tally counts a value with the Misra-Gries algorithm. If counts is full, all other values are decremented instead,
-// which keeps the frequent values no matter when they first appear.
+// tally counts a value with the Misra-Gries algorithm, and ignores an empty value. If the value is new and counts is
+// full, all other values are decremented instead. This keeps the frequent values no matter when they first appear.
 func tally(counts map[string]int, value string) {
 	switch {
 	case value == "":

@@ -21,8 +21,8 @@ const (
 type feedCursor struct {
 	Until time.Time       `json:"until"`
 	Seen  map[uint64]bool `json:"seen"` // hashes of the items in the last window, which the next window overlaps
-	// UnreadEnd and WindowEnd are set after an interrupted read. Lists arrive newest first, so the part of the window from
-	// UnreadEnd to WindowEnd has been processed, and the part before UnreadEnd has not.
+	// UnreadEnd and WindowEnd are set after an interrupted read, and are otherwise zero. Lists arrive newest first, so
+	// the part of the window from UnreadEnd to WindowEnd has been processed, and the part before UnreadEnd has not.
 	UnreadEnd time.Time `json:"rest,omitzero"`
 	WindowEnd time.Time `json:"end,omitzero"`
 }
@@ -46,14 +46,15 @@ func (f feed[T]) poll(ctx context.Context, syncer *tenantSyncer) error {
 	if err != nil {
 		return err
 	}
-	// The window runs from "from" to "end". This read stops at "to", which is earlier if the newer part of the window
-	// has been read already.
+	// A new feed starts now. A new window ends now, but spans at most maxCatchUpWindow. After an interrupted read, the
+	// window keeps its end, and this read stops at readEnd, where the part that was already read begins.
 	windowStart := cmp.Or(cursor.Until, syncer.now)
 	windowEnd := cmp.Or(cursor.WindowEnd, windowStart.Add(min(syncer.now.Sub(windowStart), maxCatchUpWindow)))
 	readEnd := cmp.Or(cursor.UnreadEnd, windowEnd)
 	listCtx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	items, listErr := f.list(listCtx, windowStart.Add(-f.lag), readEnd)
+	// ErrTooMany means that the list exceeds the provider's limit, and that items holds only its beginning.
 	tooMany := errors.Is(listErr, provider.ErrTooMany)
 	if listErr != nil && !tooMany && len(items) == 0 {
 		return listErr
@@ -119,8 +120,8 @@ func (f feed[T]) hash(item T) uint64 {
 	return h.Sum64()
 }
 
-// findUnreadEnd returns the end of the unread part of a window, if the items show that the list is ordered newest first.
-// Otherwise it returns the zero time.
+// findUnreadEnd returns the end of the unread part of a window, if the items show that the list is ordered newest
+// first. Otherwise it returns the zero time.
 func (f feed[T]) findUnreadEnd(items []T, from, to time.Time) time.Time {
 	newestFirst := func(a, b T) int { return f.timeOf(b).Compare(f.timeOf(a)) }
 	if f.timeOf == nil || len(items) == 0 || !slices.IsSortedFunc(items, newestFirst) {

@@ -23,7 +23,8 @@ const (
 	topAddressCount = 5
 )
 
-// tenantSummary is the data about a tenant that is replicated to the sites above.
+// tenantSummary is the data about a tenant that is replicated to the sites above. A tenant is a customer's account on a
+// cloud platform, and has virtual private clouds (VPCs).
 type tenantSummary struct {
 	Name       string       `json:"name"`
 	Platform   string       `json:"platform"`
@@ -31,6 +32,7 @@ type tenantSummary struct {
 	VPCs       []vpcSummary `json:"vpcs"`
 }
 
+// vpcSummary is a VPC with its number of machines (Instances), and the number of those with a public address (Public).
 type vpcSummary struct {
 	VPC
 	Instances int `json:"instances"`
@@ -51,10 +53,12 @@ func (s *tenantSyncer) summarizeTenant() tenantSummary {
 		}
 		summary.VPCs = append(summary.VPCs, vpc)
 	}
+	// A tenant with a Provider is read through its cloud's API, so its instances are already counted.
 	if s.tenant.Provider != "" {
 		return summary
 	}
 	for _, m := range s.cfg.KnownMachines() { // without an API, the tenant's machines are those seen in traffic
+		// A zone is a named part of the network. The zone of a VPC has the name "tenant/vpc".
 		tenant, vpc, _ := strings.Cut(m.Zone, "/")
 		if tenant != s.tenant.ID {
 			continue
@@ -71,8 +75,11 @@ func (s *tenantSyncer) summarizeTenant() tenantSummary {
 
 // Filter selects the subject of a Posture. Empty fields do not filter.
 type Filter struct {
-	Scope  triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
-	Within string       `query:"within" maxLength:"256" doc:"the key of a platform, a tenant or a VPC"`
+	// Scope is a site code, and selects that site with all sites below it. If "!" follows the code, it selects only
+	// that site.
+	Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
+	// Within selects one platform, tenant or VPC by its Stats.Key.
+	Within string `query:"within" maxLength:"256" doc:"the key of a platform, a tenant or a VPC"`
 	// View restricts the result to one kind of traffic. Posture.Views still covers all four kinds.
 	View string `query:"view" enum:"boundary,in-vpc,inter-vpc,management" doc:"narrows everything but the four views themselves"`
 }
@@ -86,40 +93,45 @@ type Stats struct {
 	Key  string `json:"key"`
 	Name string `json:"name,omitempty"`
 	// Note names a tenant's platform, or a VPC's tenant and networks.
-	Note       string `json:"note,omitempty" doc:"what it belongs to"`
-	SyncFailed bool   `json:"unread,omitempty" doc:"its cloud could not be read the last time"`
+	Note string `json:"note,omitempty" doc:"what it belongs to"`
+	// SyncFailed means that the last attempt to read the cloud's API failed.
+	SyncFailed bool `json:"unread,omitempty" doc:"its cloud could not be read the last time"`
 	// Instances counts machines, and Public those with a public address. The boundary view counts only public machines,
 	// and the inter-vpc view only the machines of VPCs with such traffic or alerts.
-	Instances int    `json:"instances" doc:"of the boundary: those with a public address; between VPCs: those of the VPCs that take part"`
-	Public    int    `json:"public"`
-	Alerts    [4]int `json:"alerts" doc:"critical first"`
+	Instances int `json:"instances" doc:"of the boundary: those with a public address; between VPCs: those of the VPCs that take part"`
+	Public    int `json:"public"`
+	// Alerts counts the alerts by severity, from critical to low.
+	Alerts [4]int `json:"alerts" doc:"critical first"`
 	Volume
 }
 
-// Probe is a node that has seen traffic of the clouds.
+// Probe is a node that has seen traffic of the clouds. Node has the form site/node.
 type Probe struct {
 	Node string    `json:"node" doc:"site/node"`
 	Last time.Time `json:"last"`
 	Volume
 }
 
-// Posture summarizes the traffic and alerts of clouds over the last 24 hours.
+// Posture is the security overview of the clouds. It summarizes their traffic and alerts over the last 24 hours.
 type Posture struct {
 	Views []*Stats `json:"views"`
 	// Platforms, Tenants and VPCs are sorted by their alert counts, the most severe first.
-	Platforms []*Stats     `json:"platforms" doc:"the worst first, as tenants and VPCs"`
-	Tenants   []*Stats     `json:"tenants"`
-	VPCs      []*Stats     `json:"vpcs"`
-	Hours     []triage.Bar `json:"hours"`
+	Platforms []*Stats `json:"platforms" doc:"the worst first, as tenants and VPCs"`
+	Tenants   []*Stats `json:"tenants"`
+	VPCs      []*Stats `json:"vpcs"`
+	// Hours holds the alert counts of each hour.
+	Hours []triage.Bar `json:"hours"`
 	// Sources and Targets are the addresses with the most alerts. If there are very many, the counts are lower bounds.
 	Sources   []directory.Group   `json:"sources" doc:"of most alerts; among very many, the counts are lower bounds"`
 	Targets   []directory.Group   `json:"targets"`
 	Latest    []Threat            `json:"latest"`
 	Instances []provider.Instance `json:"instances" doc:"the first 200 of this site's own tenants"`
-	// Sensors is empty in the posture shown to a tenant.
-	Sensors    []*Probe `json:"probes" doc:"not for tenants"`
-	Incomplete bool     `json:"rough,omitempty" doc:"not everything is counted, or not yet"`
-	ZoneError  string   `json:"trouble,omitempty" doc:"why VPCs are not told apart as they should be"`
+	// Sensors has one Probe for each node that saw the traffic. It is empty in the posture shown to a tenant.
+	Sensors []*Probe `json:"probes" doc:"not for tenants"`
+	// Incomplete means that some traffic or alerts are not counted, or not counted yet.
+	Incomplete bool `json:"rough,omitempty" doc:"not everything is counted, or not yet"`
+	// ZoneError, if set, says why traffic cannot be attributed to VPCs correctly.
+	ZoneError string `json:"trouble,omitempty" doc:"why VPCs are not told apart as they should be"`
 }
 
 // Posture summarizes all tenants.
@@ -148,10 +160,10 @@ type postureBuilder struct {
 	Filter
 	service *Service
 	since   time.Time
-	// by tenant ID: all sites that have a tenant with that ID, even if the filter excludes them
+	// tenantSites maps a tenant ID to all sites that have a tenant with that ID, even if the filter excludes them.
 	tenantSites map[string][]identity.Site
-	// by "site/tenant/vpc": the rows of the platform, the tenant and the VPC; the key "site/tenant/" has only the first
-	// two
+	// rowsByZone maps "site/tenant/vpc" to three rows: those of the platform, the tenant and the VPC. The key
+	// "site/tenant/" has only the first two.
 	rowsByZone map[string][]*Stats
 	interVPC   map[*Stats]bool // VPCs with traffic or alerts to or from other VPCs
 }
@@ -202,6 +214,7 @@ func (svc *Service) posture(ctx context.Context, f Filter, include func(identity
 	if err != nil {
 		return Posture{}, err
 	}
+	// The inter-vpc view counts the machines of the VPCs that take part in such traffic.
 	for vpc := range builder.interVPC {
 		builder.viewStats(zone.InterVPC.String()).addInstanceCounts(vpc.Instances, vpc.Public)
 	}
@@ -266,6 +279,7 @@ func (b *postureBuilder) addTenant(key string, summary tenantSummary) {
 		for _, row := range []*Stats{platform, tenant, vpc, b.viewStats(kind.String())} {
 			row.addInstanceCounts(v.Instances, v.Public)
 		}
+		// The boundary view counts only public machines, so both of its counts are the same.
 		b.viewStats(zone.Boundary.String()).addInstanceCounts(v.Public, v.Public)
 	}
 }
@@ -293,9 +307,11 @@ func (b *postureBuilder) addInstances(tenants []string) error {
 	return nil
 }
 
-// rowsOf returns the rows of a network zone. name is "tenant/vpc", as the site origin reported it. Several sites may
-// use the same tenant ID, so the tenant is the origin's own if it has one, and otherwise that of the nearest site
-// above. For an unknown VPC, rowsOf returns the rows of the whole tenant.
+// rowsOf returns the rows of a network zone. name is the zone's name as the site origin reported it. It has the form
+// "tenant/vpc" for a VPC, and other zones have no rows.
+//
+// Several sites may use the same tenant ID. The tenant is the origin's own if it has one, and otherwise that of the
+// nearest site above. For an unknown VPC, rowsOf returns the rows of the whole tenant.
 func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Stats {
 	tenant, _, isTenantZone := strings.Cut(name, "/")
 	var tenantSite identity.Site
@@ -314,7 +330,8 @@ func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Stats {
 	return b.rowsByZone[tenantSite.String()+"/"+tenant+"/"]
 }
 
-// countPair calls count once for each row that the zone pair touches, and reports whether the filter selects the pair.
+// countPair calls count once for each row that the pair of source and destination zones touches, and reports whether
+// the filter selects the pair. The row of the pair's view is counted even if the filter selects another view.
 func (b *postureBuilder) countPair(origin identity.Site, pair zonePair, count func(*Stats)) bool {
 	view := b.viewStats(pair.TrafficKind)
 	from := b.rowsOf(origin, pair.From)
@@ -372,12 +389,15 @@ func addAlertCounts(to *[4]int, more [4]int) {
 	}
 }
 
+// addAlerts adds the alerts to the rows, the hourly counts and the lists of top addresses. The service caches the
+// alerts in buckets, one for each hour, origin site and pair of zones.
 func (b *postureBuilder) addAlerts(ctx context.Context) error {
 	threats := &b.service.threats
 	threats.mu.Lock()
 	defer threats.mu.Unlock()
 	threats.dropBefore(b.since)
 	if len(b.Tenants) > 0 {
+		// Bring the buckets up to date with the alerts in the ledger.
 		complete, err := b.service.cfg.Alerts(ctx, b.since, threats.count)
 		if err != nil {
 			return err
@@ -388,6 +408,7 @@ func (b *postureBuilder) addAlerts(ctx context.Context) error {
 	targets := map[string]int{}
 	for k, bucket := range threats.buckets {
 		firstHour := b.since.Unix() / secondsPerHour
+		// Alerts that are dated in the future count for the last hour.
 		hour := min(k.hour-firstHour, postureHours-1)
 		if hour < 0 {
 			continue

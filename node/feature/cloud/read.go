@@ -36,12 +36,13 @@ const (
 	findingsLag = day
 )
 
-// Reading is the status of the last sync with a tenant's cloud. A sync reads the cloud's assets, audit events and
-// security findings.
+// Reading is the status of the last sync with a tenant's cloud. A tenant is a customer's account in one region of a
+// cloud platform. A sync has three parts, which read the tenant's assets, audit events and security findings. The API
+// documentation calls a sync a "reading".
 type Reading struct {
 	TenantVersion uint32    `json:"of" doc:"the version of the tenant"`
 	At            time.Time `json:"at,omitzero"`
-	// AuditEvents and Findings count the items read in all syncs so far.
+	// AuditEvents and Findings count the items read in all syncs so far. Stored data and JSON call audit events "acts".
 	AuditEvents int `json:"acts" doc:"taken so far"`
 	Findings    int `json:"findings"`
 	// Errors holds the error of each part that failed: "assets", "logs" or "findings".
@@ -65,6 +66,7 @@ func (svc *Service) syncAll(ctx context.Context) {
 		if err := group.Wait(); err != nil && ctx.Err() == nil {
 			svc.cfg.Logger.Error("data read from a cloud cannot be saved", "error", err)
 		}
+		// Poll only if there are tenants, or if listing them failed. Otherwise just wait for the tenants to change.
 		var nextPoll <-chan time.Time
 		if len(tenants) > 0 || err != nil {
 			nextPoll = time.After(pollInterval)
@@ -101,6 +103,7 @@ func (svc *Service) syncTenant(ctx context.Context, t *Tenant, now time.Time) (e
 		return err
 	}
 	partErrors := map[string]string{}
+	// A tenant without a provider has no API to read. Users describe its VPCs instead.
 	if t.Provider != "" {
 		syncer.cloud, err = provider.Open(t.Access)
 		if err != nil {
@@ -163,8 +166,11 @@ func (s *tenantSyncer) syncAssets(ctx context.Context) (err error) {
 		err = s.updateZones()
 		s.tenantResources = resources
 	}
+	// A sighting tells the asset inventory that an address is in use. Its Mark is an identifier that is unique to the
+	// machine.
+	//
 	// The inventory has one machine per address, but VPCs may overlap. It therefore gets only the addresses that belong
-	// to a single VPC. A sighting's Mark is an identifier that is unique to the machine.
+	// to a single VPC, which s.owns checks.
 	var sightings []asset.Sighting
 	for _, in := range resources.Instances {
 		for _, a := range slices.Concat(in.Private, in.Public) {
@@ -223,8 +229,8 @@ func recordEvents[T any](
 
 // syncAuditLogs stores the cloud's new audit events as logs, and raises an alert for each that stops the audit trail.
 func (s *tenantSyncer) syncAuditLogs(ctx context.Context) error {
-	// A feed reads one list of the cloud's API in overlapping time windows, and passes the items to its handle
-	// function.
+	// A feed reads one list of the cloud's API in overlapping time windows, and passes the new items to its handle
+	// function. Regional and global audit events are separate lists, which are handled alike.
 	regional := feed[provider.AuditEvent]{
 		name:   "acts",
 		lag:    auditLag,
@@ -282,6 +288,7 @@ func fillAuditEvent(e *event.Event, a provider.AuditEvent) time.Time {
 	return a.At
 }
 
+// syncFindings stores the cloud's new security findings as logs, and raises alerts for up to findingAlertsMax of them.
 func (s *tenantSyncer) syncFindings(ctx context.Context) error {
 	findings := feed[provider.Finding]{
 		name: "findings",
@@ -295,8 +302,8 @@ func (s *tenantSyncer) syncFindings(ctx context.Context) error {
 		}
 		s.status.Findings += len(all)
 		level := func(f provider.Finding) alert.Level { return cmp.Or(f.Level, alert.Medium) }
-		// Findings that were already handled in the cloud's console raise no alert. Of the others, the most severe come
-		// first.
+		// Findings that were already handled in the cloud's console (Settled) raise no alert. The others are sorted
+		// with the most severe first, because a lower level is more severe.
 		open := slices.DeleteFunc(all, func(f provider.Finding) bool { return f.Settled })
 		slices.SortStableFunc(open, func(a, b provider.Finding) int { return cmp.Compare(level(a), level(b)) })
 		for _, f := range open[:min(len(open), findingAlertsMax)] {
@@ -357,8 +364,8 @@ func (r *tenantResources) locate(f provider.Finding) (vpc string, trafficKind zo
 	return vpc, zone.Boundary
 }
 
-// raise adds the tenant and the zone labels to an alert, as a sensor would, and raises it. titleZH is the alert's
-// Chinese title, and class is the kind of traffic. An empty vpc means that the alert concerns the whole tenant.
+// raise adds the tenant and the network zone labels to an alert, as a sensor would, and raises it. titleZH is the
+// alert's Chinese title. An empty vpc means that the alert concerns the whole tenant.
 func (s *tenantSyncer) raise(a *alert.Alert, titleZH, vpc string, trafficKind zone.Kind) {
 	a.Detector = Detector
 	a.Entity = "cloud:" + s.tenant.ID

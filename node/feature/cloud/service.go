@@ -68,19 +68,21 @@ type Config struct {
 	IsLeader     func() bool
 	Logger       *slog.Logger
 
-	SetDetector   func(engine.Detector) // installs a detector that sees all events; nil removes it
+	SetDetector func(engine.Detector) // installs a detector that sees all events; nil removes it
+	// AddSightings reports machines that were seen in a cloud to the asset inventory.
 	AddSightings  func(...asset.Sighting) error
 	KnownMachines func() []*asset.Machine                   // the machines of this site
 	Record        func(context.Context, *event.Batch) error // returns when the events are on disk
 	Raise         func(*alert.Alert)
 	// Alerts reads the next batch of alerts since the given time, and calls take for each. No alert is passed twice.
-	// whole reports whether all alerts have now been read.
+	// The result whole is true once all alerts have been read.
 	Alerts func(
 		ctx context.Context, since time.Time, take func(t Threat, labels map[string][]string),
 	) (whole bool, err error)
 }
 
-// Service monitors the clouds of a site and of the sites below it.
+// Service monitors the clouds of a site and of the sites below it. It regularly syncs with each tenant's cloud, and a
+// Reading is the status of the last such sync.
 type Service struct {
 	cfg          Config
 	tenants      *docstore.Collection[*Tenant]
@@ -92,8 +94,10 @@ type Service struct {
 	trafficMeter meter
 	threats      threatCounter
 
-	mu              sync.Mutex
-	owners          prefixOwners
+	mu sync.Mutex
+	// owners maps each network to the VPC that has it.
+	owners prefixOwners
+	// countingTraffic is true while the detector that counts traffic between VPCs is installed.
 	countingTraffic bool
 	zoneErr         error // why the VPCs could not be added to the zones
 }
@@ -131,6 +135,8 @@ var (
 	vpcID    = regexp.MustCompile(`^[\w-]{1,39}$`)
 )
 
+// check validates the tenant. A tenant without a cloud provider must list its VPCs, and its access settings are
+// cleared.
 func (t *Tenant) check() error {
 	switch {
 	case !tenantID.MatchString(t.ID):
@@ -155,6 +161,7 @@ func (t *Tenant) check() error {
 		t.Access = provider.Access{}
 		return nil
 	}
+	// Open only validates the access settings. It makes no network call.
 	_, err := provider.Open(t.Access)
 	return err
 }
@@ -193,7 +200,7 @@ func (svc *Service) Save(ctx context.Context, t Tenant) error {
 	return svc.cfg.Docs.Commit(ctx, "cloud tenant "+t.ID, "saved; unit: "+cmp.Or(t.Unit, "none"), svc.tenants.Put(&t))
 }
 
-// Remove deletes a tenant and its key. Its logs and alerts are kept.
+// Remove deletes a tenant and its access key. Its logs and alerts are kept.
 func (svc *Service) Remove(ctx context.Context, id string) error {
 	t, err := svc.tenants.Get(id)
 	if err == nil {

@@ -67,11 +67,15 @@ func (o prefixOwners) add(name string, networks ...netip.Prefix) {
 
 func hostPrefix(a netip.Addr) netip.Prefix { return netip.PrefixFrom(a, a.BitLen()) }
 
-// buildZones makes a zone, a named part of the network by which traffic is classified, for each VPC.
+// buildZones makes one zone for each VPC. A zone is a named part of the network, by which traffic is classified.
+// buildZones also returns the VPC that owns each network and instance address.
 //
-// Traffic in the VPC's own tunnel, identified by its VNI, matches all of the VPC's networks. Other traffic matches only
-// the networks that users have assigned to the VPC, and its public addresses. Private addresses that only the cloud
-// reports do not match there, because the tenant chooses them and could use them to see another tenant's alerts.
+// Traffic in the VPC's own tunnel, identified by its VXLAN network identifier (VNI), is matched against all of the
+// VPC's networks. Other traffic is matched only against the networks that users have assigned to the VPC, and against
+// its public addresses.
+//
+// Private addresses that only the cloud reports are never matched outside the tunnel. The tenant chooses those
+// addresses, and could otherwise use them to see another tenant's alerts.
 func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, owners prefixOwners, err error) {
 	owners = prefixOwners{}
 	for _, id := range slices.Sorted(maps.Keys(tenants)) {
@@ -123,7 +127,8 @@ func (svc *Service) owns(vpc string, a netip.Addr) bool {
 	return svc.owners[hostPrefix(a)] == vpc && !inOtherVPC
 }
 
-// updateZones adds the VPCs to the zone table, and turns traffic counting on if there are any.
+// updateZones replaces the VPC zones in the zone table. It turns traffic counting on if there are any VPCs, and off
+// otherwise.
 func (svc *Service) updateZones() error {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
