@@ -101,16 +101,16 @@ func tenantsText(text assettext.Text, list []cloud.TenantStatus) string {
 		"id", "name", "platform", "provider", "read", "logs", "findings", "trouble…",
 	}, func(c cloud.TenantStatus) []any {
 		// Reading is the status of the last synchronisation with the tenant's cloud.
-		t, r := c.Tenant, c.Reading
+		tenant, lastSync := c.Tenant, c.Reading
 		return []any{
-			t.ID,
-			t.Name,
-			t.Platform,
-			command.Word(t.Provider),
-			assettext.FormatTime(r.At),
-			r.AuditEvents,
-			r.Findings,
-			text.Message(cmp.Or(r.Errors["assets"], r.Errors["logs"], r.Errors["findings"])),
+			tenant.ID,
+			tenant.Name,
+			tenant.Platform,
+			command.Word(tenant.Provider),
+			assettext.FormatTime(lastSync.At),
+			lastSync.AuditEvents,
+			lastSync.Findings,
+			text.Message(cmp.Or(lastSync.Errors["assets"], lastSync.Errors["logs"], lastSync.Errors["findings"])),
 		}
 	})
 }

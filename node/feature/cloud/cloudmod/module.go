@@ -78,18 +78,18 @@ func (m *Module) open(h *module.Host) error {
 		Record:        m.recordCloud,
 		Raise:         m.Alerts.Raise,
 		KnownMachines: func() []*asset.Machine { return m.assets.Service.Machines(m.Site) },
-		Alerts: func(ctx context.Context, since time.Time, take func(cloud.Threat, map[string][]string)) (bool, error) {
+		Alerts: func(ctx context.Context, since time.Time, emit func(cloud.Threat, map[string][]string)) (bool, error) {
 			return sweep.Next(ctx, since, alertBatchSize, func(a *api.Alert) {
 				// Ends returns the attacker and the victim, or the given addresses if neither is known.
-				from, to := a.Ends(a.SrcIP, a.DestIP)
-				take(cloud.Threat{
+				attacker, victim := a.Ends(a.SrcIP, a.DestIP)
+				emit(cloud.Threat{
 					ID:     a.ID,
 					Origin: identity.Site(a.Origin),
 					At:     a.Detected,
 					Level:  a.Level,
 					Msg:    a.Msg,
-					Source: from,
-					Target: to,
+					Source: attacker,
+					Target: victim,
 				}, a.Metadata)
 			})
 		},
