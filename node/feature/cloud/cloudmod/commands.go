@@ -84,7 +84,8 @@ func cloudPostureCommand() command.Command {
 			site := f.String("site", "", "a site below")
 			return func(ctx context.Context, c *api.Client) error {
 				p, err := CloudPosture.Call(ctx, c, cloud.Filter{
-					Scope:  triage.Scope(*site),
+					Scope: triage.Scope(*site),
+					// This is the optional argument KEY, or "" if it is absent.
 					Within: cmp.Or(f.Args...),
 					View:   *view,
 				})
@@ -115,7 +116,8 @@ func tenantsText(text assettext.Text, list []cloud.TenantStatus) string {
 	})
 }
 
-// postureText formats the statistics of clouds.
+// postureText formats the statistics of clouds: one table each for views (kinds of traffic), platforms, tenants and
+// VPCs. A last table lists the probes, the nodes that have seen traffic of the clouds.
 func postureText(text assettext.Text, p cloud.Posture) string {
 	if len(p.Tenants) == 0 {
 		return text.T("no tenant is known here; enter one with: fengsui cloud set\n")

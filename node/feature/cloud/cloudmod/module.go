@@ -61,7 +61,8 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	const alertBatchSize = 100_000 // alerts read per call, while the caller waits
-	// The sweep yields every stored alert once, continuing from one call to the next.
+	// The sweep is a cursor over the stored alerts. Each call of Next continues where the previous one stopped, and
+	// reports whether all alerts have now been read.
 	sweep := m.records.Reader.Sweep()
 	m.svc = cloud.New(cloud.Config{
 		Site:          m.Site,
@@ -94,8 +95,8 @@ func (m *Module) open(h *module.Host) error {
 			})
 		},
 	})
-	// Services start in ascending Order and stop in reverse. Why gives the reason for the Order, and Budget is the
-	// timeout for stopping.
+	// Services start in ascending Order and stop in reverse. Budget is the timeout for stopping. Why gives the reason
+	// for the Order: this service must still be running to count the last network flows at shutdown.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "clouds",
 		Order:   350,
