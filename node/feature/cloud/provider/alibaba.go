@@ -71,7 +71,7 @@ func (a alibaba) pages(ctx context.Context, service, version, action, path, page
 		})
 		items := answer.list(path)
 		if pageParam != "" {
-			return items, nextIfFull(items), err
+			return items, nextTokenIfFull(items), err
 		}
 		return items, answer.raw("NextToken"), err
 	}

@@ -64,17 +64,17 @@ func (c *client) withRegion(region string) *client {
 
 // baseURL returns the URL of a service. It fills the service and the region into the configured endpoint or, if there
 // is none, into the provider's public URL template.
-func (c *client) baseURL(service, public string) string {
+func (c *client) baseURL(service, publicTemplate string) string {
 	return strings.NewReplacer("{service}", service,
-		"{region}", c.Region).Replace(strings.TrimSuffix(cmp.Or(c.Endpoint, public), "/"))
+		"{region}", c.Region).Replace(strings.TrimSuffix(cmp.Or(c.Endpoint, publicTemplate), "/"))
 }
 
 // pager fetches a page by its number, counted from 0, or by the token from the previous page. An empty next ends the
 // list.
 type pager func(number int, token string) (items []value, next string, err error)
 
-// nextIfFull returns the next token for numbered pages: non-empty if the page is full.
-func nextIfFull(items []value) string {
+// nextTokenIfFull returns the next token for numbered pages: non-empty if the page is full.
+func nextTokenIfFull(items []value) string {
 	if len(items) < pageSize {
 		return ""
 	}
@@ -82,11 +82,11 @@ func nextIfFull(items []value) string {
 }
 
 // collect fetches all pages and converts each item with read. On an error it also returns the items read so far.
-func collect[T any](page pager, read func(value) T) (all []T, err error) {
+func collect[T any](fetchPage pager, convert func(value) T) (all []T, err error) {
 	token := ""
 	for number := range itemsMax / pageSize {
 		var items []value
-		items, token, err = page(number, token)
+		items, token, err = fetchPage(number, token)
 		if err != nil {
 			return all, err
 		}
@@ -94,7 +94,7 @@ func collect[T any](page pager, read func(value) T) (all []T, err error) {
 			if len(all) == itemsMax {
 				return all, ErrTooMany
 			}
-			all = append(all, read(item))
+			all = append(all, convert(item))
 		}
 		if token == "" {
 			return all, nil
@@ -129,15 +129,15 @@ func (v value) list(paths ...string) (items []value) {
 			}
 			continue
 		}
-		switch at := v.at(path).v.(type) {
+		switch member := v.at(path).v.(type) {
 		case nil:
 			// A missing member adds no items.
 		case []any:
-			for _, item := range at {
+			for _, item := range member {
 				items = append(items, value{item})
 			}
 		default:
-			items = append(items, value{at})
+			items = append(items, value{member})
 		}
 	}
 	return items
@@ -145,9 +145,9 @@ func (v value) list(paths ...string) (items []value) {
 
 // raw returns the string, number or boolean at path as unmodified text. The empty path selects v itself.
 func (v value) raw(path string) string {
-	switch at := v.at(path).v.(type) {
+	switch member := v.at(path).v.(type) {
 	case string, json.Number, bool:
-		return fmt.Sprint(at)
+		return fmt.Sprint(member)
 	}
 	return ""
 }

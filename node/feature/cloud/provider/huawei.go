@@ -76,7 +76,7 @@ func (h huawei) Instances(ctx context.Context) ([]Instance, error) {
 		answer, err := h.get(ctx, "ecs", "v1", "cloudservers/detail",
 			"servers", map[string]string{"offset": strconv.Itoa(pageIndex + 1)})
 		items := answer.list("servers")
-		return items, nextIfFull(items), err
+		return items, nextTokenIfFull(items), err
 	}, func(v value) Instance {
 		in := Instance{
 			ID:      v.text("id"),
@@ -191,7 +191,7 @@ func (h huawei) Findings(ctx context.Context, from, to time.Time) ([]Finding, er
 			"offset":                strconv.Itoa(pageIndex * pageSize),
 		})
 		items := answer.list("data_list")
-		return items, nextIfFull(items), err
+		return items, nextTokenIfFull(items), err
 	}, func(v value) Finding {
 		return Finding{
 			ID:       v.text("event_id"),

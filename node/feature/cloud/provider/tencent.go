@@ -29,13 +29,13 @@ func (t tencent) call(
 	if err != nil {
 		return value{}, err
 	}
-	public := "https://{service}.tencentcloudapi.com"
+	urlTemplate := "https://{service}.tencentcloudapi.com"
 	// The finance regions, whose names end in -fsi, are reachable only through their regional host names.
 	if strings.HasSuffix(t.Region, "-fsi") && service != "cwp" {
-		public = "https://{service}.{region}.tencentcloudapi.com"
+		urlTemplate = "https://{service}.{region}.tencentcloudapi.com"
 	}
 	return t.do(ctx, action, requiredField, func() (*http.Request, error) {
-		r, err := http.NewRequestWithContext(ctx, http.MethodPost, t.baseURL(service, public)+"/",
+		r, err := http.NewRequestWithContext(ctx, http.MethodPost, t.baseURL(service, urlTemplate)+"/",
 			bytes.NewReader(body))
 		if err != nil {
 			return nil, err
@@ -60,7 +60,7 @@ func (t tencent) pages(ctx context.Context, service, version, action, listField 
 		}
 		answer, err := t.call(ctx, service, version, action, listField, parameters)
 		items := answer.list(listField)
-		return items, nextIfFull(items), err
+		return items, nextTokenIfFull(items), err
 	}
 }
 
@@ -92,9 +92,9 @@ func (t tencent) Instances(ctx context.Context) ([]Instance, error) {
 // AuditEvents falls back to Guangzhou if CloudAudit does not serve the tenant's region.
 func (t tencent) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
 	const fallback = "ap-guangzhou"
-	events, err := t.events(ctx, from, to)
+	events, err := t.fetchAuditEvents(ctx, from, to)
 	if failed, ok := errors.AsType[*cloudError](err); ok && failed.code == "UnsupportedRegion" && t.Region != fallback {
-		return tencent{t.withRegion(fallback)}.events(ctx, from, to)
+		return tencent{t.withRegion(fallback)}.fetchAuditEvents(ctx, from, to)
 	}
 	return events, err
 }
@@ -104,7 +104,7 @@ func (tencent) GlobalAuditEvents(context.Context, time.Time, time.Time) ([]Audit
 	return nil, nil
 }
 
-func (t tencent) events(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
+func (t tencent) fetchAuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
 	parameters := object{
 		"StartTime":        from.Unix(),
 		"EndTime":          to.Unix(),
@@ -123,7 +123,7 @@ func (t tencent) events(ctx context.Context, from, to time.Time) ([]AuditEvent, 
 		return answer.list("Events"), answer.raw("NextToken"), err
 	}, func(v value) AuditEvent {
 		details := v.embeddedJSON("CloudAuditEvent")
-		switchedOff := v.equalsAny("EventName", "ModifyAuditTrack") &&
+		disablesTrail := v.equalsAny("EventName", "ModifyAuditTrack") &&
 			details.embeddedJSON("requestParameters").equalsAny("Status", "0")
 		return AuditEvent{
 			ID:       v.text("EventId", "RequestID"),
@@ -136,13 +136,13 @@ func (t tencent) events(ctx context.Context, from, to time.Time) ([]AuditEvent, 
 			// ErrorCode covers only permission errors, so apiErrorCode is checked too.
 			Failed: !v.equalsAny("ErrorCode", "", "0") || !details.equalsAny("apiErrorCode", "", "0"),
 			// StopsTrail marks an event that turns audit logging off.
-			StopsTrail: switchedOff || v.equalsAny("EventName", "StopLogging", "DeleteAudit", "DeleteAuditTrack"),
+			StopsTrail: disablesTrail || v.equalsAny("EventName", "StopLogging", "DeleteAudit", "DeleteAuditTrack"),
 		}
 	})
 }
 
 func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, error) {
-	const version, pending = "2018-02-28", "4"
+	const version, statusUnresolved = "2018-02-28", "4"
 	levels := map[string]alert.Level{"1": alert.Low, "2": alert.Medium, "3": alert.High, "4": alert.Critical}
 	timeFilter := func(prefix string, end time.Time) object {
 		return object{
@@ -164,7 +164,7 @@ func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 				Instance: v.text("MachineExtraInfo.InstanceID"),
 				Host:     v.addr("HostIp"),
 				// Settled means that the finding has been resolved at the provider.
-				Settled: cmp.Or(v.text("Status"), pending) != pending,
+				Settled: cmp.Or(v.text("Status"), statusUnresolved) != statusUnresolved,
 			}
 		})
 	if err != nil {
