@@ -13,7 +13,8 @@ import (
 	"fengsui/node/infra/cloudsign"
 )
 
-// alibaba reads VPC, ECS, ActionTrail and Security Center.
+// alibaba reads four Alibaba Cloud services: VPC (networks), ECS (instances), ActionTrail (the audit log), and Security
+// Center, whose service name is "tds".
 type alibaba struct{ *client }
 
 // ActionTrail has no host of its own in these regions, according to the SDK's table of endpoints. They use the central
@@ -41,8 +42,9 @@ func (a alibaba) publicURL(service string) string {
 	return "https://{service}.{region}.aliyuncs.com"
 }
 
-// pages returns a pager over the items at path in an action's response. pageParam names the parameter that numbers the
-// pages; if it is empty, pages are fetched by token.
+// pages returns a pager for one API action of a service. version is the version of the service's API. path locates the
+// list of items in the response. pageParam names the query parameter that numbers the pages; if it is empty, pages are
+// fetched by token.
 func (a alibaba) pages(ctx context.Context, service, version, action, path, pageParam string, query url.Values) pager {
 	return func(number int, token string) ([]value, string, error) {
 		if pageParam != "" {
@@ -57,6 +59,7 @@ func (a alibaba) pages(ctx context.Context, service, version, action, path, page
 		// A response is an error unless it has the top-level field of path.
 		requiredField, _, _ := strings.Cut(path, ".")
 		answer, err := a.do(ctx, action, requiredField, func() (*http.Request, error) {
+			// Alibaba's request signature encodes a space as %20, not as a plus.
 			encodedQuery := strings.ReplaceAll(query.Encode(), "+", "%20")
 			address := a.baseURL(service, a.publicURL(service)) + "/?" + encodedQuery
 			r, err := http.NewRequestWithContext(ctx, http.MethodPost, address, nil)
@@ -66,6 +69,7 @@ func (a alibaba) pages(ctx context.Context, service, version, action, path, page
 			r.Header.Set("Accept", "application/json")
 			r.Header.Set("X-Acs-Action", action)
 			r.Header.Set("X-Acs-Version", version)
+			// Sign the request, which has no body.
 			cloudsign.Alibaba(r, nil, a.key(), time.Now())
 			return r, nil
 		})
@@ -110,6 +114,7 @@ func (a alibaba) Instances(ctx context.Context) ([]Instance, error) {
 		})
 }
 
+// AuditEvents implements Cloud. It returns only the write operations.
 func (a alibaba) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
 	query := url.Values{
 		"StartTime":               {from.UTC().Format(time.RFC3339)},
@@ -144,6 +149,7 @@ func (a alibaba) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 	// These values of EventStatus mean that a finding is still open.
 	const pending, confirmed, handling, blocking = "1", "4", "16", "512"
 	levels := map[string]alert.Level{"serious": alert.High, "suspicious": alert.Medium, "remind": alert.Low}
+	// "From" identifies the source of the request, and "sas" stands for Security Center.
 	query := url.Values{"From": {"sas"}, "TimeStart": {formatChinaTime(from)}, "TimeEnd": {formatChinaTime(to)}}
 	return collect(a.pages(ctx, "tds", "2018-12-03", "DescribeSuspEvents", "SuspEvents", "CurrentPage", query),
 		func(v value) Finding {
@@ -155,7 +161,8 @@ func (a alibaba) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 				Level:    levels[v.text("Level")],
 				Instance: v.text("InstanceId"),
 				Host:     v.addr("IntranetIp"),
-				// Settled means that the finding has been resolved at the provider.
+				// Settled means that the finding has been resolved at the provider. A finding without a status counts
+				// as open.
 				Settled: !v.equalsAny("EventStatus", "", pending, confirmed, handling, blocking),
 			}
 		})

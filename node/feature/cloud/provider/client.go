@@ -29,6 +29,7 @@ const (
 // ErrTooMany is returned, with the first items, for a list that exceeds the limit.
 var ErrTooMany = fmt.Errorf("there are more than %d, and the rest is left out", itemsMax)
 
+// client calls the API of one cloud account in one region. pace spaces its calls out.
 type client struct {
 	Access
 	http *http.Client
@@ -39,8 +40,10 @@ type client struct {
 var tencentAPI = netip.MustParsePrefix("169.254.0.0/24")
 
 func newHTTP(provider string, roots *x509.CertPool) *http.Client {
+	// guard decides which addresses the client may connect to. egress.Service refuses link-local addresses, so
+	// Tencent's API range needs an exception.
 	guard := func(a netip.Addr) error {
-		if provider == "tencent" && tencentAPI.Contains(a) { // egress still refuses the metadata service in this range
+		if provider == "tencent" && tencentAPI.Contains(a) { // package egress still refuses the metadata service in this range
 			return nil
 		}
 		return egress.Service(a)
@@ -73,7 +76,8 @@ func (c *client) baseURL(service, publicTemplate string) string {
 // list.
 type pager func(number int, token string) (items []value, next string, err error)
 
-// nextTokenIfFull returns the next token for numbered pages: non-empty if the page is full.
+// nextTokenIfFull is for APIs that number their pages instead of using tokens. It returns a dummy token if the page is
+// full, so that the next page is fetched, and "" otherwise.
 func nextTokenIfFull(items []value) string {
 	if len(items) < pageSize {
 		return ""
@@ -81,7 +85,7 @@ func nextTokenIfFull(items []value) string {
 	return "more"
 }
 
-// collect fetches all pages and converts each item with read. On an error it also returns the items read so far.
+// collect fetches all pages and converts each item. On an error it also returns the items converted so far.
 func collect[T any](fetchPage pager, convert func(value) T) (all []T, err error) {
 	token := ""
 	for number := range itemsMax / pageSize {
@@ -204,7 +208,8 @@ func (v value) prefixes(paths ...string) (list []netip.Prefix) {
 	return list
 }
 
-// time reads seconds or milliseconds since 1970, RFC 3339, or a date and time without a zone.
+// time parses the first non-empty value at paths. It accepts seconds or milliseconds since 1970, RFC 3339, or a date
+// and time without a zone, which is taken as China Standard Time.
 func (v value) time(paths ...string) time.Time {
 	text := v.text(paths...)
 	// A number this large is in milliseconds.

@@ -37,6 +37,7 @@ func (h huawei) get(
 		path, requiredField)
 }
 
+// call makes a signed GET request. action is the name of the API operation, and requiredField is as in get.
 func (h huawei) call(ctx context.Context, requestURL, action, requiredField string) (value, error) {
 	return h.do(ctx, action, requiredField, func() (*http.Request, error) {
 		r, err := http.NewRequestWithContext(ctx, http.MethodGet, requestURL, nil)
@@ -135,6 +136,7 @@ func (h huawei) findProject(ctx context.Context) (string, error) {
 	answer, err := h.call(ctx, h.baseURL("iam", "https://iam.myhuaweicloud.com")+"/v3/projects?name="+h.Region,
 		"projects", "projects")
 	for _, project := range answer.list("projects") {
+		// The ID becomes part of request URLs, so labelPattern allows only letters, digits and hyphens.
 		if project.raw("name") == h.Region && labelPattern.MatchString(project.raw("id")) {
 			return project.raw("id"), nil
 		}
@@ -154,9 +156,10 @@ func (h huawei) traces(ctx context.Context, service string, from, to time.Time) 
 		})
 		return answer.list("traces"), answer.raw("meta_data.marker"), err
 	}, func(v value) AuditEvent {
-		// The field "code" is the call's HTTP status. It is needed to detect failures, because trace_rating does so
-		// only with the value "warning". The value "incident" does not show whether the call succeeded.
+		// The field trace_rating is not enough to detect a failed call: "warning" means failure, but "incident" does
+		// not show whether the call succeeded. So also check the field "code", which is the call's HTTP status.
 		status, _ := strconv.Atoi(v.raw("code"))
+		// A tracker is the Cloud Trace Service resource that records audit events.
 		trackerDisabled := v.equalsAny("trace_name", "updateTracker") &&
 			v.embeddedJSON("request").equalsAny("status", "disabled")
 		return AuditEvent{
@@ -201,7 +204,8 @@ func (h huawei) Findings(ctx context.Context, from, to time.Time) ([]Finding, er
 			Level:    levels[v.text("severity")],
 			Instance: v.text("host_id"),
 			Host:     v.addr("private_ip"),
-			// Settled means that the finding needs no more action.
+			// Settled means that the finding needs no more action: it has been handled, or its severity is "Security",
+			// Huawei's term for safe.
 			Settled: v.text("handle_status") == "handled" || v.text("severity") == "Security",
 		}
 	})

@@ -15,13 +15,16 @@ import (
 	"fengsui/node/infra/cloudsign"
 )
 
-// tencent reads VPC, CVM, CloudAudit, and the malware and brute-force findings of Cloud Workload Protection (the
-// service "cwp") from Tencent Cloud.
+// tencent reads from Tencent Cloud: networks (the service "vpc"), virtual machines ("cvm"), audit events
+// ("cloudaudit"), and the malware and brute-force findings of Cloud Workload Protection ("cwp").
 type tencent struct{ *client }
 
 type object = map[string]any
 
 // call makes one signed API call. A response without the top-level field requiredField is an error.
+//
+// The result is a JSON value that is read by path. In a path, "." selects a member, and "/" selects a member of every
+// item of a list. Given several paths, text returns the first non-empty value, and the list methods return all values.
 func (t tencent) call(
 	ctx context.Context, service, version, action, requiredField string, parameters object,
 ) (value, error) {
@@ -30,7 +33,8 @@ func (t tencent) call(
 		return value{}, err
 	}
 	urlTemplate := "https://{service}.tencentcloudapi.com"
-	// The finance regions, whose names end in -fsi, are reachable only through their regional host names.
+	// The finance regions, whose names end in -fsi, are reachable only through their regional host names. cwp always
+	// uses the global name.
 	if strings.HasSuffix(t.Region, "-fsi") && service != "cwp" {
 		urlTemplate = "https://{service}.{region}.tencentcloudapi.com"
 	}
@@ -49,12 +53,13 @@ func (t tencent) call(
 	})
 }
 
-// pages returns a pager for an API action that pages by offset and returns its items in listField.
+// pages returns a pager for an API action that pages by offset and returns its items in listField. A pager is a
+// function that fetches one page, given its number.
 func (t tencent) pages(ctx context.Context, service, version, action, listField string, parameters object) pager {
 	return func(number int, _ string) ([]value, string, error) {
 		parameters["Offset"] = number * pageSize
 		parameters["Limit"] = pageSize
-		if service == "vpc" { // only this service wants them as strings
+		if service == "vpc" { // only this service wants the offset and limit as strings
 			parameters["Offset"] = strconv.Itoa(number * pageSize)
 			parameters["Limit"] = strconv.Itoa(pageSize)
 		}
@@ -89,7 +94,8 @@ func (t tencent) Instances(ctx context.Context) ([]Instance, error) {
 		})
 }
 
-// AuditEvents falls back to Guangzhou if CloudAudit does not serve the tenant's region.
+// AuditEvents returns the write operations in a time range. It falls back to the Guangzhou region if CloudAudit does
+// not serve the tenant's region.
 func (t tencent) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
 	const fallback = "ap-guangzhou"
 	events, err := t.fetchAuditEvents(ctx, from, to)
@@ -123,6 +129,7 @@ func (t tencent) fetchAuditEvents(ctx context.Context, from, to time.Time) ([]Au
 		return answer.list("Events"), answer.raw("NextToken"), err
 	}, func(v value) AuditEvent {
 		details := v.embeddedJSON("CloudAuditEvent")
+		// A trail, which Tencent calls an audit track, is switched off by setting its Status to 0.
 		disablesTrail := v.equalsAny("EventName", "ModifyAuditTrack") &&
 			details.embeddedJSON("requestParameters").equalsAny("Status", "0")
 		return AuditEvent{
@@ -144,6 +151,7 @@ func (t tencent) fetchAuditEvents(ctx context.Context, from, to time.Time) ([]Au
 func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, error) {
 	const version, statusUnresolved = "2018-02-28", "4"
 	levels := map[string]alert.Level{"1": alert.Low, "2": alert.Medium, "3": alert.High, "4": alert.Critical}
+	// timeFilter selects the findings from the time from to end. prefix names the time to filter on: Create or Modify.
 	timeFilter := func(prefix string, end time.Time) object {
 		return object{
 			"Filters": []object{
@@ -163,7 +171,8 @@ func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 				Level:    cmp.Or(levels[v.text("Level")], alert.High),
 				Instance: v.text("MachineExtraInfo.InstanceID"),
 				Host:     v.addr("HostIp"),
-				// Settled means that the finding has been resolved at the provider.
+				// Settled means that the finding has been resolved at the provider. A missing status counts as
+				// unresolved.
 				Settled: cmp.Or(v.text("Status"), statusUnresolved) != statusUnresolved,
 			}
 		})
@@ -184,7 +193,8 @@ func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 			Instance: v.text("InstanceId"),
 			Source:   v.addr("SrcIp"),
 			Host:     v.addr("MachineIp"),
-			Settled:  cmp.Or(v.text("DataStatus"), "0") != "0",
+			// Here the status "0" means unresolved.
+			Settled: cmp.Or(v.text("DataStatus"), "0") != "0",
 		}
 		if v.text("Status") == "SUCCESS" {
 			f.Kind = "password-guessed"
