@@ -42,7 +42,7 @@ func (s *Server) TooFast() int {
 // checkLimits returns the status and the error code for a call that exceeds a limit, or 0 and "" otherwise. It counts
 // calls by the timestamp in their signature, so that rate limits also work under a test's fake clock.
 func (s *Server) checkLimits(c call) (status int, code string) {
-	rateKey := fmt.Sprint(c.action, c.signed.Unix())
+	rateKey := fmt.Sprint(c.action, c.signedAt.Unix())
 	s.calls[rateKey]++
 	tooFast := s.calls[rateKey] > cmp.Or(callsPerSecond[c.action], 20)
 	if tooFast {

@@ -26,7 +26,7 @@ import (
 //go:embed testdata
 var files embed.FS
 
-var key = cloudsign.Key{ID: "reader", Secret: "a secret for a test"}
+var testKey = cloudsign.Key{ID: "reader", Secret: "a secret for a test"}
 
 // Server is an emulated cloud. It accepts only requests that are correctly signed and stay within the documented
 // limits.
@@ -65,8 +65,8 @@ func Start(t testing.TB, name string) *Server {
 		Region:   "cn-south-1",
 		Project:  "0a1b",
 		Endpoint: server.URL + "/{service}",
-		KeyID:    key.ID,
-		Secret:   key.Secret,
+		KeyID:    testKey.ID,
+		Secret:   testKey.Secret,
 		Roots:    string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})),
 	}
 	return s
@@ -74,9 +74,9 @@ func Start(t testing.TB, name string) *Server {
 
 type call struct {
 	*http.Request
-	action string
-	signed time.Time
-	body   map[string]json.RawMessage // only Tencent has one
+	action   string
+	signedAt time.Time
+	body     map[string]json.RawMessage // only Tencent has one
 }
 
 // get returns the first of the named parameters that is set.
@@ -97,9 +97,9 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	_ = json.Unmarshal(body, &c.body)
 	service := strings.Split(r.URL.Path, "/")[1]
-	want := ""
-	want, c.signed = signature(s.Provider, service, r.Clone(r.Context()), body)
-	if r.Header.Get("Authorization") != want {
+	wantAuthorization := ""
+	wantAuthorization, c.signedAt = signature(s.Provider, service, r.Clone(r.Context()), body)
+	if r.Header.Get("Authorization") != wantAuthorization {
 		if s.Provider != "tencent" {
 			w.WriteHeader(http.StatusUnauthorized)
 		}
@@ -120,18 +120,18 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 
 // signature recomputes a request's signature for the time that it claims. A request without a time gets a signature
 // that does not match.
-func signature(name, service string, r *http.Request, body []byte) (authorization string, at time.Time) {
-	switch name {
+func signature(providerName, service string, r *http.Request, body []byte) (authorization string, at time.Time) {
+	switch providerName {
 	case "alibaba":
 		at, _ = time.Parse(time.RFC3339, r.Header.Get("X-Acs-Date"))
-		cloudsign.Alibaba(r, body, key, at)
+		cloudsign.Alibaba(r, body, testKey, at)
 	case "huawei":
 		at, _ = time.Parse("20060102T150405Z", r.Header.Get("X-Sdk-Date"))
-		cloudsign.Huawei(r, body, key, at)
+		cloudsign.Huawei(r, body, testKey, at)
 	default:
 		seconds, _ := strconv.ParseInt(r.Header.Get("X-TC-Timestamp"), 10, 64)
 		at = time.Unix(seconds, 0)
-		cloudsign.Tencent(r, body, key, service, at)
+		cloudsign.Tencent(r, body, testKey, service, at)
 	}
 	return r.Header.Get("Authorization"), at
 }
