@@ -32,13 +32,15 @@ var testKey = cloudsign.Key{ID: "reader", Secret: "a secret for a test"}
 // limits.
 type Server struct {
 	provider.Access
-	// canned responses, keyed by service, action and, for later pages, the page token
+	// answers holds the canned responses. Each key consists of the service, the action and, for later pages, the page
+	// token.
 	answers map[string]json.RawMessage
 
 	mu             sync.Mutex
 	auditEvents    []provider.AuditEvent
 	shouldThrottle func(action string) bool
-	// call counts per action and second (for rate limits), and per nonce (to detect replays)
+	// calls counts the calls of each action in each second, to enforce rate limits. It also counts the calls with each
+	// nonce, to detect replays.
 	calls              map[string]int
 	callsOverRateLimit int
 }
@@ -49,8 +51,8 @@ func Serve(t testing.TB, name string) provider.Access {
 	return Start(t, name).Access
 }
 
-// Start is like Serve, for a test that changes the cloud. Call it outside a synctest bubble; the client may be inside
-// one.
+// Start is like Serve, but returns the Server, so that a test can change the emulated cloud. Call Start outside a
+// testing/synctest bubble. The client may run inside one.
 func Start(t testing.TB, name string) *Server {
 	t.Helper()
 	s := &Server{calls: map[string]int{}}
@@ -100,6 +102,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	wantAuthorization := ""
 	wantAuthorization, c.signedAt = signature(s.Provider, service, r.Clone(r.Context()), body)
 	if r.Header.Get("Authorization") != wantAuthorization {
+		// Tencent reports the error only in the body, with the status 200.
 		if s.Provider != "tencent" {
 			w.WriteHeader(http.StatusUnauthorized)
 		}
@@ -109,8 +112,10 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	switch status, code := s.checkLimits(c); {
 	case code != "":
 		s.fail(w, status, code)
+	// Huawei's client looks up the project in which the audit events of the IAM service are stored.
 	case c.action == "projects":
 		_ = json.NewEncoder(w).Encode(object{"projects": []object{{"id": CentralProject, "name": CentralRegion}}})
+	// If the test has set audit events, the three clouds' audit services return those instead of canned ones.
 	case s.auditEvents != nil && slices.Contains([]string{"actiontrail", "cts", "cloudaudit"}, service):
 		_ = json.NewEncoder(w).Encode(s.trailPage(c))
 	default:
