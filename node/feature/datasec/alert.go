@@ -101,11 +101,11 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict,
 	if len(verdict.Flaws) == 0 && verdict.Leaked == nil {
 		return
 	}
-	g := grader{scheme: c.Scheme()}
-	if latest := c.latest.Load(); latest != nil {
-		g.corrections = latest.grader.corrections
+	grading := grader{scheme: c.Scheme()}
+	if latest := c.latestView.Load(); latest != nil {
+		grading.corrections = latest.grader.corrections
 	}
-	graded := g.grade(*after)
+	graded := grading.grade(*after)
 	a := alert.Alert{
 		Time:     call.Time,
 		Proto:    "TCP",
@@ -128,10 +128,10 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict,
 		return
 	}
 	var en, zh []string
-	for _, l := range g.scheme.LabelsOf(verdict.Leaked) {
-		class := g.scheme.Class(l.Class)
-		en = append(en, fmt.Sprintf("%s × %d", class.Name, l.Matched))
-		zh = append(zh, fmt.Sprintf("%s %d 个", class.NameZH, l.Matched))
+	for _, label := range grading.scheme.LabelsOf(verdict.Leaked) {
+		class := grading.scheme.Class(label.Class)
+		en = append(en, fmt.Sprintf("%s × %d", class.Name, label.Matched))
+		zh = append(zh, fmt.Sprintf("%s %d 个", class.NameZH, label.Matched))
 	}
 	loginState := bilingual{"with a login", "已登录"}
 	a.Rule = Leak
@@ -152,14 +152,14 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict,
 // to the sites above.
 func (c *Catalog) checkGradeCeiling(s *Source) error {
 	v, err := c.currentView()
-	if err != nil || s.Ceiling == 0 {
+	if err != nil || s.MaxGrade == 0 {
 		return err
 	}
-	count, grade := 0, 0
+	count, highestGrade := 0, 0
 	for _, a := range v.assets {
-		if a.Source == s.ID && a.Grade > s.Ceiling {
+		if a.Source == s.ID && a.Grade > s.MaxGrade {
 			count++
-			grade = max(grade, a.Grade)
+			highestGrade = max(highestGrade, a.Grade)
 		}
 	}
 	if count == 0 {
@@ -168,12 +168,12 @@ func (c *Catalog) checkGradeCeiling(s *Source) error {
 	a := alert.Alert{Rule: Misplaced}
 	// The source's address may be a host name or a folder. Parsing then fails, and the alert has no destination.
 	a.Dst, _ = netip.ParseAddrPort(s.Address)
-	if grade == dataclass.HighlySensitive { // the highest data grade raises the severity
+	if highestGrade == dataclass.HighlySensitive { // the highest data grade raises the severity
 		a.Grade = alert.High
 	}
-	c.raise(a, s.ID, grade, bilingual{
-		fmt.Sprintf("%s may hold grade %d; assets above that: %d, up to grade %d", s.ID, s.Ceiling, count, grade),
-		fmt.Sprintf("%s 最高允许存放 %d 级数据，有 %d 项超出，最高 %d 级", s.ID, s.Ceiling, count, grade),
+	c.raise(a, s.ID, highestGrade, bilingual{
+		fmt.Sprintf("%s may hold grade %d; assets above that: %d, up to grade %d", s.ID, s.MaxGrade, count, highestGrade),
+		fmt.Sprintf("%s 最高允许存放 %d 级数据，有 %d 项超出，最高 %d 级", s.ID, s.MaxGrade, count, highestGrade),
 	})
 	return nil
 }

@@ -99,9 +99,9 @@ func (c *Catalog) currentView() (*gradedView, error) {
 		return nil, err
 	}
 	c.mu.Lock()
-	inputs := viewInputs{sources: sourcesChange, corrections: correctionsChange, assets: c.changes, scheme: c.Scheme()}
+	inputs := viewInputs{sources: sourcesChange, corrections: correctionsChange, assets: c.assetChanges, scheme: c.Scheme()}
 	c.mu.Unlock()
-	if v := c.latest.Load(); v != nil && v.inputs == inputs {
+	if v := c.latestView.Load(); v != nil && v.inputs == inputs {
 		return v, nil
 	}
 	v := &gradedView{
@@ -122,19 +122,19 @@ func (c *Catalog) currentView() (*gradedView, error) {
 	for _, a := range v.assets {
 		if a.Kind == Table {
 			name := strings.ToLower(a.Name)
-			_, short, _ := strings.Cut(name, ".")
+			_, nameWithoutSchema, _ := strings.Cut(name, ".")
 			// Index the table under its name with the schema and under its name alone.
-			v.tables[name], v.tables[short] = append(v.tables[name], a), append(v.tables[short], a)
+			v.tables[name], v.tables[nameWithoutSchema] = append(v.tables[name], a), append(v.tables[nameWithoutSchema], a)
 		}
 	}
-	c.latest.Store(v)
+	c.latestView.Store(v)
 	return v, nil
 }
 
 // Table looks up a table that an SQL statement names, using only the cached view. If several tables match, it returns
 // the one with the highest grade. database may be "".
 func (c *Catalog) Table(database, table string) (asset string, grade int, classes []string) {
-	if v := c.latest.Load(); v != nil {
+	if v := c.latestView.Load(); v != nil {
 		for _, a := range v.tables[strings.ToLower(table)] {
 			// database may name the source's database or the table's schema. The tables are sorted as in v.assets.
 			if database == "" || strings.EqualFold(database, v.sources[a.Source].Database) ||

@@ -63,19 +63,19 @@ type Catalog struct {
 
 	endpoints atomic.Int64 // number of API endpoints, stored or about to be; written by the traffic listener
 
-	issuedScheme atomic.Pointer[dataclass.Scheme]
-	latest       atomic.Pointer[gradedView]
-	changed      chan struct{} // signals that the summaries need an update
+	issuedScheme   atomic.Pointer[dataclass.Scheme]
+	latestView     atomic.Pointer[gradedView]
+	summariesStale chan struct{} // signals that the summaries need an update
 
-	mu         sync.Mutex
-	assetsByID map[string]*Asset // this site's assets from the observation store, by ID
-	changes    uint64
+	mu           sync.Mutex
+	assetsByID   map[string]*Asset // this site's assets from the observation store, by ID
+	assetChanges uint64
 }
 
 // New opens the catalogue.
 func New(cfg Config) (*Catalog, error) {
 	c := &Catalog{
-		cfg: cfg, permits: scanpermit.New(cfg.Docs), changed: make(chan struct{}, 1), assetsByID: map[string]*Asset{},
+		cfg: cfg, permits: scanpermit.New(cfg.Docs), summariesStale: make(chan struct{}, 1), assetsByID: map[string]*Asset{},
 		sources:     docstore.Open[*Source](cfg.Docs, "data sources", sourcesMax),
 		corrections: docstore.Open[*Correction](cfg.Docs, "data corrections", correctionsMax),
 		assets: lwwstore.NewCollection[Asset](cfg.Observations, lwwstore.Options{
@@ -103,14 +103,14 @@ func New(cfg Config) (*Catalog, error) {
 		if it.Deleted {
 			delete(c.assetsByID, it.Key)
 		}
-		c.changes++
+		c.assetChanges++
 		c.notifyChanged()
 	})
 }
 
 func (c *Catalog) notifyChanged() {
 	select {
-	case c.changed <- struct{}{}:
+	case c.summariesStale <- struct{}{}:
 	default:
 	}
 }
@@ -162,7 +162,7 @@ func (c *Catalog) Scheme() *dataclass.Scheme {
 // of classes. The map gives the reason for each refused policy.
 func (c *Catalog) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var scheme *dataclass.Scheme
-	refused, size := map[policy.Key]string{}, 0
+	refused, classCount := map[policy.Key]string{}, 0
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
 		return cmp.Or(c.compareIssuers(a.Issuer, b.Issuer), cmp.Compare(a.Name, b.Name))
 	}) {
@@ -172,13 +172,13 @@ func (c *Catalog) Build(docs []policy.Document) (func(context.Context) (int, err
 			refused[d.Key] = err.Error()
 		} else {
 			scheme = next
-			size = len(next.Classes)
+			classCount = len(next.Classes)
 		}
 	}
 	return func(context.Context) (int, error) {
 		c.issuedScheme.Store(scheme)
 		c.notifyChanged()
-		return size, nil
+		return classCount, nil
 	}, refused
 }
 
@@ -212,7 +212,7 @@ func (c *Catalog) Run(ctx context.Context) error {
 	defer stop()
 	workers := task.Group{Stop: stop}
 	workers.Go(func() { c.runPeriodically(ctx, "search the sources", nil, (&scanner{Catalog: c}).scanDue) })
-	workers.Go(func() { c.runPeriodically(ctx, "sum up the sources", c.changed, c.updateSummaries) })
+	workers.Go(func() { c.runPeriodically(ctx, "sum up the sources", c.summariesStale, c.updateSummaries) })
 	workers.Go(func() { (&listener{Catalog: c}).run(ctx) })
 	workers.Wait()
 	return nil

@@ -24,44 +24,44 @@ type Correction struct {
 }
 
 // Correct stores a correction, replacing any earlier one for the same target.
-func (c *Catalog) Correct(ctx context.Context, fix Correction) error {
+func (c *Catalog) Correct(ctx context.Context, correction Correction) error {
 	switch {
-	case strings.TrimSpace(fix.Reason) == "":
+	case strings.TrimSpace(correction.Reason) == "":
 		return docstore.Invalidf("give a reason, for future reference")
 	// A correction of a whole asset needs an asset and a grade, and cannot set a class.
-	case fix.Field == "" && (fix.Asset == "" || fix.Grade == 0 || fix.Class != ""):
+	case correction.Field == "" && (correction.Asset == "" || correction.Grade == 0 || correction.Class != ""):
 		return docstore.Invalidf("name a field, or give an asset a grade")
-	case fix.Class != "" && c.Scheme().Class(fix.Class) == nil:
-		return docstore.Invalidf("there is no class %q: see fengsui data classes", fix.Class)
-	case fix.Asset == "":
-		fix.Field = strings.ToLower(fix.Field)
+	case correction.Class != "" && c.Scheme().Class(correction.Class) == nil:
+		return docstore.Invalidf("there is no class %q: see fengsui data classes", correction.Class)
+	case correction.Asset == "":
+		correction.Field = strings.ToLower(correction.Field)
 	default:
-		a, err := c.Asset(fix.Asset)
+		a, err := c.Asset(correction.Asset)
 		if err != nil {
 			return err
 		}
-		if fix.Field != "" &&
-			!slices.ContainsFunc(a.Fields, func(element Element) bool { return element.Name == fix.Field }) {
-			return docstore.Invalidf("asset %s has no field %q", a.ID, fix.Field)
+		if correction.Field != "" &&
+			!slices.ContainsFunc(a.Fields, func(element Element) bool { return element.Name == correction.Field }) {
+			return docstore.Invalidf("asset %s has no field %q", a.ID, correction.Field)
 		}
 	}
 	return docstore.Retry(func() error {
-		fix.Head = docstore.Head{ID: hashID(fix.Asset, fix.Field)}
-		if old, err := c.corrections.Get(fix.ID); err == nil {
-			fix.Head = old.Head
+		correction.Head = docstore.Head{ID: hashID(correction.Asset, correction.Field)}
+		if old, err := c.corrections.Get(correction.ID); err == nil {
+			correction.Head = old.Head
 		}
-		return c.cfg.Docs.Commit(ctx, fix.auditObject(),
-			fmt.Sprintf("corrected: class %q, grade %d", fix.Class, fix.Grade), c.corrections.Put(&fix))
+		return c.cfg.Docs.Commit(ctx, correction.auditObject(),
+			fmt.Sprintf("corrected: class %q, grade %d", correction.Class, correction.Grade), c.corrections.Put(&correction))
 	})
 }
 
 // Withdraw deletes a correction.
 func (c *Catalog) Withdraw(ctx context.Context, id string) error {
-	fix, err := c.corrections.Get(id)
+	correction, err := c.corrections.Get(id)
 	if err != nil {
 		return err
 	}
-	return c.cfg.Docs.Commit(ctx, fix.auditObject(), "correction withdrawn", c.corrections.Remove(fix))
+	return c.cfg.Docs.Commit(ctx, correction.auditObject(), "correction withdrawn", c.corrections.Remove(correction))
 }
 
 func (c *Correction) auditObject() string {
@@ -78,8 +78,8 @@ type grader struct {
 
 func newGrader(scheme *dataclass.Scheme, corrections map[string]*Correction) grader {
 	g := grader{scheme, make(map[fieldKey]*Correction, len(corrections))}
-	for _, fix := range corrections {
-		g.corrections[fieldKey{fix.Asset, fix.Field}] = fix
+	for _, correction := range corrections {
+		g.corrections[fieldKey{correction.Asset, correction.Field}] = correction
 	}
 	return g
 }

@@ -24,10 +24,10 @@ const (
 // the calls from a tap, a detector that queues them. Each Source of kind API names one API to watch.
 type listener struct {
 	*Catalog
-	evaluator apiwatch.Evaluator
-	tap       *apiwatch.Tap
-	targets   []apiwatch.Target
-	watched   map[string]*Source
+	evaluator   apiwatch.Evaluator
+	tap         *apiwatch.Tap
+	targets     []apiwatch.Target
+	sourcesByID map[string]*Source
 
 	pending  map[string]Asset
 	findings []vuln.Finding
@@ -36,22 +36,22 @@ type listener struct {
 func (l *listener) run(ctx context.Context) {
 	defer l.cfg.SetDetector(nil)
 	l.pending = map[string]Asset{}
-	var flush <-chan time.Time
-	changed := l.updateTap(ctx)
+	var flushTimer <-chan time.Time
+	sourcesChanged := l.updateTap(ctx)
 	for {
 		select {
 		case call := <-l.tap.Calls():
 			l.handleCall(call)
-		case <-changed:
-			changed = l.updateTap(ctx)
-		case <-flush:
+		case <-sourcesChanged:
+			sourcesChanged = l.updateTap(ctx)
+		case <-flushTimer:
 			l.logFailure(ctx, "keep the endpoints of APIs", l.flush(ctx))
-			flush = nil
+			flushTimer = nil
 		case <-ctx.Done():
 			return
 		}
-		if flush == nil && len(l.pending) > 0 {
-			flush = time.After(time.Second)
+		if flushTimer == nil && len(l.pending) > 0 {
+			flushTimer = time.After(time.Second)
 		}
 	}
 }
@@ -69,7 +69,7 @@ func (l *listener) updateTap(ctx context.Context) <-chan struct{} {
 			targets = append(targets, t)
 		}
 	}
-	l.watched = sources
+	l.sourcesByID = sources
 	if slices.Equal(targets, l.targets) {
 		return changed
 	}
@@ -113,7 +113,7 @@ func (l *listener) handleCall(call *apiwatch.Call) {
 	defer l.Judged.Add(1)
 	defer l.tap.Done(call)
 	verdict := l.evaluator.Call(l.Scheme(), call)
-	source := l.watched[call.Source]
+	source := l.sourcesByID[call.Source]
 	if source == nil || source.excludes(verdict.Path) {
 		return
 	}
@@ -175,7 +175,7 @@ func (a *Asset) applyVerdict(verdict apiwatch.Verdict, now time.Time) (after Ass
 	})
 	changed = now.Sub(a.Seen) > refreshInterval || len(after.Vulnerabilities) < len(a.Vulnerabilities)
 	for _, kind := range slices.Sorted(maps.Keys(verdict.Flaws)) {
-		if f := after.findVulnerability(kind); f == nil {
+		if existing := after.findVulnerability(kind); existing == nil {
 			after.Vulnerabilities = append(after.Vulnerabilities, Vulnerability{
 				Type:      kind,
 				Parameter: verdict.Flaws[kind],
@@ -184,8 +184,8 @@ func (a *Asset) applyVerdict(verdict apiwatch.Verdict, now time.Time) (after Ass
 				Seen:      now,
 			})
 			changed = true
-		} else if now.Sub(f.Seen) > refreshInterval {
-			f.Seen = now
+		} else if now.Sub(existing.Seen) > refreshInterval {
+			existing.Seen = now
 			changed = true
 		}
 	}

@@ -40,10 +40,10 @@ func countName(counts *map[string]int, name string, n int) {
 		*counts = map[string]int{}
 	}
 	const maxNameBytes = 40
-	sum, known := (*counts)[name]
+	current, known := (*counts)[name]
 	mayAdd := len(*counts) < namesMax && len(name) <= maxNameBytes
 	if known || mayAdd {
-		(*counts)[name] = addClamped(sum, n)
+		(*counts)[name] = addClamped(current, n)
 	}
 }
 
@@ -56,8 +56,8 @@ func (c *Counts) count(a *Asset) {
 	for _, class := range a.Classes {
 		countName(&c.Classes, class, 1)
 	}
-	for _, f := range a.Vulnerabilities {
-		countName(&c.Vulnerabilities, f.Type, 1)
+	for _, vulnerability := range a.Vulnerabilities {
+		countName(&c.Vulnerabilities, vulnerability.Type, 1)
 	}
 }
 
@@ -244,9 +244,9 @@ func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, 
 			p.Sources = append(p.Sources, s)
 		}
 	}
-	own, err := c.summarise()
-	for _, name := range slices.Sorted(maps.Keys(own)) {
-		addSource(*own[name])
+	ownSummaries, err := c.summarise()
+	for _, name := range slices.Sorted(maps.Keys(ownSummaries)) {
+		addSource(*ownSummaries[name])
 	}
 	// Add the replicated summaries of all other sites. Their site and name are taken from the store's item.
 	err = errors.Join(err, c.summaries.Each("", "", func(it lwwstore.Item[Summary]) bool {

@@ -167,9 +167,9 @@ func (s *sourceScan) run(ctx context.Context) error {
 }
 
 func (s *sourceScan) scanSource(ctx context.Context) error {
-	walk := s.scanTables
+	scanItems := s.scanTables
 	if s.source.Kind == SMB || s.source.Kind == Folder {
-		walk = s.scanFiles
+		scanItems = s.scanFiles
 	}
 	if err := s.checkAddresses(ctx); err != nil {
 		return err
@@ -177,7 +177,7 @@ func (s *sourceScan) scanSource(ctx context.Context) error {
 	if err := s.beforeItem(ctx); err != nil {
 		return err
 	}
-	if err := walk(ctx); err != nil {
+	if err := scanItems(ctx); err != nil {
 		return err
 	}
 	// Drop the assets that this scan did not find again, except those in folders that could not be listed.
@@ -349,8 +349,8 @@ func (s *sourceScan) scanFiles(ctx context.Context) error {
 			return s.recordFile(share, name, nil, err)
 		}
 		key := hashID(name, fmt.Sprint(info.Size(), info.ModTime().UnixNano()), s.scheme.Digest)
-		labels, known := oldCache[key]
-		if !known {
+		labels, cached := oldCache[key]
+		if !cached {
 			if err := s.beforeItem(ctx); err != nil {
 				return err
 			}

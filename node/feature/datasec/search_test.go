@@ -61,7 +61,7 @@ func TestPostgreSQLIsSearchedAndGraded(t *testing.T) {
 		Address:  db.Address,
 		Database: db.Database,
 		User:     "reader",
-		Ceiling:  3,
+		MaxGrade: 3,
 	}))
 	insured := hashID("social", "public.insured")
 
@@ -188,11 +188,11 @@ func TestAFolderIsSearchedAndOnlyCountsClimb(t *testing.T) {
 	check(t, errors.Join(os.Symlink(".", dir+"/loop"), os.Symlink("../outside.txt", dir+"/out"),
 		syscall.Mkfifo(dir+"/pipe", 0o600)))
 	check(t, county.Save(t.Context(), Source{
-		Head:    docstore.Head{ID: "public"},
-		Kind:    Folder,
-		Address: dir,
-		Ceiling: 2,
-		Exclude: []string{"old"},
+		Head:     docstore.Head{ID: "public"},
+		Kind:     Folder,
+		Address:  dir,
+		MaxGrade: 2,
+		Exclude:  []string{"old"},
 	}))
 	county.await(t, Scanned)
 	rest := "cut.docx 0 [] damaged\n低保/440***********" + p.Identity[14:] + ".csv 3 [identity]\n纪要.txt 4 [marked]"

@@ -50,9 +50,9 @@ type Source struct {
 	TLS bool `json:"tls,omitempty" doc:"the database has a certificate that this machine believes"`
 	// ScanIntervalDays is the interval between scans. The default is 7.
 	ScanIntervalDays int `json:"days,omitempty" minimum:"0" maximum:"366" doc:"between two searches; 7 without it"`
-	// Ceiling is the highest sensitivity grade that the source may hold without raising an alert; 0 means no limit.
-	Ceiling int      `json:"ceiling,omitempty" minimum:"0" maximum:"4" doc:"the highest grade that may lie here: more raises an alert"`
-	Exclude []string `json:"exclude,omitempty" maxItems:"100" doc:"tables, files and paths that are left alone, with * and ?"`
+	// MaxGrade is the highest sensitivity grade that the source may hold without raising an alert; 0 means no limit.
+	MaxGrade int      `json:"ceiling,omitempty" minimum:"0" maximum:"4" doc:"the highest grade that may lie here: more raises an alert"`
+	Exclude  []string `json:"exclude,omitempty" maxItems:"100" doc:"tables, files and paths that are left alone, with * and ?"`
 }
 
 // normalize validates the source and converts its values to their stored form.

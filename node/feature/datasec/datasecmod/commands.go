@@ -43,7 +43,7 @@ The password is read from a file, or with - from standard input. A source of the
 			})
 			f.BoolVar(&s.TLS, "tls", false, "the database speaks TLS")
 			f.IntVar(&s.ScanIntervalDays, "days", 7, "between two searches")
-			f.IntVar(&s.Ceiling, "ceiling", 0, "the highest grade that may lie there")
+			f.IntVar(&s.MaxGrade, "ceiling", 0, "the highest grade that may lie there")
 			f.Var((*command.List)(&s.Exclude), "exclude", "tables, files or paths to leave alone")
 			return func(ctx context.Context, c *api.Client) error {
 				s.ID = f.Args[0]
