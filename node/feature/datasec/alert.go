@@ -18,13 +18,14 @@ import (
 // Detector is this package's name in alerts.
 const Detector = "data"
 
-// Alert types other than API vulnerabilities.
+// These are the alert types other than API vulnerabilities. Leak is personal data in a response. Misplaced is data that
+// is more sensitive than its location allows.
 const (
 	Leak      = "personal-leak"
 	Misplaced = "misplaced"
 )
 
-const criticalLeakPeople = 100 // people in one response to an unauthenticated client
+const criticalLeakPeople = 100 // a leak to an unauthenticated client is critical if it concerns this many people
 
 type bilingual struct{ en, zh string }
 
@@ -75,8 +76,11 @@ var alertTypes = map[string]struct {
 	},
 }
 
-// raise fills in and raises an alert whose Rule is already set to its type. assetGrade is the sensitivity of the asset,
-// whereas a.Grade is the severity of the alert.
+// raise fills in and raises an alert whose Rule is already set to its type. asset names the table, file or API endpoint
+// that the alert concerns.
+//
+// A grade in this package is the sensitivity of data, and assetGrade is that of the asset. The field Grade of an alert
+// is unrelated: it holds the alert's severity level. If the caller has not set it, the type's level applies.
 func (c *Catalog) raise(a alert.Alert, asset string, assetGrade int, reason bilingual) {
 	t := alertTypes[a.Rule]
 	a.Detector = Detector
@@ -87,6 +91,7 @@ func (c *Catalog) raise(a alert.Alert, asset string, assetGrade int, reason bili
 		scenario.LabelWhy:   {reason.en, t.advice.en},
 		scenario.LabelWhyZH: {reason.zh, t.advice.zh},
 	}
+	// Stamp checks that the alert is complete, and records the asset and its grade in it.
 	if err := dataalert.Stamp(&a, asset, assetGrade); err != nil {
 		c.cfg.Logger.Error("an alert was not raised", "error", err)
 		return
@@ -94,13 +99,15 @@ func (c *Catalog) raise(a alert.Alert, asset string, assetGrade int, reason bili
 	c.cfg.Raise(&a)
 }
 
-// raiseCallAlerts raises an alert for every leak, and for a vulnerability when it is first seen. before and after are
-// the endpoint's state before and after the call.
+// raiseCallAlerts raises the alerts for one observed API call: one for a leak, and one for each vulnerability that is
+// seen for the first time. before and after describe the API endpoint, as an Asset, before and after the call.
 func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict, before, after *Asset) {
 	// Flaws holds the vulnerabilities that the call showed, and Leaked the personal data that it exposed.
 	if len(verdict.Flaws) == 0 && verdict.Leaked == nil {
 		return
 	}
+	// Determine the endpoint's sensitivity grade from the classification scheme. Users' manual corrections to grades
+	// are taken from the most recent view of the catalog, if there is one.
 	grading := grader{scheme: c.Scheme()}
 	if latest := c.latestView.Load(); latest != nil {
 		grading.corrections = latest.grader.corrections
@@ -127,6 +134,7 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict,
 	if verdict.Leaked == nil || declaredPublic {
 		return
 	}
+	// List each class of personal data that has leaked, with its number of matches.
 	var en, zh []string
 	for _, label := range grading.scheme.LabelsOf(verdict.Leaked) {
 		class := grading.scheme.Class(label.Class)
@@ -147,9 +155,11 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict,
 	})
 }
 
-// checkGradeCeiling raises one alert for all assets of a source whose sensitivity grade exceeds s.Ceiling, the highest
-// grade that the source may hold. A ceiling of 0 means no limit. The alert names no file, because alerts are forwarded
-// to the sites above.
+// checkGradeCeiling checks a source, which is a database, share, folder or API that holds data. s.Ceiling is the
+// highest sensitivity grade that the source may hold, or 0 for no limit.
+//
+// It raises a single alert for all assets whose grade exceeds that ceiling. The alert names no file, because alerts are
+// forwarded to the sites above.
 func (c *Catalog) checkGradeCeiling(s *Source) error {
 	v, err := c.currentView()
 	if err != nil || s.MaxGrade == 0 {
@@ -178,8 +188,9 @@ func (c *Catalog) checkGradeCeiling(s *Source) error {
 	return nil
 }
 
-// vulnFindings converts an endpoint's vulnerabilities to findings. Those that the latest call showed are reported as
-// open. Those that are in before but not in after are reported as fixed.
+// vulnFindings converts an endpoint's vulnerabilities to findings for the site's vulnerability list. before and after
+// describe the endpoint before and after a call. The vulnerabilities that the call showed are reported as open. Those
+// that are in before but not in after are reported as fixed.
 func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 	server, _ := netip.ParseAddrPort(before.Server) // written by this package, so it is valid
 	method, _, _ := strings.Cut(before.Name, " ")
@@ -191,7 +202,8 @@ func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 			Check:   vulnerability.Type,
 			Title:   t.title.en + ": " + where,
 			TitleZH: t.title.zh + "：" + where,
-			// Alert levels count up from critical, and vulnerability severities count down from it.
+			// A more severe alert has a smaller level, but a more severe finding has a larger severity. Convert by the
+			// distance from critical.
 			Severity:  vuln.Critical - vuln.Severity(t.level-alert.Critical),
 			Status:    status,
 			Host:      vuln.Host{Address: server.Addr().String()},
@@ -211,7 +223,8 @@ func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 		}
 	}
 	for _, vulnerability := range after.Vulnerabilities {
-		// Report only those that the latest call has added or refreshed.
+		// Seen is the time of the last observation. If it equals the endpoint's, the latest call has shown this
+		// vulnerability.
 		if vulnerability.Seen.Equal(after.Seen) {
 			add(vulnerability, vuln.Open)
 		}

@@ -20,7 +20,8 @@ const (
 	Endpoint = "endpoint"
 )
 
-// Asset is a table, a file or an endpoint of an API.
+// Asset is a table, a file or an endpoint of an API. Source is the ID of the database, share, folder or API that holds
+// the asset. Fields is left out when assets are listed.
 type Asset struct {
 	ID     string `json:"id"`
 	Source string `json:"source"`
@@ -30,13 +31,14 @@ type Asset struct {
 	// Rows is the row count of a table (an estimate above 500), or the number of people in a file.
 	Rows int64 `json:"rows,omitempty" doc:"of a table, estimated beyond 500; of a file, the people in it"`
 	// UnreadableReason is the reason why the asset could not be read completely. "unlike" means that a table differs
-	// from its listing in the database's catalogue.
+	// from the database's own description of it.
 	UnreadableReason string          `json:"unread,omitempty" enum:"locked,denied,unlike,encrypted,too-large,format,no-tool,damaged,illegible" doc:"why it was not read, or only in part"`
 	Seen             time.Time       `json:"seen"`
 	Fields           []Element       `json:"fields,omitempty" doc:"not in lists"`
 	Vulnerabilities  []Vulnerability `json:"flaws,omitempty"`
 
-	// The fields below are computed, not stored.
+	// The fields below are computed, not stored. Grade is the asset's sensitivity, and Classes names the classes of
+	// data that were found in it. Correction is a user's override of the grade.
 	Grade int `json:"grade" doc:"1 public, 2 internal, 3 sensitive, 4 highly sensitive; 0: nothing was recognised"`
 	// Bulk is set if Grade was raised by one because the asset holds data about many people.
 	Bulk       bool        `json:"bulk,omitempty" doc:"it is a grade higher for the number of people in it"`
@@ -72,7 +74,7 @@ func hashID(names ...string) string {
 	return fmt.Sprintf("%x", sum[:8])
 }
 
-// gradedView is an immutable snapshot of the catalogue with grades applied.
+// gradedView is an immutable snapshot of the assets in a Catalog, with their grades applied.
 type gradedView struct {
 	inputs  viewInputs
 	grader  grader
@@ -203,6 +205,7 @@ func (c *Catalog) Assets(f Filter) (Listing, error) {
 		if !f.matches(a) {
 			continue
 		}
+		// At this point out.Total is the asset's index among the matches.
 		if paging.Contains(out.Total, f.Offset, f.Limit) {
 			out.Assets = append(out.Assets, *a)
 		}

@@ -37,7 +37,7 @@ type Config struct {
 	Tree         *topology.Lineage
 	Mounts       []string // only local folders below these may be scanned
 	IsLeader     func() bool
-	SetDetector  func(engine.Detector) // installs the API tap in the detection engine; nil removes it
+	SetDetector  func(engine.Detector) // installs the detector that observes API traffic; nil removes it
 	Raise        func(*alert.Alert)
 	// SubmitFindings submits findings to vulnerability management.
 	SubmitFindings vuln.Intake
@@ -49,7 +49,7 @@ type Config struct {
 // sources. Sources and users' corrections are documents in the ledger. Assets and scan results are kept in the
 // observation store, a replicated last-write-wins store for data that can be observed again.
 type Catalog struct {
-	Judged, Missed atomic.Uint64 // API calls that were evaluated, and that could not be evaluated in time
+	Judged, Missed atomic.Uint64 // API calls that were checked for sensitive data, and not checked in time
 	Unlisted       atomic.Uint64 // calls to endpoints that were not recorded because of EndpointsMax
 	Unread         atomic.Uint64 // unreadable tables and files
 
@@ -63,12 +63,15 @@ type Catalog struct {
 
 	endpoints atomic.Int64 // number of API endpoints, stored or about to be; written by the traffic listener
 
-	issuedScheme   atomic.Pointer[dataclass.Scheme]
+	// issuedScheme is the classification scheme built from policies. If it is nil, the built-in scheme applies.
+	issuedScheme atomic.Pointer[dataclass.Scheme]
+	// latestView caches the last snapshot of the assets with sensitivity grades applied.
 	latestView     atomic.Pointer[gradedView]
 	summariesStale chan struct{} // signals that the summaries need an update
 
-	mu           sync.Mutex
-	assetsByID   map[string]*Asset // this site's assets from the observation store, by ID
+	mu         sync.Mutex
+	assetsByID map[string]*Asset // this site's assets from the observation store, by ID
+	// assetChanges counts the changes of assetsByID, so that an outdated latestView can be detected.
 	assetChanges uint64
 }
 
@@ -89,7 +92,8 @@ func New(cfg Config) (*Catalog, error) {
 		summaries: lwwstore.NewCollection[Summary](cfg.Observations, lwwstore.Options{
 			Name:             "data-summaries",
 			MaxKeysPerOrigin: 2 * sourcesMax,
-			ReplicateUp:      true,
+			// Only the summaries are replicated to the sites above.
+			ReplicateUp: true,
 		}),
 	}
 	// Keep assetsByID up to date with this site's assets in the observation store.
@@ -163,6 +167,8 @@ func (c *Catalog) Scheme() *dataclass.Scheme {
 func (c *Catalog) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var scheme *dataclass.Scheme
 	refused, classCount := map[policy.Key]string{}, 0
+	// Apply the policies from the lowest issuer to the highest, so that a higher site's definitions replace those of
+	// lower sites.
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
 		return cmp.Or(c.compareIssuers(a.Issuer, b.Issuer), cmp.Compare(a.Name, b.Name))
 	}) {

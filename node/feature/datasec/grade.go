@@ -11,9 +11,13 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Correction is a user's override of the classification. It applies to one field, to a whole asset (if Field is empty),
-// or to all columns of one name, including those found later (if Asset is empty). An empty Class removes the field's
-// class, and a zero Grade selects the grade of the class.
+// Correction is a user's override of the classification. A class is a type of data, and a grade is a level of
+// sensitivity.
+//
+// With Asset and Field set, the correction applies to that field. With only Asset set, it sets the grade of the whole
+// asset. With only Field set, it applies to all columns of that name, including those found later.
+//
+// An empty Class removes the field's class. A zero Grade selects the grade of the class.
 type Correction struct {
 	docstore.Head
 	Asset  string `json:"asset,omitempty" maxLength:"64" doc:"its ID; none: wherever there is such a column"`
@@ -33,6 +37,7 @@ func (c *Catalog) Correct(ctx context.Context, correction Correction) error {
 		return docstore.Invalidf("name a field, or give an asset a grade")
 	case correction.Class != "" && c.Scheme().Class(correction.Class) == nil:
 		return docstore.Invalidf("there is no class %q: see fengsui data classes", correction.Class)
+	// A correction for all columns of one name ignores case.
 	case correction.Asset == "":
 		correction.Field = strings.ToLower(correction.Field)
 	default:
@@ -45,6 +50,8 @@ func (c *Catalog) Correct(ctx context.Context, correction Correction) error {
 			return docstore.Invalidf("asset %s has no field %q", a.ID, correction.Field)
 		}
 	}
+	// Head holds a document's ID and version. Replacing an earlier correction requires its version, so Retry reads it
+	// again if it was changed concurrently.
 	return docstore.Retry(func() error {
 		correction.Head = docstore.Head{ID: hashID(correction.Asset, correction.Field)}
 		if old, err := c.corrections.Get(correction.ID); err == nil {
@@ -94,7 +101,8 @@ func (g grader) grade(a Asset) Asset {
 	for i := range a.Fields {
 		f := &a.Fields[i]
 		f.Correction = g.corrections[fieldKey{a.ID, f.Name}]
-		// Fall back to a correction for all columns of this name.
+		// Fall back to a correction for all columns of this name. The fields of a file are classes of data, not
+		// columns.
 		if f.Correction == nil && a.Kind != File {
 			f.Correction = g.corrections[fieldKey{"", strings.ToLower(f.Name)}]
 		}
@@ -121,6 +129,7 @@ func (g grader) grade(a Asset) Asset {
 		a.Grade = a.Correction.Grade
 		return a
 	}
+	// scheme.Bulk is the number of people from which personal data is graded higher.
 	coversManyPeople := a.Rows >= g.scheme.Bulk
 	canBeRaised := personalGrade > dataclass.Public && personalGrade < dataclass.HighlySensitive
 	if coversManyPeople && personalGrade == a.Grade && canBeRaised {

@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	endpointsMax      = 5000 // default limit on endpoints; vulnerable or classified endpoints may fill twice the limit
+	endpointsMax      = 5000 // default limit on the number of endpoints; see handleCall
 	endpointFieldsMax = 100
-	refreshInterval   = time.Hour // an unchanged endpoint is written at this interval
+	refreshInterval   = time.Hour // an unchanged endpoint is written at this interval, to update its Seen time
 	vulnerabilityTTL  = 30 * day  // a vulnerability that an active endpoint has not shown for this long counts as fixed
 	endpointTTL       = 90 * day
 )
@@ -40,6 +40,7 @@ func (l *listener) run(ctx context.Context) {
 	sourcesChanged := l.updateTap(ctx)
 	for {
 		select {
+		// While no API is watched, tap is nil and this case never fires.
 		case call := <-l.tap.Calls():
 			l.handleCall(call)
 		case <-sourcesChanged:
@@ -108,6 +109,8 @@ func (l *listener) flush(ctx context.Context) error {
 	return err
 }
 
+// handleCall evaluates one API call and raises its alerts. If the call changes its endpoint, the endpoint is added to
+// l.pending for the next flush.
 func (l *listener) handleCall(call *apiwatch.Call) {
 	// Judged counts the calls that were evaluated. A call is counted only after it has been handled.
 	defer l.Judged.Add(1)
@@ -121,11 +124,13 @@ func (l *listener) handleCall(call *apiwatch.Call) {
 	// An endpoint is notable if it is vulnerable (Flaws) or returns classified data (Labels). Notable endpoints may
 	// fill twice the limit.
 	notable := len(verdict.Flaws) > 0 || len(verdict.Labels) > 0
+	// before is the endpoint's state before this call: the version that awaits a flush, or else the stored one.
 	before, known := l.pending[id]
 	if old := l.storedAsset(id); !known && old != nil {
 		before, known = *old, true
 	}
 	if !known {
+		// Do not list an ordinary URL that shows no sign of being an API.
 		if !verdict.IsAPI && !notable {
 			return
 		}

@@ -23,15 +23,16 @@ const (
 // Counts holds numbers of data assets, such as tables, files and API endpoints: in total, and by sensitivity grade,
 // class of data and type of vulnerability.
 type Counts struct {
-	Assets          int            `json:"assets"`
-	Unreadable      int            `json:"unread"`
+	Assets     int `json:"assets"`
+	Unreadable int `json:"unread"`
+	// Grades is indexed by sensitivity grade, from 1 to 4. Index 0 counts the ungraded assets.
 	Grades          [5]int         `json:"grades" doc:"from 0, ungraded, to 4"`
 	Classes         map[string]int `json:"classes,omitempty"`
 	Vulnerabilities map[string]int `json:"flaws,omitempty"`
 }
 
-// addClamped adds n, clamped to the number of assets that a site can have, because counts from the sites below are
-// untrusted.
+// addClamped returns sum plus n. It first clamps n to the number of assets that a site can have, because counts from
+// the sites below are untrusted.
 func addClamped(sum, n int) int { return sum + min(max(n, 0), assetsMax) }
 
 // countName adds n to the count of name. It ignores a new name that is too long or would exceed namesMax.
@@ -74,8 +75,9 @@ func (c *Counts) add(more Counts) {
 	}
 }
 
-// Summary describes one data source: the status of its latest scan, and the counts of its assets. Summaries are
-// replicated to the sites above. The scan's error text is removed before that, because it may name an account.
+// Summary describes one data source, such as a folder or an API: the status of its latest scan, and the counts of its
+// assets. Summaries are replicated to the sites above. The scan's error text is removed before that, because it may
+// name an account.
 type Summary struct {
 	Site identity.Site `json:"site"`
 	Name string        `json:"name"`
@@ -93,6 +95,7 @@ func (c *Catalog) summarise() (map[string]*Summary, error) {
 	all := map[string]*Summary{}
 	// Read the scan status before the assets, so that a scan that is reported as finished has all its assets counted.
 	for name, s := range sources {
+		// Observations is the replicated store that holds the summaries. Its Site is this site.
 		all[name] = &Summary{Site: c.cfg.Observations.Site(), Name: name, Kind: s.Kind}
 		all[name].ScanStatus, err = c.lastScan(s)
 		if err != nil {
@@ -111,15 +114,17 @@ func (c *Catalog) summarise() (map[string]*Summary, error) {
 	return all, nil
 }
 
-// updateSummaries recomputes the summaries, which on every node also rebuilds the cached list of graded assets. The
-// leader then stores the changed summaries for replication, and deletes the scans, summaries and assets of sources that
-// no longer exist.
+// updateSummaries recomputes the summaries. As a side effect, that rebuilds the node's cached list of graded assets, so
+// every node does it. Only the leader then stores the changed summaries for replication. It also deletes the scans,
+// summaries and assets of sources that no longer exist.
 func (c *Catalog) updateSummaries(ctx context.Context) error {
 	began := time.Now()
 	all, err := c.summarise()
 	if err != nil || !c.cfg.IsLeader() {
 		return err
 	}
+	// Assume at first that every summary has changed. Then compare with this site's stored summaries, and remove those
+	// that are equal. A stored summary without a source is deleted.
 	changed := map[string]Summary{}
 	for name, s := range all {
 		s.Error = ""
@@ -144,8 +149,8 @@ func (c *Catalog) updateSummaries(ctx context.Context) error {
 	if err != nil || readErr != nil {
 		return errors.Join(err, readErr)
 	}
-	// Drop an asset if its source is gone, or no longer has that kind of asset: an API source has only endpoints, and a
-	// scanned source has none. Also drop the endpoints that are excluded or have expired.
+	// Drop an asset if its source is gone, or no longer has that kind of asset. A source of kind API has only endpoints
+	// as assets, and other sources have no endpoints. Also drop the endpoints that are excluded or have expired.
 	return c.drop(ctx, func(a *Asset) bool {
 		s := sources[a.Source]
 		matchesSource := s != nil && (s.Kind == API) == (a.Kind == Endpoint)
@@ -175,11 +180,13 @@ type Alert struct {
 type Posture struct {
 	Counts
 	Sources []Summary `json:"sources"`
-	// Threats counts the alert groups that are not closed. Levels counts them by level, and Alerts lists the newest.
+	// Threats counts the alert groups that are not closed. Levels counts those groups by level, from critical to low.
+	// Alerts lists the newest alertsShown of them.
 	Threats int     `json:"threats" doc:"groups of alerts that nobody has closed"`
 	Levels  [4]int  `json:"levels" doc:"those from critical to low"`
 	Alerts  []Alert `json:"alerts" doc:"the newest 200 of them"`
-	Partial bool    `json:"partial,omitempty" doc:"older alerts are missing"`
+	// Partial is set if older alerts are missing from these results.
+	Partial bool `json:"partial,omitempty" doc:"older alerts are missing"`
 	// Missed counts the API calls that this node could not evaluate in time, and the calls to endpoints that were not
 	// recorded because the limit on endpoints was reached.
 	Missed uint64 `json:"missed,omitempty" doc:"calls to APIs that this node had no time to judge, or no room to list, since it started"`
@@ -248,7 +255,8 @@ func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, 
 	for _, name := range slices.Sorted(maps.Keys(ownSummaries)) {
 		addSource(*ownSummaries[name])
 	}
-	// Add the replicated summaries of all other sites. Their site and name are taken from the store's item.
+	// Add the replicated summaries of all other sites. The empty arguments select every site and key. A summary's site
+	// and name are taken from its origin and key in the store.
 	err = errors.Join(err, c.summaries.Each("", "", func(it lwwstore.Item[Summary]) bool {
 		it.Value.Site = it.Origin
 		it.Value.Name = it.Key

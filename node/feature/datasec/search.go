@@ -21,8 +21,9 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// States of a source. A source is a database, file share, folder or API that is examined for classified data. An API
-// source is never scanned and is always Listening.
+// These are the states of a source. A source is a database, file share, folder or API that is examined for classified
+// data. An API source is never scanned and is always Listening. Unauthorised means that no scan permit, which is an
+// authorisation to scan a host, covers the source.
 const (
 	Waiting      = "waiting"
 	Unauthorised = "unauthorised"
@@ -39,6 +40,9 @@ const (
 )
 
 // ScanStatus is the state of the latest scan of a source. The tables and files that a scan finds are called assets.
+//
+// Ended is when a scan last completed or failed. Read counts the tables or files that were read. Skipped counts the
+// files that hold no text or have vanished.
 type ScanStatus struct {
 	State   string    `json:"state" enum:"waiting,unauthorised,searching,searched,failed,listening"`
 	Error   string    `json:"error,omitempty"`
@@ -50,7 +54,8 @@ type ScanStatus struct {
 	SettingsHash string `json:"basis,omitempty" doc:"changes with the source and with the classes"`
 }
 
-// lastScan returns the latest scan of a source. A scan that was made with other settings or classes does not count.
+// lastScan returns the status of the latest scan of a source. If the source's settings or the data classes have changed
+// since that scan, the state is Waiting, so that the source is scanned again.
 func (c *Catalog) lastScan(s *Source) (ScanStatus, error) {
 	if s.Kind == API {
 		return ScanStatus{State: Listening}, nil
@@ -96,9 +101,9 @@ type scanner struct {
 	fileCaches map[string]fileCache // by source
 }
 
-// fileCache holds the labels (the data classes found) of files, keyed by a digest of their name, size, modification
-// time and the scheme. An interrupted scan need not read those files again, so a scan that is permitted only at night
-// still finishes over several nights.
+// fileCache holds the labels (the data classes found) of files. The key is a digest of a file's name, size and
+// modification time, and of the scheme. After an interruption, the next scan need not read the cached files again. A
+// scan that is permitted only at night can therefore finish over several nights.
 type fileCache map[string][]dataclass.Label
 
 var errOutdated = errors.New("the source has changed, or the leader has changed")
@@ -120,7 +125,8 @@ func (s *scanner) scanDue(ctx context.Context) error {
 	return err
 }
 
-// sourceScan is one scan of one source.
+// sourceScan is one scan of one source. pending holds the assets that the next flush will store, and seen holds the IDs
+// of all assets that the scan has found.
 type sourceScan struct {
 	*scanner
 	source       *Source
@@ -134,7 +140,7 @@ type sourceScan struct {
 
 func (s *sourceScan) run(ctx context.Context) error {
 	_, err := s.checkAuthorised(s.source)
-	// The same refusal is already recorded.
+	// The scan is not authorised, and the stored status already gives the same reason.
 	if err != nil && s.progress.Error == err.Error() {
 		return nil
 	}
@@ -187,7 +193,8 @@ func (s *sourceScan) scanSource(ctx context.Context) error {
 	})
 }
 
-// checkAddresses refuses an authorised host name that resolves to an excluded address.
+// checkAddresses refuses a source whose host name resolves to an address that the scan permits exclude, even though a
+// permit covers the name.
 func (s *sourceScan) checkAddresses(ctx context.Context) error {
 	if s.source.Kind == Folder {
 		return nil
@@ -201,7 +208,8 @@ func (s *sourceScan) checkAddresses(ctx context.Context) error {
 	return err
 }
 
-// beforeItem is called before each table or file. It checks that the scan may continue, and applies the rate limit.
+// beforeItem is called at the start of a scan and before each table or file. It checks that the scan may continue,
+// flushes if that is due, and applies the rate limit.
 func (s *sourceScan) beforeItem(ctx context.Context) error {
 	// Stop if the source was removed or changed (Head includes its version), or if this node is no longer the leader.
 	if current, err := s.sources.Get(s.source.ID); err != nil || current.Head != s.source.Head || !s.cfg.IsLeader() {
@@ -229,7 +237,11 @@ func (s *sourceScan) flush() (err error) {
 	return errors.Join(err, s.scans.Put(s.source.ID, s.progress))
 }
 
-// recordAsset queues an asset for storage. An asset that cannot be read keeps its earlier fields.
+// recordAsset queues an asset for storage. Each label becomes one of the asset's Fields: a column of a table, or a
+// class of data found in a file.
+//
+// An unreadable table keeps the fields and row count that were stored earlier. An unreadable file keeps them too,
+// unless a part of it was read and yielded labels.
 func (s *sourceScan) recordAsset(a Asset, labels []dataclass.Label) {
 	a.ID = hashID(s.source.ID, a.Name)
 	a.Source = s.source.ID
@@ -293,7 +305,7 @@ func (s *sourceScan) scanTables(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = db.Close() }() // only read from
+	defer func() { _ = db.Close() }() // the connection was only read from, so an error in closing it does not matter
 	tables, listErr := db.Tables(ctx)
 	if len(tables) == 0 && listErr == nil {
 		return fmt.Errorf("%s sees no table: grant it SELECT", source.User)
@@ -339,7 +351,7 @@ func (s *sourceScan) scanFiles(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = share.Close() }() // only read from
+	defer func() { _ = share.Close() }() // the share was only read from, so an error in closing it does not matter
 	oldCache := s.fileCaches[s.source.ID]
 	newCache := fileCache{}
 	err = share.Walk(s.source.excludes, func(name string, info fs.FileInfo, err error) error {
@@ -402,7 +414,7 @@ func Examine(
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // only read from
+	defer func() { _ = f.Close() }() // the file was only read from, so an error in closing it does not matter
 	text := scheme.NewText()
 	err = textextract.Extract(ctx, text, name, f, textextract.Limits{})
 	return text.Labels(), err

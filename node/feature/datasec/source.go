@@ -51,11 +51,13 @@ type Source struct {
 	// ScanIntervalDays is the interval between scans. The default is 7.
 	ScanIntervalDays int `json:"days,omitempty" minimum:"0" maximum:"366" doc:"between two searches; 7 without it"`
 	// MaxGrade is the highest sensitivity grade that the source may hold without raising an alert; 0 means no limit.
-	MaxGrade int      `json:"ceiling,omitempty" minimum:"0" maximum:"4" doc:"the highest grade that may lie here: more raises an alert"`
-	Exclude  []string `json:"exclude,omitempty" maxItems:"100" doc:"tables, files and paths that are left alone, with * and ?"`
+	MaxGrade int `json:"ceiling,omitempty" minimum:"0" maximum:"4" doc:"the highest grade that may lie here: more raises an alert"`
+	// Exclude holds glob patterns of the tables, files and paths that are not scanned.
+	Exclude []string `json:"exclude,omitempty" maxItems:"100" doc:"tables, files and paths that are left alone, with * and ?"`
 }
 
-// normalize validates the source and converts its values to their stored form.
+// normalize validates the source and converts its values to their stored form. mounts lists the mount points below
+// which a folder may lie.
 func (s *Source) normalize(mounts []string) error {
 	s.Address = strings.TrimSpace(s.Address)
 	const defaultScanIntervalDays = 7
@@ -81,6 +83,7 @@ func (s *Source) normalize(mounts []string) error {
 	case s.Database == "" && s.Kind != sqltable.MySQL:
 		return errors.New("name the database or share")
 	case s.host() == "":
+		// The address has no port, so add the default one.
 		s.Address = net.JoinHostPort(s.Address, port)
 	}
 	// CheckReach returns a problem text if the address is not a valid host and port. The other checks are needed
@@ -133,20 +136,21 @@ func (c *Catalog) Sources() ([]Source, error) {
 }
 
 // Save adds a source or, if s.Version is set, updates that version of an existing source. The source is scanned as soon
-// as an authorisation allows it.
+// as a scan permit, the owner's authorisation, allows it.
 func (c *Catalog) Save(ctx context.Context, s Source) error {
 	if err := s.normalize(c.cfg.Mounts); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
 	switch old, err := c.sources.Get(s.ID); {
-	// This is a new source.
+	// This is a new source, so it is stored as given.
 	case errors.Is(err, docstore.ErrUnknown):
 	case err != nil:
 		return err
 	case s.Version == 0 || old.Kind != s.Kind:
 		return docstore.Invalidf("there is a source %s already, of kind %s: choose another name", s.ID, old.Kind)
-	// Either a new password was given, or there is no stored one to carry over.
+	// A new password was given, or there is no stored one to carry over. Store the source as given.
 	case s.Password != "" || old.Password == "":
+	// The stored password would be carried over. Refuse that if it would go to another address or user, or without TLS.
 	case old.Address != s.Address, old.User != s.User, old.TLS && !s.TLS:
 		return docstore.Invalidf(
 			"give the password again: the saved one is not sent to another address or user, or without TLS")
