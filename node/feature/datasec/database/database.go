@@ -35,10 +35,10 @@ var (
 const (
 	rowsSampled     = 500
 	sampleBytesMax  = 16 << 20
-	valueMax        = 2048 // bytes, for the 500 characters that are requested
-	nameMax         = 400
+	valueBytesMax   = 2048 // bytes, for the 500 characters that are requested
+	nameBytesMax    = 400
 	tableColumnsMax = 1600
-	columnsMax      = 300_000
+	totalColumnsMax = 300_000
 	queryTimeout    = 30 * time.Second
 )
 
@@ -93,7 +93,7 @@ func Open(l Login) (*DB, error) {
 // Close ends the connection.
 func (db *DB) Close() error { return db.pool.Close() }
 
-var errEnough = errors.New("enough rows")
+var errSampleComplete = errors.New("enough rows")
 
 // forEachRow runs a query with a timeout and calls row for each row. The session is set up every time, because the
 // previous query may have broken the connection.
@@ -145,15 +145,15 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 		}
 		last := &tables[len(tables)-1]
 		columns++
-		tooManyColumns := columns > columnsMax || len(last.Columns) == tableColumnsMax
-		nameTooLong := max(len(t.Schema), len(t.Name), len(c.Name), len(c.Type)) > nameMax
+		tooManyColumns := columns > totalColumnsMax || len(last.Columns) == tableColumnsMax
+		nameTooLong := max(len(t.Schema), len(t.Name), len(c.Name), len(c.Type)) > nameBytesMax
 		if tooManyColumns || nameTooLong {
 			tables = tables[:len(tables)-1] // drop the incomplete table
 			return fmt.Errorf(
 				"it lists more than %d columns, or an invalid table: restrict what the account can see",
-				columnsMax)
+				totalColumnsMax)
 		}
-		c.Comment = strings.Clone(comment.String[:min(len(comment.String), nameMax)])
+		c.Comment = strings.Clone(comment.String[:min(len(comment.String), nameBytesMax)])
 		last.Columns = append(last.Columns, c)
 		return nil
 	})
@@ -168,24 +168,24 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 // database is unreachable.
 func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, count int64, err error) {
 	cells := make([]sql.RawBytes, len(t.Columns))
-	into := make([]any, len(t.Columns))
+	scanTargets := make([]any, len(t.Columns))
 	for i, c := range t.Columns {
 		columns = append(columns, dataclass.Column{Name: c.Name, Comment: c.Comment})
-		into[i] = &cells[i]
+		scanTargets[i] = &cells[i]
 	}
-	size := 0
+	sampledBytes := 0
 	addRow := func(rows *sql.Rows) error {
 		count++
 		// Each of the two queries below contributes up to rowsSampled rows.
-		if count > 2*rowsSampled || size > sampleBytesMax {
-			return errEnough
+		if count > 2*rowsSampled || sampledBytes > sampleBytesMax {
+			return errSampleComplete
 		}
-		err := rows.Scan(into...)
+		err := rows.Scan(scanTargets...)
 		for i, cell := range cells {
-			cell = cell[:min(len(cell), valueMax)]
+			cell = cell[:min(len(cell), valueBytesMax)]
 			if text, err := personal.Encoding(cell).NewDecoder().Bytes(cell); err == nil && len(text) > 0 {
 				columns[i].Values = append(columns[i].Values, string(text))
-				size += len(text)
+				sampledBytes += len(text)
 			}
 		}
 		return err
@@ -199,7 +199,7 @@ func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, 
 	if err == nil && db.dialect.sampleClause != "" && t.Rows > 2*rowsSampled {
 		err = db.forEachRow(ctx, db.dialect.sampleQuery(t, true /* spread */), addRow)
 	}
-	if err == nil || errors.Is(err, errEnough) {
+	if err == nil || errors.Is(err, errSampleComplete) {
 		return columns, max(count, t.Rows), nil
 	}
 	return columns, t.Rows, db.classifyError(ctx, err)
