@@ -35,7 +35,7 @@ var (
 const (
 	rowsSampled     = 500
 	sampleBytesMax  = 16 << 20
-	valueBytesMax   = 2048 // bytes, for the 500 characters that are requested
+	valueBytesMax   = 2048 // enough for the 500 characters of each value that the query requests
 	nameBytesMax    = 400
 	tableColumnsMax = 1600
 	totalColumnsMax = 300_000
@@ -93,6 +93,7 @@ func Open(l Login) (*DB, error) {
 // Close ends the connection.
 func (db *DB) Close() error { return db.pool.Close() }
 
+// errSampleComplete stops forEachRow when a sample has reached its limit of rows or bytes.
 var errSampleComplete = errors.New("enough rows")
 
 // forEachRow runs a query with a timeout and calls row for each row. The session is set up every time, because the
@@ -114,7 +115,7 @@ func (db *DB) forEachRow(ctx context.Context, query string, row func(*sql.Rows) 
 	if err != nil {
 		return err
 	}
-	defer func() { _ = rows.Close() }() // only read from
+	defer func() { _ = rows.Close() }() // a Close error does not matter after a read
 	for rows.Next() {
 		if err := row(rows); err != nil {
 			cancel() // otherwise Close would read the remaining rows
@@ -163,9 +164,11 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 	return tables, err
 }
 
-// Sample returns sample values for a table's columns, and its row count, which is exact for a small table. After one of
-// this package's errors the columns lack values, and the next table may be sampled. Any other error means that the
-// database is unreachable.
+// Sample returns sample values for a table's columns, and the table's row count. The count is exact for a small table,
+// and otherwise an estimate.
+//
+// After ErrLocked, ErrDenied or ErrSchemaMismatch, the columns are returned with few or no values, and the caller may
+// continue with the next table. Any other error means that the database is unreachable.
 func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, count int64, err error) {
 	cells := make([]sql.RawBytes, len(t.Columns))
 	scanTargets := make([]any, len(t.Columns))
@@ -183,6 +186,7 @@ func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, 
 		err := rows.Scan(scanTargets...)
 		for i, cell := range cells {
 			cell = cell[:min(len(cell), valueBytesMax)]
+			// Guess the value's character encoding, and convert the value to UTF-8.
 			if text, err := personal.Encoding(cell).NewDecoder().Bytes(cell); err == nil && len(text) > 0 {
 				columns[i].Values = append(columns[i].Values, string(text))
 				sampledBytes += len(text)
@@ -194,8 +198,8 @@ func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, 
 	if err == nil && count < rowsSampled { // the whole table was read
 		return columns, count, nil
 	}
-	// The first rows are the oldest and may lack data that was added later, so a large table is also sampled
-	// throughout.
+	// The first rows are the oldest, and may lack data that was added later. So a second query takes rows from all over
+	// a large table, if the database has a clause for such sampling.
 	if err == nil && db.dialect.sampleClause != "" && t.Rows > 2*rowsSampled {
 		err = db.forEachRow(ctx, db.dialect.sampleQuery(t, true /* spread */), addRow)
 	}
