@@ -92,12 +92,12 @@ func dataSearchCommand() command.Command {
 				began := time.Now()
 				defer progress.Done()
 				for err == nil {
-					var p datasec.Posture
+					var posture datasec.Posture
 					// Poll the source's state, which is part of the posture (the summary of all data sources and their
 					// alerts). The "!" limits the scope to this site. The posture's alerts are not needed, so request
 					// only one day of them.
-					p, err = DataPosture.Call(ctx, c, DataPostureInput{Scope: triage.Scope(status.Site + "!"), Days: 1})
-					matching := slices.DeleteFunc(p.Sources, func(s datasec.Summary) bool {
+					posture, err = DataPosture.Call(ctx, c, DataPostureInput{Scope: triage.Scope(status.Site + "!"), Days: 1})
+					matching := slices.DeleteFunc(posture.Sources, func(s datasec.Summary) bool {
 						return s.Name != f.Args[0]
 					})
 					switch {
@@ -424,7 +424,7 @@ func dataFindCommand() command.Command {
 // examineFiles returns the files below root that contain classified data or cannot be read. It calls count for every
 // file. isDocument is false for a file from which no text can be extracted, such as a program or a link.
 func examineFiles(
-	ctx context.Context, scheme *dataclass.Scheme, root string, count func(isDocument bool),
+	ctx context.Context, scheme *dataclass.Scheme, root string, onFile func(isDocument bool),
 ) (found []examinedFile, err error) {
 	root, err = filepath.EvalSymlinks(root)
 	if err != nil {
@@ -435,9 +435,9 @@ func examineFiles(
 		if err == nil && entry.Type().IsRegular() {
 			file.Labels, err = datasec.Examine(ctx, scheme, func(name string) (fs.File, error) { return os.Open(name) },
 				name)
-			count(!errors.Is(err, textextract.ErrNoText))
+			onFile(!errors.Is(err, textextract.ErrNoText))
 		} else if err == nil && !entry.IsDir() {
-			count(false)
+			onFile(false)
 		}
 		if err != nil && !errors.Is(err, textextract.ErrNoText) {
 			file.ReadError = err.Error()
