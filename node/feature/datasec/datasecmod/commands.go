@@ -43,12 +43,15 @@ The password is read from a file, or with - from standard input. A source of the
 			})
 			f.BoolVar(&s.TLS, "tls", false, "the database speaks TLS")
 			f.IntVar(&s.ScanIntervalDays, "days", 7, "between two searches")
+			// A grade is a level of sensitivity, from 1 (public) to 4 (highly sensitive). Data above the ceiling raises
+			// an alert.
 			f.IntVar(&s.MaxGrade, "ceiling", 0, "the highest grade that may lie there")
 			f.Var((*command.List)(&s.Exclude), "exclude", "tables, files or paths to leave alone")
 			return func(ctx context.Context, c *api.Client) error {
 				s.ID = f.Args[0]
 				s.Kind = f.Args[1]
 				s.Address = f.Args[2]
+				// DATABASE is optional, so Join yields that one argument or "".
 				s.Database = strings.Join(f.Args[3:], "")
 				known, err := DataSources.Call(ctx, c, api.NoInput{})
 				if err != nil {
@@ -84,6 +87,7 @@ func dataSearchCommand() command.Command {
 
     fengsui data search social`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
+				// Start the scan, and then poll until it ends. The node's status supplies the code of this site.
 				status, err := c.Status(ctx)
 				if err == nil {
 					err = ScanDataSource.Do(ctx, c, IDInput{ID: f.Args[0]})
@@ -225,6 +229,7 @@ func dataListCommand() command.Command {
 func printDataAssets(f *command.Flags, assets ...datasec.Asset) error {
 	return command.PrintAll(f, assets, []string{"id", "grade", "rows", "classes", "trouble", "asset…"},
 		func(a datasec.Asset) []any {
+			// UnreadableReason is one word or empty, so the list starts with at most one element.
 			problems := strings.Fields(a.UnreadableReason)
 			for _, vulnerability := range a.Vulnerabilities {
 				problems = append(problems, vulnerability.Type)
@@ -356,6 +361,7 @@ type examinedFile struct {
 	ReadError string            `json:"unread,omitempty"`
 }
 
+// dataFindCommand returns `data find`, which searches local files for sensitive data without contacting a node.
 func dataFindCommand() command.Command {
 	return command.Command{
 		Name:    "data find",
@@ -421,7 +427,7 @@ func dataFindCommand() command.Command {
 	}
 }
 
-// examineFiles returns the files below root that contain classified data or cannot be read. It calls count for every
+// examineFiles returns the files below root that contain classified data or cannot be read. It calls onFile for every
 // file. isDocument is false for a file from which no text can be extracted, such as a program or a link.
 func examineFiles(
 	ctx context.Context, scheme *dataclass.Scheme, root string, onFile func(isDocument bool),
