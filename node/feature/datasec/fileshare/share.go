@@ -37,12 +37,12 @@ type Share struct {
 
 // OpenFolder opens dir, which is relative to mount and cannot escape it.
 func OpenFolder(mount, dir string) (*Share, error) {
-	outer, err := os.OpenRoot(mount)
+	mountRoot, err := os.OpenRoot(mount)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = outer.Close() }() // only read
-	root, err := outer.OpenRoot(dir)
+	defer func() { _ = mountRoot.Close() }() // only read
+	root, err := mountRoot.OpenRoot(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -98,13 +98,13 @@ func (c deadlineConn) Write(p []byte) (int, error) {
 
 // Walk calls visit for each file, and with an error for each unreadable folder. It omits the names for which skip
 // returns true, and stops at the first error from visit.
-func (s *Share) Walk(skip func(name string) bool, visit func(name string, info fs.FileInfo, err error) error) error {
-	entries := 0
+func (s *Share) Walk(skip func(name string) bool, handle func(name string, info fs.FileInfo, err error) error) error {
+	entryCount := 0
 	for folders := []string{"."}; len(folders) > 0; folders = folders[1:] {
 		dir := folders[0]
-		list, err := s.listDir(dir, entriesMax-entries)
+		list, err := s.listDir(dir, entriesMax-entryCount)
 		if err != nil && dir != "." {
-			err = visit(dir, nil, err)
+			err = handle(dir, nil, err)
 		}
 		if err != nil {
 			return err
@@ -117,13 +117,13 @@ func (s *Share) Walk(skip func(name string) bool, visit func(name string, info f
 				folders = append(folders, name)
 			case entry.Type().IsRegular():
 				info, err := entry.Info()
-				if err := visit(name, info, err); err != nil {
+				if err := handle(name, info, err); err != nil {
 					return err
 				}
 			}
 		}
-		entries += len(list)
-		if entries > entriesMax {
+		entryCount += len(list)
+		if entryCount > entriesMax {
 			return fmt.Errorf("it holds more than %d files: make a source of each of its folders", entriesMax)
 		}
 	}
