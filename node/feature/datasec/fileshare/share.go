@@ -41,7 +41,7 @@ func OpenFolder(mount, dir string) (*Share, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = mountRoot.Close() }() // only read
+	defer func() { _ = mountRoot.Close() }() // the folder is only read, so a Close error does not matter
 	root, err := mountRoot.OpenRoot(dir)
 	if err != nil {
 		return nil, err
@@ -49,8 +49,9 @@ func OpenFolder(mount, dir string) (*Share, error) {
 	return &Share{folder{root}, root}, nil
 }
 
-// folder is like os.Root.FS, but it opens names encoded in GB 18030, and does not block on a named pipe that has
-// replaced a file.
+// folder is like os.Root.FS, with two differences. It does not require names to be valid UTF-8, so it can open files
+// whose names are encoded in GB 18030. It also opens files in non-blocking mode, so that it does not hang if a named
+// pipe has replaced a file.
 type folder struct{ root *os.Root }
 
 func (f folder) Open(name string) (fs.File, error) {
@@ -83,8 +84,7 @@ func OpenSMB(ctx context.Context, address, name, user, password string) (*Share,
 	return &Share{share.WithContext(ctx).DirFS(dir), conn}, nil
 }
 
-// deadlineConn extends its deadline on each request, so that a silent server times out. The timeout is longer than the
-// time that processing any one file can delay the next request.
+// deadlineConn extends its deadline on each request, so that a silent server times out.
 type deadlineConn struct{ net.Conn }
 
 func (c deadlineConn) Write(p []byte) (int, error) {
@@ -96,8 +96,9 @@ func (c deadlineConn) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-// Walk calls visit for each file, and with an error for each unreadable folder. It omits the names for which skip
-// returns true, and stops at the first error from visit.
+// Walk calls handle for each regular file, breadth first. It also calls handle, with an error, for each unreadable
+// folder except the top one, whose error it returns. It omits the names for which skip returns true, and stops at the
+// first error from handle.
 func (s *Share) Walk(skip func(name string) bool, handle func(name string, info fs.FileInfo, err error) error) error {
 	entryCount := 0
 	for folders := []string{"."}; len(folders) > 0; folders = folders[1:] {
@@ -139,7 +140,7 @@ func (s *Share) listDir(dir string, limit int) (list []fs.DirEntry, err error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // the folder is only read, so a Close error does not matter
 	dirFile, isDir := f.(fs.ReadDirFile)
 	if !isDir {
 		return nil, nil
