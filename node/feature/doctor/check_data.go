@@ -18,18 +18,18 @@ import (
 // both. metIf sets the finding to met or not met according to its first argument. The text describes the evidence in
 // either case.
 func checkAlgorithms(f *facts) finding {
-	c := newFinding("algorithms", "算法正确性自检", "Algorithm self-test")
-	c.At = f.verifiedAt
-	var cases []string
+	result := newFinding("algorithms", "算法正确性自检", "Algorithm self-test")
+	result.At = f.verifiedAt
+	var testCounts []string
 	for _, r := range f.algorithms {
 		if r.Err != nil {
-			return c.notMet("与第二套实现不一致：%v", "the second implementation disagrees: %v", r.Err).
+			return result.notMet("与第二套实现不一致：%v", "the second implementation disagrees: %v", r.Err).
 				withAdvice("停用该服务器，并附处理器型号报告问题",
 					"take this machine out of service, and report it with the processor's model")
 		}
-		cases = append(cases, fmt.Sprintf("%s ×%d", r.Algorithm, r.Cases))
+		testCounts = append(testCounts, fmt.Sprintf("%s ×%d", r.Algorithm, r.Cases))
 	}
-	return c.metIf(true, "%s 在本机（%s）与 tjfoc/gmsm 一致", "%s agree with tjfoc/gmsm here (%s)", strings.Join(cases, ", "),
+	return result.metIf(true, "%s 在本机（%s）与 tjfoc/gmsm 一致", "%s agree with tjfoc/gmsm here (%s)", strings.Join(testCounts, ", "),
 		runtime.GOARCH)
 }
 
@@ -38,32 +38,32 @@ func checkAlgorithms(f *facts) finding {
 const cryptoModuleID = "module"
 
 func checkCryptoModule(f *facts) finding {
-	c := newFinding(cryptoModuleID, "密钥存于经认证的密码模块", "Keys in a certified module")
+	result := newFinding(cryptoModuleID, "密钥存于经认证的密码模块", "Keys in a certified module")
 	if f.CryptoModule != "" {
-		return c.unknown("站点密钥存于 %s；数据密钥在内存中使用", "the site's key is in %s; data keys are used in memory",
+		return result.unknown("站点密钥存于 %s；数据密钥在内存中使用", "the site's key is in %s; data keys are used in memory",
 			f.CryptoModule).
 			withAdvice("出示其商用密码产品认证证书", "show its product certificate")
 	}
-	return c.notMet("密钥由软件保管，未使用经认证的密码模块", "keys are held in software, by no certified module").
+	return result.notMet("密钥由软件保管，未使用经认证的密码模块", "keys are held in software, by no certified module").
 		withAdvice("无法通过配置满足：需要 GB/T 37092 二级以上的密码机或密码卡，及配套驱动，本版本未提供驱动",
 			"no setting mends this: it takes a module of GB/T 37092 level 2 and a driver for it, of which this version has none")
 }
 
 func checkPassphrase(f *facts) finding {
-	c := newFinding("passphrase", "节点密钥有口令保护", "Node key under a passphrase")
+	result := newFinding("passphrase", "节点密钥有口令保护", "Node key under a passphrase")
 	if !f.keyEncrypted {
-		return c.notMet("节点私钥未加密，取得磁盘即可解密数据",
+		return result.notMet("节点私钥未加密，取得磁盘即可解密数据",
 			"the node's key is not encrypted: anyone with the disk can decrypt the data").
 			withAdvice("配置另行存放的 passphrase_file，并重新注册本节点",
 				"enrol the node anew with a passphrase_file that lies elsewhere")
 	}
-	return c.metIf(true, "节点私钥用 SM4 加密存放", "the node's key lies encrypted with SM4")
+	return result.metIf(true, "节点私钥用 SM4 加密存放", "the node's key lies encrypted with SM4")
 }
 
 func checkChannel(f *facts) finding {
-	c := newFinding("channel", "节点间国密通道", "SM channel between nodes")
+	result := newFinding("channel", "节点间国密通道", "SM channel between nodes")
 	if thirdParty := count(f.Tree.Children, func(s api.TopologySite) bool { return s.ThirdParty }); thirdParty > 0 {
-		return c.unknown("节点间使用 SM2、SM4-GCM；另有 %d 个第三方平台使用 HTTPS 和令牌",
+		return result.unknown("节点间使用 SM2、SM4-GCM；另有 %d 个第三方平台使用 HTTPS 和令牌",
 			"nodes use SM2 and SM4-GCM; foreign platforms on HTTPS with a token: %d", thirdParty).
 			withAdvice("出示这些平台使用 TLCP 或国密 VPN 的证明", "show that they use TLCP or an SM VPN")
 	}
@@ -72,7 +72,7 @@ func checkChannel(f *facts) finding {
 	if f.Status.Parent != nil {
 		links++
 	}
-	return c.metIf(true, "%d 条链路，只接受 SM2 双向认证、SM4-GCM", "links: %d, each with SM2 on both ends and SM4-GCM", links)
+	return result.metIf(true, "%d 条链路，只接受 SM2 双向认证、SM4-GCM", "links: %d, each with SM2 on both ends and SM4-GCM", links)
 }
 
 func checkEncryptionAtRest(f *facts) finding {
@@ -101,30 +101,30 @@ func checkHashChains(f *facts) finding {
 
 func checkRetention(f *facts) finding {
 	store, history := f.config.Store, f.Status.History
-	c := newFinding("retention", "保存 6 个月以上", "Kept for six months")
+	result := newFinding("retention", "保存 6 个月以上", "Kept for six months")
 	days := min(f.config.History.Days, store.EventDays, store.LogDays, store.AlertDays)
 	// Shed counts the records that were dropped early. Days is the number of days that fit in the quota, and is
 	// negative if that is unknown.
 	quotaTooSmall := history.Days >= 0 && history.Days < config.HistoryDaysMin
 	if history.Shed > 0 || quotaTooSmall {
-		return c.notMet("空间不足以保存 6 个月，已提前丢弃 %d 条", "there is no room for six months; %d records were dropped early",
+		return result.notMet("空间不足以保存 6 个月，已提前丢弃 %d 条", "there is no room for six months; %d records were dropped early",
 			history.Shed).
 			withAdvice("扩容并调高 history.quota", "enlarge the volume and raise history.quota")
 	}
-	return c.metIf(true, "设为至少 %d 天，记录库未提前丢弃记录", "set to %d days or more; the ledger has dropped nothing early", days)
+	return result.metIf(true, "设为至少 %d 天，记录库未提前丢弃记录", "set to %d days or more; the ledger has dropped nothing early", days)
 }
 
 func checkOffsiteCopy(f *facts) finding {
-	c := newFinding("offsite", "记录实时上报异地", "Records are copied off site in real time")
+	result := newFinding("offsite", "记录实时上报异地", "Records are copied off site in real time")
 	if f.Status.Parent == nil {
-		return c.notMet("最上级站点，记录无异地实时副本", "the topmost site's records have no real-time copy off site").
+		return result.notMet("最上级站点，记录无异地实时副本", "the topmost site's records have no real-time copy off site").
 			withAdvice("在异地机房部署一个节点，并向检查人员出示", "run one of its nodes in another city, and show that to the inspector")
 	}
 	var pending uint64
 	for _, stream := range f.StreamBalances.Streams {
 		pending += stream.Pending
 	}
-	return c.unknown("告警、事件和审计实时上报 %s，%d 条待上报；日志和账号只随备份离开本站",
+	return result.unknown("告警、事件和审计实时上报 %s，%d 条待上报；日志和账号只随备份离开本站",
 		"alerts, cases and audit go to %s at once, %d pending; logs and accounts leave only in backups",
 		f.Status.Parent.Site, pending).
 		withAdvice("出示上级机房的位置，并将备份存放于异地", "show where the parent stands, and keep backups in another city")
@@ -148,24 +148,24 @@ func checkBaselines(f *facts) finding {
 }
 
 func checkAssets(f *facts) finding {
-	c := newFinding("assets", "资产台账", "Register of assets")
+	result := newFinding("assets", "资产台账", "Register of assets")
 	if f.AssetsError != nil {
-		return c.unknown("无法读取资产台账：%v", "the directory cannot be read: %v", f.AssetsError).withAdvice(
+		return result.unknown("无法读取资产台账：%v", "the directory cannot be read: %v", f.AssetsError).withAdvice(
 			"查看 fengsui node status", "see fengsui node status")
 	}
-	return c.metIf(f.Assets > 0, "本站登记了 %d 项资产，可查询、分组、标记、导入和导出",
+	return result.metIf(f.Assets > 0, "本站登记了 %d 项资产，可查询、分组、标记、导入和导出",
 		"assets in this site's directory, which searches, groups, tags, imports and exports them: %d", f.Assets).
 		withAdvice("在控制台登记资产，或用 fengsui directory import assets 导入",
 			"register assets in the console, or run fengsui directory import assets FILE")
 }
 
 func checkAssetAttributes(f *facts) finding {
-	c := newFinding("asset-attributes", "资产属性", "Attributes of assets")
+	result := newFinding("asset-attributes", "资产属性", "Attributes of assets")
 	if f.AssetsError != nil {
-		return c.unknown("无法读取资产台账：%v", "the directory cannot be read: %v", f.AssetsError).withAdvice(
+		return result.unknown("无法读取资产台账：%v", "the directory cannot be read: %v", f.AssetsError).withAdvice(
 			"查看 fengsui node status", "see fengsui node status")
 	}
-	return c.metIf(f.IncompleteAssets == 0, "%d 项资产未填全六项属性", "assets that lack one of the six attributes: %d",
+	return result.metIf(f.IncompleteAssets == 0, "%d 项资产未填全六项属性", "assets that lack one of the six attributes: %d",
 		f.IncompleteAssets).
 		withAdvice("补全资产的类型、业务系统、部署位置和责任人", "fill in type, system, place and owner of each asset")
 }
@@ -202,20 +202,20 @@ func checkPolicies(f *facts) finding {
 }
 
 func checkRuleFreshness(f *facts) finding {
-	var last api.Policy
+	var newestRuleset api.Policy
 	for _, p := range f.Policies {
-		if p.Kind == policy.KindRuleset && !p.Withdrawn && p.Created.After(last.Created) {
-			last = p
+		if p.Kind == policy.KindRuleset && !p.Withdrawn && p.Created.After(newestRuleset.Created) {
+			newestRuleset = p
 		}
 	}
-	c := newFinding("fresh-rules", "规则每月更新", "Rules renewed monthly").
-		metIf(f.now.Sub(last.Created) <= 31*day, "上次 %s，规则集 %s v%d", "last at %s: rule set %s v%d",
-			formatMinute(last.Created), last.Name, last.Version)
-	if last.Name == "" {
-		c = c.notMet("尚未下发规则集；内置检测只随程序升级而更新",
+	result := newFinding("fresh-rules", "规则每月更新", "Rules renewed monthly").
+		metIf(f.now.Sub(newestRuleset.Created) <= 31*day, "上次 %s，规则集 %s v%d", "last at %s: rule set %s v%d",
+			formatMinute(newestRuleset.Created), newestRuleset.Name, newestRuleset.Version)
+	if newestRuleset.Name == "" {
+		result = result.notMet("尚未下发规则集；内置检测只随程序升级而更新",
 			"no rule set has been issued; built-in detection changes only with the program")
 	}
-	return c.withAdvice("启用更新源（fengsui updates enable），或导入离线更新包（fengsui updates import）",
+	return result.withAdvice("启用更新源（fengsui updates enable），或导入离线更新包（fengsui updates import）",
 		"turn a source on (fengsui updates enable), or import an offline package (fengsui updates import)")
 }
 

@@ -43,9 +43,9 @@ func moduleOf(id string) string {
 //
 // Most callers therefore pass a finding that has no ID and is unconditionally met (metIf with true). Its text describes
 // the module when nothing is wrong.
-func (f *facts) withModuleProblems(module string, c finding) finding {
-	c.ID = "module-" + module
-	if unhealthy, found := f.unhealthy(c, func(name string) bool { return moduleOf(name) == module }); found {
+func (f *facts) withModuleProblems(module string, result finding) finding {
+	result.ID = "module-" + module
+	if unhealthy, found := f.failingHealthChecks(result, func(name string) bool { return moduleOf(name) == module }); found {
 		return unhealthy
 	}
 	for _, s := range f.Status.BlindSpots {
@@ -54,10 +54,10 @@ func (f *facts) withModuleProblems(module string, c finding) finding {
 			spotModule = "collection"
 		}
 		if s.Severity == api.SeverityBlind && spotModule == module {
-			return c.withBlindSpot(s)
+			return result.withBlindSpot(s)
 		}
 	}
-	return c
+	return result
 }
 
 func collectionModule(f *facts) finding {
@@ -85,22 +85,22 @@ func analysisModule(f *facts) finding {
 }
 
 func displayModule(f *facts) finding {
-	c, hasConsole := f.consoleFinding("", "展示与应用", "Display and application")
+	result, hasConsole := f.consoleFinding("", "展示与应用", "Display and application")
 	if hasConsole {
-		c = c.metIf(true, "控制台开放于 %s", "the console listens on %s", cmp.Or(f.Status.Console, f.config.Console.Listen))
+		result = result.metIf(true, "控制台开放于 %s", "the console listens on %s", cmp.Or(f.Status.Console, f.config.Console.Listen))
 	}
-	return f.withModuleProblems("display", c)
+	return f.withModuleProblems("display", result)
 }
 
 func intelModule(f *facts) finding {
-	c := newFinding("module-intel", "威胁情报", "Threat intelligence")
+	result := newFinding("module-intel", "威胁情报", "Threat intelligence")
 	if failing := f.IntelFailing; len(failing) > 0 {
-		return c.notMet("%d 个情报源出错或停止更新：%s", "sources that fail or are no longer updated: %d (%s)", len(failing),
+		return result.notMet("%d 个情报源出错或停止更新：%s", "sources that fail or are no longer updated: %d (%s)", len(failing),
 			strings.Join(failing[:min(len(failing), 3)], ", ")).
 			withAdvice("在控制台“情报 → 来源”中查看原因", "see why under Intel → Sources in the console")
 	}
-	n := f.Status.Detection.Indicators
-	return c.metIf(n+f.IntelSources > 0, "%d 个情报源，%d 条指标生效", "sources: %d; indicators in force: %d", f.IntelSources, n).
+	indicators := f.Status.Detection.Indicators
+	return result.metIf(indicators+f.IntelSources > 0, "%d 个情报源，%d 条指标生效", "sources: %d; indicators in force: %d", f.IntelSources, indicators).
 		withAdvice("添加情报源，或导入指标（fengsui intel import）", "add a source, or import indicators (fengsui intel import)")
 }
 
@@ -110,7 +110,9 @@ func managementModule(f *facts) finding {
 			len(f.Health.Checks)))
 }
 
-func (f *facts) coverage() coverage.ProbeCoverage { return coverage.Evaluate(f.Tree, f.nodes, f.Areas) }
+func (f *facts) coverage() coverage.ProbeCoverage {
+	return coverage.Evaluate(f.Tree, f.nodeVitals, f.Areas)
+}
 
 // deploymentClause returns the clause of T/DSAG 003 that says where a site must place its probes. The clause depends on
 // whether the site is a province, a city or a county.
@@ -131,22 +133,22 @@ func checkProbeAreas(f *facts) finding {
 	}
 	// The first region is this site's own.
 	ownAreas := f.coverage().Regions[0].Areas
-	var zh, en []string
+	var uncoveredZH, uncoveredEN []string
 	for _, a := range ownAreas {
 		if a.State != api.Met {
-			zh, en = append(zh, names[a.Area].ZH), append(en, names[a.Area].EN)
+			uncoveredZH, uncoveredEN = append(uncoveredZH, names[a.Area].ZH), append(uncoveredEN, names[a.Area].EN)
 		}
 	}
-	c := newFinding("areas", "探针覆盖范围", "Coverage by probes").metIf(true, "%d 个区域均有探针在采集",
+	result := newFinding("areas", "探针覆盖范围", "Coverage by probes").metIf(true, "%d 个区域均有探针在采集",
 		"each of %d areas has a probe that captures", len(ownAreas))
-	if len(zh) > 0 {
-		c = c.notMet("未发现正在采集的探针：%[1]s", "no probe is known to capture in: %[2]s", strings.Join(zh, "、"),
-			strings.Join(en, ", "))
+	if len(uncoveredZH) > 0 {
+		result = result.notMet("未发现正在采集的探针：%[1]s", "no probe is known to capture in: %[2]s", strings.Join(uncoveredZH, "、"),
+			strings.Join(uncoveredEN, ", "))
 		// If no area is known to lack a probe, report the state as unknown rather than as not met.
 		if !slices.ContainsFunc(ownAreas, func(a coverage.AreaCoverage) bool { return a.State == api.Missing }) {
-			c.State = api.Unknown
+			result.State = api.Unknown
 		}
 	}
-	return c.withAdvice("部署探针，并在控制台“采集 → 覆盖范围”中登记其区域",
+	return result.withAdvice("部署探针，并在控制台“采集 → 覆盖范围”中登记其区域",
 		"place a probe there, and enter its area under Sensors → Coverage in the console")
 }

@@ -28,7 +28,7 @@ func checkDisk(f *facts) finding {
 	c := newFinding("disk", "磁盘空间", "Disk space")
 	usedPercent := percent(f.used, f.used+f.free)
 	if f.used+f.free == 0 {
-		return c.unknown("无法读取 %s 所在的卷", "the volume of %s cannot be read", f.dir).withAdvice("用 df 查看", "look with df")
+		return c.unknown("无法读取 %s 所在的卷", "the volume of %s cannot be read", f.dataDir).withAdvice("用 df 查看", "look with df")
 	}
 	return c.metIf(usedPercent < diskPercentMax && f.free >= diskFreeMin, "已用 %.0f%%，剩余 %.1f GB",
 		"%.0f%% used, %.1f GB free",
@@ -54,13 +54,13 @@ func checkNTP(f *facts) finding {
 
 func checkClockOffset(f *facts) finding {
 	c := newFinding("clock", "时钟偏差", "Clock offset")
-	if jumped, found := f.unhealthy(c, func(name string) bool { return name == "clock jump" }); found {
+	if jumped, found := f.failingHealthChecks(c, func(name string) bool { return name == "clock jump" }); found {
 		return jumped.withAdvice("校正时钟；如果时钟无误，运行 fengsui clock confirm",
 			"correct the clock; if it is right, run fengsui clock confirm")
 	}
 	var offsets []time.Duration
 	// f.nodes[0] is this node.
-	for _, n := range f.nodes[1:] {
+	for _, n := range f.nodeVitals[1:] {
 		offsets = append(offsets, n.Offset.Abs())
 	}
 	if f.ParentOffset != nil {
@@ -95,9 +95,9 @@ func checkPrivileges(f *facts) finding {
 	// The second test covers interfaces that were added after the configuration was loaded.
 	namesInterface := func(c config.Capture) bool { return c.Interface != "" }
 	failedToOpen := func(c api.CaptureStatus) bool { return c.Kind == "interface" && c.Error != "" }
-	captures := slices.ContainsFunc(f.config.Capture, namesInterface) ||
+	needsCapture := slices.ContainsFunc(f.config.Capture, namesInterface) ||
 		slices.ContainsFunc(f.Status.Capture, failedToOpen)
-	if f.capabilities&capNetRaw == 0 && captures {
+	if f.capabilities&capNetRaw == 0 && needsCapture {
 		lacking = append(lacking, "CAP_NET_RAW")
 	}
 	if f.capabilities&capNetAdmin == 0 && f.config.Enforce.Mode != config.EnforceOff {
@@ -129,7 +129,7 @@ func checkFileModes(f *facts) finding {
 func checkVolumeEncryption(f *facts) finding {
 	c := newFinding("volume", "卷加密", "Volume encryption")
 	switch {
-	case f.encrypted:
+	case f.volumeEncrypted:
 		return c.metIf(true, "%s 在 dm-crypt 之上", "%s lies on dm-crypt", f.volume)
 	case f.volume == "":
 		c = c.unknown("未找到数据目录所在的块设备", "no block device is to be seen below the data directory")
@@ -144,10 +144,10 @@ func checkVolumeEncryption(f *facts) finding {
 func checkCertificates(f *facts) finding {
 	earliest := slices.MinFunc(f.Certificates, func(a, b api.Expiry) int { return a.Until.Compare(b.Until) })
 	remaining := earliest.Until.Sub(f.now)
-	zh := map[string]string{"node": "节点", "site": "站点", "root": "根", "console": "登录网站"}[earliest.Kind]
+	kindZH := map[string]string{"node": "节点", "site": "站点", "root": "根", "console": "登录网站"}[earliest.Kind]
 	c := newFinding("certificates", "证书", "Certificates").
 		metIf(remaining >= minCertificateValidity, "%[1]s证书最先到期，剩余 %[3]d 天",
-			"the %[2]s certificate ends first, in %[3]d days", zh, earliest.Kind, int(remaining/day))
+			"the %[2]s certificate ends first, in %[3]d days", kindZH, earliest.Kind, int(remaining/day))
 	switch earliest.Kind {
 	case "console":
 		return c.withAdvice("更换 console.certificate 指向的文件", "replace the file that console.certificate names")
@@ -206,9 +206,9 @@ func checkQuorum(f *facts) finding {
 		"start those that are missing; for one that is lost: fengsui node replace")
 }
 
-// unhealthy marks c as missing and lists every health check that include selects and that is not ok, so that one
+// failingHealthChecks marks c as missing and lists every health check that include selects and that is not ok, so that one
 // problem does not hide another. found reports whether there is any; if not, the result must be ignored.
-func (f *facts) unhealthy(c finding, include func(name string) bool) (_ finding, found bool) {
+func (f *facts) failingHealthChecks(c finding, include func(name string) bool) (_ finding, found bool) {
 	var zh, en []string
 	for _, h := range f.Health.Checks {
 		if h.Status != "ok" && include(h.Name) {
@@ -226,17 +226,17 @@ func checkHealth(f *facts) finding {
 	c := newFinding("parts", "运行自检", "Self-monitoring")
 	// These health checks are skipped here, because they have findings of their own.
 	ownFindings := []string{"parent", "disk", "clock", "clock jump", "certificate", "sites", "damage"}
-	if unhealthy, found := f.unhealthy(c, func(name string) bool {
+	if unhealthy, found := f.failingHealthChecks(c, func(name string) bool {
 		return !slices.Contains(ownFindings, name)
 	}); found {
 		return unhealthy
 	}
 	return c.metIf(true, "%d 项自检在运行；处理器 %.0f%%，内存 %.0f%%", "%d checks run; processors %.0f%%, memory %.0f%%",
-		len(f.Health.Checks), f.nodes[0].CPU, f.nodes[0].Memory)
+		len(f.Health.Checks), f.nodeVitals[0].CPU, f.nodeVitals[0].Memory)
 }
 
 func checkBackups(f *facts) finding {
-	last := slices.MaxFunc(f.nodes, func(a, b api.Vitals) int { return a.LastBackup.Compare(b.LastBackup) })
+	last := slices.MaxFunc(f.nodeVitals, func(a, b api.Vitals) int { return a.LastBackup.Compare(b.LastBackup) })
 	c := newFinding("backup", "备份", "Backup").metIf(f.now.Sub(last.LastBackup) <= backupAgeMax, "上次 %s，由 %s 备份",
 		"the last was at %s, by %s", formatMinute(last.LastBackup), last.Node)
 	if last.LastBackup.IsZero() {

@@ -86,43 +86,43 @@ func checkUnusedAccounts(f *facts) finding {
 
 func checkRoleAssigned(role user.Role, zh, en string) check {
 	return func(f *facts) finding {
-		c := newFinding(string(role), zh, en)
+		result := newFinding(string(role), zh, en)
 		if n := count(f.activeAccounts(), func(a user.Account) bool { return slices.Contains(a.Roles, role) }); n > 0 {
-			return c.metIf(true, "%[1]s %[3]d 人", "%[2]s: %[3]d", zh, strings.ToLower(en), n)
+			return result.metIf(true, "%[1]s %[3]d 人", "%[2]s: %[3]d", zh, strings.ToLower(en), n)
 		}
-		return c.notMet("尚未设置%[1]s", "there is no %[2]s yet", zh, strings.ToLower(en)).withAdvice("为一名用户授予 %s 角色",
+		return result.notMet("尚未设置%[1]s", "there is no %[2]s yet", zh, strings.ToLower(en)).withAdvice("为一名用户授予 %s 角色",
 			"give somebody the role %s", role)
 	}
 }
 
 // consoleFinding begins a finding about the console. If the node has no console, hasConsole is false and the finding is
 // already complete.
-func (f *facts) consoleFinding(id, zh, en string) (c finding, hasConsole bool) {
-	c = newFinding(id, zh, en)
+func (f *facts) consoleFinding(id, zh, en string) (result finding, hasConsole bool) {
+	result = newFinding(id, zh, en)
 	if f.config.Console.Listen == "" {
-		return c.unknown("本节点不开放控制台", "this node has no console").withAdvice("请在开放控制台的节点上复查",
+		return result.unknown("本节点不开放控制台", "this node has no console").withAdvice("请在开放控制台的节点上复查",
 			"run the doctor where people log in"), false
 	}
-	return c, true
+	return result, true
 }
 
 func checkConsoleEncryption(f *facts) finding {
-	c, hasConsole := f.consoleFinding("console", "管理通道加密", "Encrypted console")
+	result, hasConsole := f.consoleFinding("console", "管理通道加密", "Encrypted console")
 	switch {
 	case !hasConsole:
-		return c
+		return result
 	case f.config.Console.Plain:
-		return c.notMet("控制台在本机回环地址上用明文 HTTP", "the console speaks plain HTTP on loopback").
+		return result.notMet("控制台在本机回环地址上用明文 HTTP", "the console speaks plain HTTP on loopback").
 			withAdvice("去掉 console.plain，或出示前置网关的加密配置",
 				"remove console.plain, or show how the gateway in front encrypts")
 	}
-	return c.metIf(true, "控制台只接受 TLS 1.3 和 TLCP", "the console takes TLS 1.3 and TLCP only")
+	return result.metIf(true, "控制台只接受 TLS 1.3 和 TLCP", "the console takes TLS 1.3 and TLCP only")
 }
 
 func checkConsoleTLCP(f *facts) finding {
-	c := checkConsoleEncryption(f)
-	if c.State != api.Met {
-		return c
+	encryption := checkConsoleEncryption(f)
+	if encryption.State != api.Met {
+		return encryption
 	}
 	return newFinding("tlcp", "管理通道使用国密算法", "Console uses SM algorithms").
 		unknown("提供 TLCP，但同一端口也接受不用国密算法的 TLS 1.3", "TLCP is offered, but so is TLS 1.3, which uses no SM algorithm").
@@ -130,56 +130,56 @@ func checkConsoleTLCP(f *facts) finding {
 }
 
 func checkConsoleClients(f *facts) finding {
-	c, hasConsole := f.consoleFinding("clients", "管理地址范围", "Allowed client ranges")
+	result, hasConsole := f.consoleFinding("clients", "管理地址范围", "Allowed client ranges")
 	switch list := f.config.Console.Clients; {
 	case !hasConsole:
-		return c
+		return result
 	case len(list) > 0 && !slices.ContainsFunc(list, func(p string) bool { return strings.HasSuffix(p, "/0") }):
-		return c.metIf(true, "只接受 %d 个地址范围", "ranges that may connect: %d", len(list))
+		return result.metIf(true, "只接受 %d 个地址范围", "ranges that may connect: %d", len(list))
 	}
-	return c.notMet("未限定可访问控制台的地址", "who may connect to the console is not limited").withAdvice(
+	return result.notMet("未限定可访问控制台的地址", "who may connect to the console is not limited").withAdvice(
 		"在 console.clients 中列出管理网段", "list the management networks in console.clients")
 }
 
 func checkAudit(f *facts) finding {
-	var lines uint64
+	var auditEntries uint64
 	for _, stream := range f.StreamBalances.Streams {
 		if stream.Origin == f.Status.Site && stream.Class == "audit" {
-			lines += stream.Produced
+			auditEntries += stream.Produced
 		}
 	}
 	return newFinding("audit", "审计随操作一同入库", "Audit is written with each command").
-		metIf(lines > 0, "%d 条，均含时间、用户、类型、结果；不可关闭",
-			"%d lines with time, person, kind and result; it cannot be switched off", lines).
+		metIf(auditEntries > 0, "%d 条，均含时间、用户、类型、结果；不可关闭",
+			"%d lines with time, person, kind and result; it cannot be switched off", auditEntries).
 		withAdvice("尚无操作记录，请在开设账号后复查", "nobody has done anything yet: look again when there are accounts")
 }
 
 func checkAuditChain(f *facts) finding {
-	c := newFinding("audit-chain", "审计记录逐条校验", "Audit verified line by line")
-	c.At = f.verifiedAt
+	result := newFinding("audit-chain", "审计记录逐条校验", "Audit verified line by line")
+	result.At = f.verifiedAt
 	if !f.audit.Valid {
-		return c.notMet("校验未通过：%s", "verification failed: %s", f.audit.Mismatch).withAdvice(
+		return result.notMet("校验未通过：%s", "verification failed: %s", f.audit.Mismatch).withAdvice(
 			"保留现场，执行 fengsui audit verify", "change nothing, and run: fengsui audit verify")
 	}
-	return c.metIf(true, "%d 条构成 SM3 链，已逐条校验", "%d lines form an SM3 chain, each verified", f.audit.Lines)
+	return result.metIf(true, "%d 条构成 SM3 链，已逐条校验", "%d lines form an SM3 chain, each verified", f.audit.Lines)
 }
 
 // checkAuditReceipt checks that the parent has signed a receipt for this site's audit trail.
 func checkAuditReceipt(f *facts) finding {
-	c := newFinding("audit-receipt", "上级签收审计", "Audit anchored above")
+	result := newFinding("audit-receipt", "上级签收审计", "Audit anchored above")
 	if f.Status.Parent == nil {
-		return c.unknown("最上级站点，无上级签收审计", "the topmost site has nobody to sign for its audit").
+		return result.unknown("最上级站点，无上级签收审计", "the topmost site has nobody to sign for its audit").
 			withAdvice("定期导出审计，交另一部门保管", "export the audit regularly, and have another office keep it")
 	}
-	var last api.Receipt
+	var latestReceipt api.Receipt
 	for _, r := range f.Receipts {
-		if r.Origin == f.Status.Site && r.Class == "audit" && r.At.After(last.At) {
-			last = r
+		if r.Origin == f.Status.Site && r.Class == "audit" && r.At.After(latestReceipt.At) {
+			latestReceipt = r
 		}
 	}
-	if last.By == "" {
-		return c.notMet("上级尚未签收", "the parent has signed for none of it").withAdvice("恢复上联链路",
+	if latestReceipt.By == "" {
+		return result.notMet("上级尚未签收", "the parent has signed for none of it").withAdvice("恢复上联链路",
 			"restore the link to the parent")
 	}
-	return c.metIf(true, "%s 用 SM2 签收到第 %d 条", "%s has signed with SM2 up to line %d", last.By, last.Through)
+	return result.metIf(true, "%s 用 SM2 签收到第 %d 条", "%s has signed with SM2 up to line %d", latestReceipt.By, latestReceipt.Through)
 }

@@ -53,9 +53,9 @@ type facts struct {
 	Node
 	machine
 	verifications
-	now    time.Time
-	config *config.Config
-	nodes  []api.Vitals
+	now        time.Time
+	config     *config.Config
+	nodeVitals []api.Vitals
 }
 
 // verifications holds verification results that are too slow to compute for every request.
@@ -86,7 +86,7 @@ type Doctor struct {
 	VerifyAudit     func(context.Context) (api.AuditProof, error)
 	AddSensorVitals func(*api.Vitals)
 
-	sizes             cached[[]api.Stored]
+	sizesCache        cached[[]api.Stored]
 	verificationCache cached[verifications]
 
 	mu                            sync.Mutex
@@ -118,15 +118,15 @@ func (c *cached[T]) get(ttl time.Duration, compute func() (T, error)) (T, error)
 // Vitals returns the resource use and other basic state of this node's machine. CPU use is averaged since the previous
 // sample or, on the first call, since boot.
 func (d *Doctor) Vitals() api.Vitals {
-	const ticksMin = 100 // fewer ticks are too imprecise
-	system := os.DirFS("/")
-	m := machine{dir: d.Config.Data}
+	const minSampleTicks = 100 // fewer ticks are too imprecise
+	rootFS := os.DirFS("/")
+	m := machine{dataDir: d.Config.Data}
 	// askKernel fills in the disk usage, among other facts.
 	m.askKernel()
 	v := api.Vitals{
 		Node:              d.Config.Node,
 		Version:           d.Version,
-		Memory:            memoryInUse(system),
+		Memory:            memoryInUse(rootFS),
 		DiskUsed:          m.used,
 		DiskFree:          m.free,
 		CertificateExpiry: d.Expires(),
@@ -138,10 +138,10 @@ func (d *Doctor) Vitals() api.Vitals {
 	d.AddSensorVitals(&v)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if busy, ticks := processorTicks(system); ticks >= d.lastTotalTicks+ticksMin {
-		d.cpuPercent = percent(busy-d.lastBusyTicks, ticks-d.lastTotalTicks)
+	if busy, total := processorTicks(rootFS); total >= d.lastTotalTicks+minSampleTicks {
+		d.cpuPercent = percent(busy-d.lastBusyTicks, total-d.lastTotalTicks)
 		d.lastBusyTicks = busy
-		d.lastTotalTicks = ticks
+		d.lastTotalTicks = total
 	}
 	v.CPU = d.cpuPercent
 	v.Clock = time.Now()
@@ -186,11 +186,11 @@ func (d *Doctor) gatherFacts(ctx context.Context) (*facts, error) {
 		return nil, err
 	}
 	return &facts{
-		Node:    n,
-		machine: readMachine(d.Config.Data),
-		now:     time.Now(),
-		config:  d.Config,
-		nodes:   d.Nodes(ctx, n.Status.Cluster.Nodes),
+		Node:       n,
+		machine:    readMachine(d.Config.Data),
+		now:        time.Now(),
+		config:     d.Config,
+		nodeVitals: d.Nodes(ctx, n.Status.Cluster.Nodes),
 	}, nil
 }
 
@@ -211,14 +211,14 @@ func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
 			checkClockOffset, checkNTP, checkUDPBuffers, checkPrivileges, checkFileModes, checkVolumeEncryption,
 			checkBackups),
 			f.blindSpotFindings(), f.childSiteFindings()),
-		Nodes:        f.nodes,
+		Nodes:        f.nodeVitals,
 		Certificates: f.Certificates,
 		Backups:      backup.History(d.Config.Data),
 		// These checks are reported apart from the general findings.
 		Modules: f.runChecks(moduleChecks()...),
 	}
 	out.Findings = append(out.Findings, f.damageFindings()...)
-	out.Storage, err = d.sizes.get(sizesCacheTTL, func() (list []api.Stored, _ error) {
+	out.Storage, err = d.sizesCache.get(sizesCacheTTL, func() (list []api.Stored, _ error) {
 		for _, s := range d.DataLocations {
 			stored := api.Stored{Kind: s.Kind, Days: s.Days}
 			for _, dir := range s.Dirs {

@@ -21,12 +21,12 @@ import (
 // sound is a site that is kept as well as this version allows.
 func sound() *facts {
 	now := time.Now()
-	f := &facts{now: now, config: config.Default(), nodes: []api.Vitals{{}, {LastBackup: now}}}
+	f := &facts{now: now, config: config.Default(), nodeVitals: []api.Vitals{{}, {LastBackup: now}}}
 	f.machine = machine{
 		used:             1 << 30,
 		free:             1 << 40,
 		volume:           "dm-0",
-		encrypted:        true,
+		volumeEncrypted:  true,
 		keyEncrypted:     true,
 		ntpKnown:         true,
 		clockSynced:      true,
@@ -51,7 +51,7 @@ func sound() *facts {
 	f.Status.Capture, f.Status.Inputs = []api.CaptureStatus{{Kind: "interface", State: "running"}},
 		[]api.InputStatus{{SenderCount: 1}}
 	f.LearningScenarios, f.Assets, f.IntelSources = 1, 1, 1
-	f.nodes[0].Node, f.nodes[0].Captures = "n1", []api.CaptureLink{{Name: "eth1", State: api.LinkUp}}
+	f.nodeVitals[0].Node, f.nodeVitals[0].Captures = "n1", []api.CaptureLink{{Name: "eth1", State: api.LinkUp}}
 	f.Areas = map[string][]string{"n1/eth1": {"wan", "man", "cloud"}}
 	f.StreamBalances.Streams = []api.Balance{{Class: "audit", Produced: 1}, {Class: "alarm", Produced: 1}}
 	f.Receipts, f.Policies = []api.Receipt{{Class: "audit", By: "440000", At: now}},
@@ -88,11 +88,11 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 	spoil := map[string]func(*facts){
 		"disk":    func(f *facts) { f.used = 10 * f.free },
 		"ntp":     func(f *facts) { f.clockSynced = false },
-		"clock":   func(f *facts) { f.nodes[1].Offset = -2 * time.Second },
+		"clock":   func(f *facts) { f.nodeVitals[1].Offset = -2 * time.Second },
 		"buffers": func(f *facts) { f.sendBufferMax = 212992 },
 		"rights":  func(f *facts) { f.config.Capture = []config.Capture{{Interface: "eth1"}} },
 		"files":   func(f *facts) { f.exposedPath = "node.key" },
-		"volume":  func(f *facts) { f.encrypted = false },
+		"volume":  func(f *facts) { f.volumeEncrypted = false },
 		"certificates": func(f *facts) {
 			f.Certificates = append(f.Certificates, api.Expiry{Kind: "console", Until: f.now})
 		},
@@ -122,7 +122,7 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"sealed":           func(f *facts) { f.config.Store.Seal = nil },
 		"chains":           func(f *facts) { f.Status.History.Damaged = 1 },
 		"retention":        func(f *facts) { f.Status.History.Days = 100 },
-		"detection":        func(f *facts) { f.nodes[0].Captures[0].State = api.LinkFailed },
+		"detection":        func(f *facts) { f.nodeVitals[0].Captures[0].State = api.LinkFailed },
 		"baselines":        func(f *facts) { f.LearningScenarios = 0 },
 		"assets":           func(f *facts) { f.Assets = 0 },
 		"asset-attributes": func(f *facts) { f.IncompleteAssets = 1 },

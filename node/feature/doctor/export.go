@@ -66,21 +66,21 @@ func Summarize(s api.Standard) api.Wording {
 }
 
 // reportOf builds the report for one standard, or for all if standard is "".
-func reportOf(c api.Compliance, standard, language string) report {
+func reportOf(compliance api.Compliance, standard, language string) report {
 	r := report{
 		Language: language,
-		Title:    wordingf("合规自查：%s（%s）", "Self-inspection of %s (%s)", c.Name, c.Site).In(language),
+		Title:    wordingf("合规自查：%s（%s）", "Self-inspection of %s (%s)", compliance.Name, compliance.Site).In(language),
 		Note: wordingf("节点 %s，版本 %s，北京时间 %s。这是系统的自查，不是测评结论；要求为摘要，以标准原文为准。",
 			"Node %s, version %s, %s Beijing time. This is the system's own view, not an assessment; demands are given in short.",
-			c.Node, c.Version, formatMinute(c.At)).In(language),
+			compliance.Node, compliance.Version, formatMinute(compliance.At)).In(language),
 		Header: strings.Split(wordingf("条款,要求,结论,证据,整改建议,核对时间",
 			"Clause,Requirement,State,Evidence,Remediation,Checked").In(language), ","),
 	}
-	for _, s := range c.Standards {
+	for _, s := range compliance.Standards {
 		if standard != "" && s.ID != standard {
 			continue
 		}
-		part := section{Title: s.Title.In(language) + " " + s.Number, Sum: Summarize(s).In(language)}
+		table := section{Title: s.Title.In(language) + " " + s.Number, Sum: Summarize(s).In(language)}
 		for _, clause := range s.Clauses {
 			// A clause has at least one finding. The time of the first is shown as the time of the check.
 			var evidence, advice string
@@ -88,12 +88,12 @@ func reportOf(c api.Compliance, standard, language string) report {
 				evidence += f.Title.In(language) + ": " + f.Evidence.In(language) + "\n"
 				advice += f.Advice.In(language) + "\n"
 			}
-			part.Rows = append(part.Rows, []string{
+			table.Rows = append(table.Rows, []string{
 				clause.Number, clause.Requirement.In(language), Verdict(clause.State).In(language),
 				strings.TrimSpace(evidence), strings.TrimSpace(advice), formatMinute(clause.Findings[0].At),
 			})
 		}
-		r.Sections = append(r.Sections, part)
+		r.Sections = append(r.Sections, table)
 	}
 	return r
 }

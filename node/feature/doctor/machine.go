@@ -12,12 +12,12 @@ import (
 
 // machine holds facts from the operating system. Those that are unavailable stay zero.
 type machine struct {
-	dir          string
-	used, free   uint64 // bytes on the volume of dir
-	volume       string // its block device; "" = none found
-	encrypted    bool
-	exposedPath  string // dir, or a key file in it, that other users can access
-	keyEncrypted bool
+	dataDir         string
+	used, free      uint64 // bytes on the volume of dir
+	volume          string // its block device; "" = none found
+	volumeEncrypted bool
+	exposedPath     string // dir, or a key file in it, that other users can access
+	keyEncrypted    bool
 
 	ntpKnown, clockSynced bool
 	clockError            time.Duration // upper bound of the system clock's error, by the kernel's estimate
@@ -33,17 +33,17 @@ const (
 	capNetRaw   = 1 << 13
 )
 
-func readMachine(dir string) machine {
+func readMachine(dataDir string) machine {
 	system := os.DirFS("/")
-	m := machine{dir: dir, runsAsRoot: os.Geteuid() == 0, exposedPath: findExposedPath(dir)}
+	m := machine{dataDir: dataDir, runsAsRoot: os.Geteuid() == 0, exposedPath: findExposedPath(dataDir)}
 	m.receiveBufferMax = parseUint(readTrimmed(system, "proc/sys/net/core/rmem_max"), 10)
 	m.sendBufferMax = parseUint(readTrimmed(system, "proc/sys/net/core/wmem_max"), 10)
 	m.capabilities = parseUint(wordAfter(readTrimmed(system, "proc/self/status"), "CapEff:"), 16)
-	m.keyEncrypted = strings.Contains(readTrimmed(os.DirFS(dir), "node.key"), "ENCRYPTED PRIVATE KEY")
+	m.keyEncrypted = strings.Contains(readTrimmed(os.DirFS(dataDir), "node.key"), "ENCRYPTED PRIVATE KEY")
 	// askKernel fills in the volume's size and the clock's state. It returns the path of the volume's device in sysfs.
 	if device := m.askKernel(); device != "" {
 		m.volume = wordAfter(readTrimmed(system, device+"/uevent"), "DEVNAME=")
-		m.encrypted = isEncryptedDevice(system, device)
+		m.volumeEncrypted = isEncryptedDevice(system, device)
 	}
 	return m
 }
@@ -55,13 +55,13 @@ func isEncryptedDevice(system fs.FS, device string) bool {
 	if strings.HasPrefix(uuid, "CRYPT-LUKS") || strings.HasPrefix(uuid, "CRYPT-PLAIN") {
 		return true
 	}
-	below, _ := fs.ReadDir(system, device+"/slaves") // a physical disk has none
-	for _, d := range below {
+	backingDevices, _ := fs.ReadDir(system, device+"/slaves") // a physical disk has none
+	for _, d := range backingDevices {
 		if !isEncryptedDevice(system, path.Join(device, "slaves", d.Name())) {
 			return false
 		}
 	}
-	return len(below) > 0
+	return len(backingDevices) > 0
 }
 
 func findExposedPath(dir string) string {
@@ -76,18 +76,18 @@ func findExposedPath(dir string) string {
 }
 
 // processorTicks returns the busy and the total CPU time since boot, from the first line of /proc/stat.
-func processorTicks(system fs.FS) (busy, all uint64) {
+func processorTicks(system fs.FS) (busy, total uint64) {
 	// These are column numbers. The columns after steal are not counted.
 	const idle, iowait, steal = 4, 5, 8
 	first, _, _ := strings.Cut(readTrimmed(system, "proc/stat"), "\n")
 	columns := strings.Fields(first)
 	for i := 1; i < min(len(columns), steal+1); i++ {
-		all += parseUint(columns[i], 10)
+		total += parseUint(columns[i], 10)
 		if i != idle && i != iowait {
 			busy += parseUint(columns[i], 10)
 		}
 	}
-	return busy, all
+	return busy, total
 }
 
 // memoryInUse returns the percentage of the machine's memory that is not available.

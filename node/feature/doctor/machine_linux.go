@@ -12,7 +12,7 @@ import (
 // askKernel fills in the volume's size and the clock's state, and returns the volume's path in sysfs.
 func (m *machine) askKernel() (device string) {
 	var volume unix.Statfs_t
-	if unix.Statfs(m.dir, &volume) == nil {
+	if unix.Statfs(m.dataDir, &volume) == nil {
 		m.used = (volume.Blocks - volume.Bfree) * uint64(volume.Bsize)
 		m.free = volume.Bavail * uint64(volume.Bsize)
 	}
@@ -25,7 +25,7 @@ func (m *machine) askKernel() (device string) {
 		m.clockSynced = m.clockError < 16*time.Second
 	}
 	var dir unix.Stat_t
-	if unix.Stat(m.dir, &dir) != nil {
+	if unix.Stat(m.dataDir, &dir) != nil {
 		return ""
 	}
 	return fmt.Sprintf("sys/dev/block/%d:%d", unix.Major(dir.Dev), unix.Minor(dir.Dev))

@@ -92,7 +92,7 @@ func TestEachOfSevenModulesHasItsOwnState(t *testing.T) {
 
 func TestDetectionCountsTheProbesOfTheWholeSite(t *testing.T) {
 	f := sound()
-	f.nodes[0].Captures = nil
+	f.nodeVitals[0].Captures = nil
 	f.Tree.Children = []api.TopologySite{
 		{Site: "44010001", Probe: true, Link: "online", Health: api.SiteHealth{Reported: true, Captures: 1}},
 	}
