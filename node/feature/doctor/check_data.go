@@ -14,9 +14,12 @@ import (
 
 // checkAlgorithms reports the result of comparing the SM algorithms with a second implementation.
 //
-// In every check, the methods of a finding take a Chinese format string, an English one, and then the arguments of
-// both. metIf sets the finding to met or not met according to its first argument. The text describes the evidence in
-// either case.
+// Every check turns the facts collected about the node into a finding, which says whether a compliance requirement is
+// met. notMet marks the finding as not met, and unknown means that a person must check. metIf marks it as met or not
+// met according to its first argument, so metIf(true, ...) means met.
+//
+// These methods take a Chinese format string, an English one, and then the arguments of both. The text describes the
+// evidence.
 func checkAlgorithms(f *facts) finding {
 	result := newFinding("algorithms", "算法正确性自检", "Algorithm self-test")
 	result.At = f.verifiedAt
@@ -33,8 +36,8 @@ func checkAlgorithms(f *facts) finding {
 		runtime.GOARCH)
 }
 
-// cryptoModuleID is the ID of the finding about a certified cryptographic module. A clause of a standard that includes
-// this finding needs such hardware, and cannot be met with keys held in software.
+// cryptoModuleID is the ID of the finding about a certified cryptographic module. If a clause of a standard depends on
+// this finding, the clause requires such hardware, and cannot be met with keys held in software.
 const cryptoModuleID = "module"
 
 func checkCryptoModule(f *facts) finding {
@@ -89,7 +92,8 @@ func checkEncryptionAtRest(f *facts) finding {
 }
 
 func checkHashChains(f *facts) finding {
-	// Each stream of ledger records is one hash chain. A stream is halted while its chain is disputed.
+	// A stream holds one site's records of one class, as one hash chain. It is halted while its chain is disputed.
+	// StreamBalances has the record counts of each stream.
 	disputed := count(f.StreamBalances.Streams, func(stream api.Balance) bool { return stream.Halted })
 	damaged := f.Status.History.Damaged
 	return newFinding("chains", "记录以哈希链保护", "Records are chained").
@@ -140,6 +144,7 @@ func checkDetection(f *facts) finding {
 			"add a mirror port (fengsui capture add) or a probe, and switch on built-in detection or issue a rule set")
 }
 
+// checkBaselines checks that at least one behaviour scenario is in force that learns what is normal.
 func checkBaselines(f *facts) finding {
 	return newFinding("baselines", "行为基线", "Baselines of behaviour").metIf(f.LearningScenarios > 0, "%d 个生效的行为场景学习基线",
 		"scenarios in force that learn baselines: %d", f.LearningScenarios).
@@ -147,6 +152,7 @@ func checkBaselines(f *facts) finding {
 			"run fengsui builtin on scenarios, or issue a scenario with habit or volume")
 }
 
+// checkAssets checks that the site's directory, its inventory, has at least one asset.
 func checkAssets(f *facts) finding {
 	result := newFinding("assets", "资产台账", "Register of assets")
 	if f.AssetsError != nil {
@@ -159,6 +165,8 @@ func checkAssets(f *facts) finding {
 			"register assets in the console, or run fengsui directory import assets FILE")
 }
 
+// checkAssetAttributes checks that no asset lacks a required attribute, such as its type, business system, location or
+// owner.
 func checkAssetAttributes(f *facts) finding {
 	result := newFinding("asset-attributes", "资产属性", "Attributes of assets")
 	if f.AssetsError != nil {

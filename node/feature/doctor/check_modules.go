@@ -11,8 +11,11 @@ import (
 	"fengsui/node/site/sitehealth"
 )
 
-// moduleChecks returns the checks for the seven functional modules of T/DSAG 003 §5.1. Each check gives its texts in
-// Chinese and then in English.
+// moduleChecks returns the checks for the seven functional modules that the standard T/DSAG 003 §5.1 requires.
+//
+// Each check returns a finding, which says whether a requirement is met. newFinding takes an ID and a title. metIf
+// takes the condition and the text of the evidence. Every text is given in Chinese and then in English, and both
+// formats share the arguments that follow.
 func moduleChecks() []check {
 	return []check{
 		collectionModule, storageModule, busModule, analysisModule, displayModule, intelModule, managementModule,
@@ -38,8 +41,8 @@ func moduleOf(id string) string {
 	return "management"
 }
 
-// withModuleProblems gives the finding c its module's ID, and returns it. If the module has a failed health check, or a
-// blind spot of the severity SeverityBlind, it returns a finding about that problem instead.
+// withModuleProblems sets the ID of result to that of the module, and returns result. If the module has a failed health
+// check, or a blind spot of the severity SeverityBlind, it returns a finding about that problem instead.
 //
 // Most callers therefore pass a finding that has no ID and is unconditionally met (metIf with true). Its text describes
 // the module when nothing is wrong.
@@ -142,6 +145,7 @@ func checkProbeAreas(f *facts) finding {
 	result := newFinding("areas", "探针覆盖范围", "Coverage by probes").metIf(true, "%d 个区域均有探针在采集",
 		"each of %d areas has a probe that captures", len(ownAreas))
 	if len(uncoveredZH) > 0 {
+		// The Chinese text uses the first argument, and the English text the second.
 		result = result.notMet("未发现正在采集的探针：%[1]s", "no probe is known to capture in: %[2]s", strings.Join(uncoveredZH, "、"),
 			strings.Join(uncoveredEN, ", "))
 		// If no area is known to lack a probe, report the state as unknown rather than as not met.

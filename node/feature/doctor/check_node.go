@@ -22,8 +22,11 @@ const (
 	backupAgeMax           = 7 * day
 )
 
-// checkDisk checks the free space on the data volume. Like every check, it gives each text in Chinese and then in
-// English, followed by the format arguments of both.
+// checkDisk checks the free space on the data volume, whose used and free bytes are f.used and f.free.
+//
+// Like every check, it builds a finding. metIf sets the state to met or missing, so metIf(true, ...) always means met.
+// withAdvice adds its advice only if the state is not met. Each of these methods takes a Chinese and an English format
+// string, followed by the arguments of both.
 func checkDisk(f *facts) finding {
 	c := newFinding("disk", "磁盘空间", "Disk space")
 	usedPercent := percent(f.used, f.used+f.free)
@@ -160,8 +163,10 @@ func checkCertificates(f *facts) finding {
 
 func checkLinks(f *facts) finding {
 	c := newFinding("links", "级联链路", "Links")
-	// The parent's status has Advice if the cause of a missing link is known. Error texts are wrapped with errors.New,
-	// here and below, because only arguments of type error are translated into Chinese.
+	// Advice is set if the link to the parent is down for a known reason.
+	//
+	// Error texts are wrapped with errors.New, here and below, because only arguments of type error are translated into
+	// Chinese.
 	if p := f.Status.Parent; p != nil && p.Advice != nil {
 		return c.notMet("与上级 %s 的链路未建立：%s", "no link to the parent %s: %s", p.Site, errors.New(p.Error)).withAdvice(
 			"%[1]s", "%[2]s", p.Advice.ZH, p.Advice.EN)
@@ -183,6 +188,7 @@ func checkLinks(f *facts) finding {
 		return c.notMet("下级失联：%s", "children offline: %s", strings.Join(offline, ", ")).withAdvice(
 			"在该站点执行 fengsui node doctor", "run fengsui node doctor there")
 	}
+	// Another node maintains the link to the parent, so this node cannot tell its state.
 	if p := f.Status.Parent; p != nil && !p.Connected {
 		return c.unknown("上联链路由主节点保持", "the site's leader holds the link to the parent").withAdvice("请在主节点上复查",
 			"run the doctor on the leader too")
@@ -206,8 +212,9 @@ func checkQuorum(f *facts) finding {
 		"start those that are missing; for one that is lost: fengsui node replace")
 }
 
-// failingHealthChecks marks c as missing and lists every health check that include selects and that is not ok, so that one
-// problem does not hide another. found reports whether there is any; if not, the result must be ignored.
+// failingHealthChecks looks for failing health checks among those that include selects. If there are any, it returns c
+// with the state missing, and found is true. The evidence lists all of them, so that one problem does not hide another.
+// If found is false, the returned finding must be ignored.
 func (f *facts) failingHealthChecks(c finding, include func(name string) bool) (_ finding, found bool) {
 	var zh, en []string
 	for _, h := range f.Health.Checks {

@@ -19,8 +19,11 @@ func (f *facts) activeAccounts() []user.Account {
 	})
 }
 
-// checkAccounts checks that the site has accounts. Like every check, it gives each text in Chinese and then in English,
-// followed by the format arguments of both.
+// checkAccounts checks that the site has accounts.
+//
+// Every check builds a finding in the same way. newFinding takes an ID and a title. metIf records whether the
+// requirement is met, with the evidence, and withAdvice says how to meet it. Each text is given in Chinese and then in
+// English, followed by the format arguments of both.
 func checkAccounts(f *facts) finding {
 	n := len(f.activeAccounts())
 	return newFinding("accounts", "一人一号，按角色授权", "Accounts with roles").
@@ -74,8 +77,8 @@ func checkSMFactors(f *facts) finding {
 }
 
 func checkUnusedAccounts(f *facts) finding {
-	// Unused means that the account is already locked for inactivity. Count the others that were neither used nor
-	// created in the last 90 days.
+	// Unused means that the account is already locked for inactivity. Count the other accounts that were neither used
+	// (Seen) nor created (Made) in the last 90 days.
 	stale := count(f.activeAccounts(), func(a user.Account) bool {
 		return !a.Unused && f.now.Sub(a.Seen) > 90*day && f.now.Sub(a.Made) > 90*day
 	})
@@ -119,6 +122,8 @@ func checkConsoleEncryption(f *facts) finding {
 	return result.metIf(true, "控制台只接受 TLS 1.3 和 TLCP", "the console takes TLS 1.3 and TLCP only")
 }
 
+// checkConsoleTLCP checks that the console uses TLCP, the variant of TLS with the SM algorithms. The node cannot prove
+// this, because it accepts TLS 1.3 too, so the result is at best unknown.
 func checkConsoleTLCP(f *facts) finding {
 	encryption := checkConsoleEncryption(f)
 	if encryption.State != api.Met {
@@ -134,6 +139,7 @@ func checkConsoleClients(f *facts) finding {
 	switch list := f.config.Console.Clients; {
 	case !hasConsole:
 		return result
+	// A range that ends in /0 admits every address, and so is no restriction.
 	case len(list) > 0 && !slices.ContainsFunc(list, func(p string) bool { return strings.HasSuffix(p, "/0") }):
 		return result.metIf(true, "只接受 %d 个地址范围", "ranges that may connect: %d", len(list))
 	}
@@ -143,6 +149,7 @@ func checkConsoleClients(f *facts) finding {
 
 func checkAudit(f *facts) finding {
 	var auditEntries uint64
+	// StreamBalances holds the record counts of each stream. Sum those of this site's audit streams.
 	for _, stream := range f.StreamBalances.Streams {
 		if stream.Origin == f.Status.Site && stream.Class == "audit" {
 			auditEntries += stream.Produced

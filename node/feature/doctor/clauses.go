@@ -7,6 +7,8 @@ import (
 	"fengsui/node/auth/user"
 )
 
+// compliance evaluates the node against three Chinese security standards. f holds the information that was gathered
+// about the node. Each clause of a standard has one or more checks, and each check yields one finding.
 func (f *facts) compliance() api.Compliance {
 	s := f.Status
 	return api.Compliance{

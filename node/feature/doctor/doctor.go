@@ -23,13 +23,14 @@ const (
 	verificationCacheTTL = 10 * time.Minute // verification reads the entire audit trail
 )
 
-// Node holds the facts that a running node supplies to the doctor.
+// Node holds the facts that a running node supplies to the doctor. Tree is the tree of sites, and Rules are the
+// password and login rules.
 type Node struct {
 	Status api.Status
 	Health api.Health
 	Tree   api.TopologySite
-	// StreamBalances reconciles the record counts of each stream, and Receipts are the signed statements of the sites
-	// above that they hold this site's records.
+	// StreamBalances compares the record counts of each stream, which is the sequence of records from one site.
+	// Receipts are the signed statements of the sites above that they hold this site's records.
 	StreamBalances    api.Balances
 	Receipts          []api.Receipt
 	Policies          []api.Policy
@@ -38,7 +39,7 @@ type Node struct {
 	Certificates      []api.Expiry
 	ParentOffset      *time.Duration // offset of the parent's clock; nil = not measured on this node
 	CryptoModule      string         // cryptographic module that holds the site's key; "" = software
-	LearningScenarios int            // scenarios in force that learn baselines
+	LearningScenarios int            // number of active detection scenarios that learn a baseline of normal behaviour
 	Assets            int            // assets in the site's directory
 	IncompleteAssets  int            // assets that lack one of the six required attributes
 	AssetsError       error          // why the directory cannot be read
@@ -58,7 +59,8 @@ type facts struct {
 	nodeVitals []api.Vitals
 }
 
-// verifications holds verification results that are too slow to compute for every request.
+// verifications holds results that are too slow to compute for every request. audit is the result of verifying the
+// audit trail, and algorithms holds the results of cross-checking the cryptographic algorithms.
 type verifications struct {
 	verifiedAt time.Time
 	audit      api.AuditProof
@@ -74,6 +76,9 @@ type DataLocation struct {
 
 // Doctor inspects one node, to diagnose operational problems and to check its compliance with security standards. All
 // exported fields are required.
+//
+// The function fields supply data from the rest of the node. Node returns this node's facts, and Peer fetches the
+// vitals of another node of the site. Vitals are the resource use and other basic state of a node's machine.
 type Doctor struct {
 	Clock           *clockguard.Guard
 	Config          *config.Config
@@ -118,7 +123,7 @@ func (c *cached[T]) get(ttl time.Duration, compute func() (T, error)) (T, error)
 // Vitals returns the resource use and other basic state of this node's machine. CPU use is averaged since the previous
 // sample or, on the first call, since boot.
 func (d *Doctor) Vitals() api.Vitals {
-	const minSampleTicks = 100 // fewer ticks are too imprecise
+	const minSampleTicks = 100 // A CPU sample over fewer clock ticks is too imprecise, so the previous result is kept.
 	rootFS := os.DirFS("/")
 	m := machine{dataDir: d.Config.Data}
 	// askKernel fills in the disk usage, among other facts.
@@ -214,7 +219,7 @@ func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
 		Nodes:        f.nodeVitals,
 		Certificates: f.Certificates,
 		Backups:      backup.History(d.Config.Data),
-		// These checks are reported apart from the general findings.
+		// The checks of the node's modules are reported apart from the general findings.
 		Modules: f.runChecks(moduleChecks()...),
 	}
 	out.Findings = append(out.Findings, f.damageFindings()...)
@@ -240,6 +245,7 @@ func (d *Doctor) Compliance(ctx context.Context) (api.Compliance, error) {
 	f.verifications, err = d.verificationCache.get(verificationCacheTTL, func() (verifications, error) {
 		audit, err := d.VerifyAudit(ctx)
 		if err != nil {
+			// A verification that cannot run counts as failed. The result is cached unless ctx has ended.
 			audit = api.AuditProof{Mismatch: err.Error()}
 		}
 		return verifications{time.Now(), audit, crosscheck.Run()}, ctx.Err()

@@ -29,7 +29,8 @@ type report struct {
 	Sections              []section
 }
 
-// section is the table of one standard's clauses. Sum is its one-line summary.
+// section is the table of one standard's clauses. Sum is its one-line summary, from Summarize. Each row is one clause,
+// with the columns of report.Header.
 type section struct {
 	Title, Sum string
 	Rows       [][]string
@@ -98,6 +99,7 @@ func reportOf(compliance api.Compliance, standard, language string) report {
 	return r
 }
 
+// write renders the report as HTML if format is "html", and otherwise as CSV.
 func (r report) write(to *bytes.Buffer, format string) error {
 	if format == "html" {
 		t, err := template.New("report").Parse(reportTemplate)
@@ -110,6 +112,8 @@ func (r report) write(to *bytes.Buffer, format string) error {
 	for _, s := range r.Sections {
 		rows = append(append(rows, []string{s.Title, s.Sum}), s.Rows...)
 	}
+	// Columns becomes the first line of the file. That line holds the title and the note, and the real headings follow
+	// as the first row.
 	return spreadsheet.Write(to, spreadsheet.CSV, spreadsheet.Table{Columns: []string{r.Title, r.Note}, Rows: rows})
 }
 
@@ -158,8 +162,9 @@ func sign(text string, at time.Time, signer journal.Signer) (_ string, err error
 	return text + signaturePrefix + base64.StdEncoding.EncodeToString(b) + signatureSuffix, err
 }
 
-// Signature identifies the signer of a report. It is trustworthy only if Root matches the root fingerprint that the
-// province publishes.
+// Signature identifies the signer of a report. Root is the fingerprint of the root certificate that came with the
+// report. The signature is trustworthy only if Root matches the fingerprint published by the province, the top site of
+// the tree.
 type Signature struct {
 	Site identity.Site        `json:"site"`
 	At   time.Time            `json:"at"`

@@ -13,18 +13,21 @@ import (
 // machine holds facts from the operating system. Those that are unavailable stay zero.
 type machine struct {
 	dataDir         string
-	used, free      uint64 // bytes on the volume of dir
-	volume          string // its block device; "" = none found
+	used, free      uint64 // bytes on the volume that holds dataDir
+	volume          string // name of that volume's block device; "" if none was found
 	volumeEncrypted bool
-	exposedPath     string // dir, or a key file in it, that other users can access
+	exposedPath     string // dataDir, or a key file in it, if other users can access it; otherwise ""
 	keyEncrypted    bool
 
+	// ntpKnown is set if the kernel reported the clock's state. Only then are clockSynced and clockError valid.
 	ntpKnown, clockSynced bool
 	clockError            time.Duration // upper bound of the system clock's error, by the kernel's estimate
 
+	// These are the kernel's limits on the size of socket buffers, in bytes.
 	receiveBufferMax, sendBufferMax uint64
 	runsAsRoot                      bool
-	capabilities                    uint64
+	// capabilities is the bit set of the process's effective capabilities.
+	capabilities uint64
 }
 
 // Bits of capabilities(7).
@@ -64,6 +67,8 @@ func isEncryptedDevice(system fs.FS, device string) bool {
 	return len(backingDevices) > 0
 }
 
+// findExposedPath returns the first of dir and its key files that grants any permission to the group or to others. It
+// returns "" if there is none.
 func findExposedPath(dir string) string {
 	// The error is ignored. Without the key files, dir itself is still checked, and its mode matters most.
 	keys, _ := filepath.Glob(filepath.Join(dir, "*.key"))
@@ -77,7 +82,7 @@ func findExposedPath(dir string) string {
 
 // processorTicks returns the busy and the total CPU time since boot, from the first line of /proc/stat.
 func processorTicks(system fs.FS) (busy, total uint64) {
-	// These are column numbers. The columns after steal are not counted.
+	// These are column numbers in that line. Column 0 is the label "cpu". The columns after steal are not counted.
 	const idle, iowait, steal = 4, 5, 8
 	first, _, _ := strings.Cut(readTrimmed(system, "proc/stat"), "\n")
 	columns := strings.Fields(first)
