@@ -11,9 +11,9 @@ import (
 const (
 	alarmAfter = 30 * time.Second // a switch that renegotiates its link is not an outage
 	clearAfter = 5 * time.Minute  // so that a flapping link counts as one outage
-	// dropStepsMin is the number of ten-second intervals with drops that warrants an alert. A single burst may span
+	// minIntervalsWithDrops is the number of ten-second intervals with drops that warrants an alert. A single burst may span
 	// two.
-	dropStepsMin = 3
+	minIntervalsWithDrops = 3
 )
 
 // Alarm raises alerts about outages of capture sources. An outage is a blind spot in which a source has no traffic or
@@ -25,23 +25,23 @@ type Alarm struct {
 }
 
 type outage struct {
-	spot           api.BlindSpot
-	first, last    time.Time
-	duration       time.Duration // total duration, excluding gaps
-	present        bool          // seen in the last check
-	raisedSeverity string        // severity of the last alert; "" before the first
+	spot            api.BlindSpot
+	first, last     time.Time
+	duration        time.Duration // total duration, excluding gaps
+	seenInLastCheck bool          // seen in the last check
+	raisedSeverity  string        // severity of the last alert; "" before the first
 }
 
 // Check updates the outages from f and returns the alerts that are due. Call it every few seconds.
 func (a *Alarm) Check(f Facts) (due []*alert.Alert) {
-	var present []*outage
+	var current []*outage
 	// OfCapture lists the current blind spots of the capture sources.
 	for _, s := range OfCapture(f) {
 		if !f.warrantsAlert(s) {
 			continue
 		}
 		o := a.recordOutage(s, f.Now)
-		present = append(present, o)
+		current = append(current, o)
 		// Alert once per severity, and never again after an alert of the highest severity.
 		if o.duration >= alarmAfter && o.raisedSeverity != s.Severity && o.raisedSeverity != api.SeverityBlind {
 			o.raisedSeverity = s.Severity
@@ -50,7 +50,7 @@ func (a *Alarm) Check(f Facts) (due []*alert.Alert) {
 	}
 	// Forget the outages that have been absent for clearAfter.
 	a.outages = slices.DeleteFunc(a.outages, func(o *outage) bool {
-		o.present = slices.Contains(present, o)
+		o.seenInLastCheck = slices.Contains(current, o)
 		over := f.Now.Sub(o.last) >= clearAfter
 		// Announce the recovery only if an alert was raised and the source still exists.
 		if over && o.raisedSeverity != "" &&
@@ -68,7 +68,7 @@ func (f *Facts) warrantsAlert(s api.BlindSpot) bool {
 	h := f.Health[s.Source]
 	switch s.ID {
 	case PacketDrops:
-		return h.LastTenMinutes.DropSteps >= dropStepsMin
+		return h.LastTenMinutes.DropSteps >= minIntervalsWithDrops
 	case NoTraffic:
 		if f.Now.Sub(h.Since) > silentAfter {
 			return true
@@ -87,13 +87,13 @@ func (a *Alarm) recordOutage(s api.BlindSpot, now time.Time) *outage {
 		i = len(a.outages)
 		a.outages = append(a.outages, &outage{first: now})
 	}
-	t := a.outages[i]
-	if t.present {
-		t.duration += now.Sub(t.last)
+	tracked := a.outages[i]
+	if tracked.seenInLastCheck {
+		tracked.duration += now.Sub(tracked.last)
 	}
-	t.spot = s
-	t.last = now
-	return t
+	tracked.spot = s
+	tracked.last = now
+	return tracked
 }
 
 func (a *Alarm) impairedAlert(o *outage) *alert.Alert {

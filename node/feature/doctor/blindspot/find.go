@@ -75,9 +75,9 @@ func Find(f Facts) []api.BlindSpot {
 }
 
 func sortBySeverity(list []api.BlindSpot) []api.BlindSpot {
-	order := []string{api.SeverityBlind, api.SeverityWarning, api.SeverityNote}
+	worstFirst := []string{api.SeverityBlind, api.SeverityWarning, api.SeverityNote}
 	slices.SortStableFunc(list, func(a, b api.BlindSpot) int {
-		return slices.Index(order, a.Severity) - slices.Index(order, b.Severity)
+		return slices.Index(worstFirst, a.Severity) - slices.Index(worstFirst, b.Severity)
 	})
 	return list
 }
@@ -222,7 +222,7 @@ func Links(f Facts) (list []api.CaptureLink) {
 }
 
 func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool) {
-	h := f.Health[c.Name]
+	health := f.Health[c.Name]
 	s = api.BlindSpot{
 		ID:       NoTraffic,
 		Severity: api.SeverityBlind,
@@ -241,19 +241,19 @@ func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool)
 		s.Detail = wordingf("无法打开网口：%s", "the interface cannot be captured: %s", errors.New(c.Error))
 		s.Advice = wordingf("检查网口名称、链路状态和抓包权限（CAP_NET_RAW）",
 			"check the interface's name, its link, and the right to capture (CAP_NET_RAW)")
-	case f.Now.Sub(h.Since) < firstPacketTimeout:
+	case f.Now.Sub(health.Since) < firstPacketTimeout:
 		return s, false
 	case c.Packets == 0:
 		s.Detail = wordingf("开始监听以来未收到报文", "no packet has arrived since capture began")
-	case f.Now.Sub(cmp.Or(h.LastPacket, h.Since)) > silentAfter:
+	case f.Now.Sub(cmp.Or(health.LastPacket, health.Since)) > silentAfter:
 		s.Detail = wordingf("已有 %d 分钟未收到报文", "no packet has arrived for %d minutes",
-			int(f.Now.Sub(cmp.Or(h.LastPacket, h.Since)).Minutes()))
-	case f.Now.Sub(cmp.Or(h.LastTCP, h.Since)) > silentAfter:
+			int(f.Now.Sub(cmp.Or(health.LastPacket, health.Since)).Minutes()))
+	case f.Now.Sub(cmp.Or(health.LastTCP, health.Since)) > silentAfter:
 		s.Severity = api.SeverityWarning
 		s.Title = wordingf("%s 无 TCP 流量", "No TCP traffic on %s", c.Name)
 		s.Detail = wordingf("有报文，但已有 %d 分钟无 TCP 流量：未配置镜像的端口只能收到广播",
 			"packets arrive, but no TCP for %d minutes: a port that mirrors nothing receives only broadcasts",
-			int(f.Now.Sub(cmp.Or(h.LastTCP, h.Since)).Minutes()))
+			int(f.Now.Sub(cmp.Or(health.LastTCP, health.Since)).Minutes()))
 	default:
 		return s, false
 	}
@@ -287,21 +287,21 @@ func (f *Facts) silentInput(in api.InputStatus) (s api.BlindSpot, silent bool) {
 }
 
 func (f *Facts) notificationSpots() (list []api.BlindSpot) {
-	r := f.Notifications
-	if r == nil {
+	reach := f.Notifications
+	if reach == nil {
 		return nil
 	}
-	if r.Deliveries == 0 {
-		list = append(list, NotNotified(*r))
+	if reach.Deliveries == 0 {
+		list = append(list, NotNotified(*reach))
 	}
-	if !r.OnDuty {
+	if !reach.OnDuty {
 		s := api.BlindSpot{
 			ID: NobodyOnDuty, Severity: api.SeverityBlind, Title: wordingf("当前无人值班", "Nobody is on duty"),
 			Detail: wordingf("高危告警无指定人员认领", "high and critical alerts are addressed to nobody"),
 			Advice: wordingf("登记人员并排班（控制台“值班”，或 fengsui duty roster）",
 				"enter persons and a roster (Duty in the console, or fengsui duty roster)"),
 		}
-		if r.Deliveries > 0 { // a chat bot or webhook still receives the alerts
+		if reach.Deliveries > 0 { // a chat bot or webhook still receives the alerts
 			s.Severity = api.SeverityWarning
 		}
 		list = append(list, s)
