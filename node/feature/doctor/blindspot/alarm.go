@@ -11,24 +11,26 @@ import (
 const (
 	alarmAfter = 30 * time.Second // a switch that renegotiates its link is not an outage
 	clearAfter = 5 * time.Minute  // so that a flapping link counts as one outage
-	// minIntervalsWithDrops is the number of ten-second intervals with drops that warrants an alert. A single burst may span
-	// two.
+	// minIntervalsWithDrops is the number of ten-second intervals with drops, within the last ten minutes, that
+	// warrants an alert. A single burst may span two intervals.
 	minIntervalsWithDrops = 3
 )
 
-// Alarm raises alerts about outages of capture sources. An outage is a blind spot in which a source has no traffic or
-// keeps dropping packets. Alarm raises one alert when an outage has lasted for alarmAfter, another if its severity
-// rises from warning to blind (the highest), and a last one when it ends. It is not safe for concurrent use.
+// Alarm raises alerts about outages of capture sources. A blind spot is a reason why a node may miss attacks. An outage
+// is a blind spot in which a source has no traffic or keeps dropping packets.
+//
+// Alarm raises one alert when an outage has lasted for alarmAfter, another if its severity rises from warning to blind
+// (the highest), and a last one when it ends. It is not safe for concurrent use.
 type Alarm struct {
 	Node    string
-	outages []*outage // at most two for each source
+	outages []*outage // at most two for each source: one for missing traffic and one for drops
 }
 
 type outage struct {
 	spot            api.BlindSpot
 	first, last     time.Time
 	duration        time.Duration // total duration, excluding gaps
-	seenInLastCheck bool          // seen in the last check
+	seenInLastCheck bool          // if set, the time since that check counts towards duration
 	raisedSeverity  string        // severity of the last alert; "" before the first
 }
 
@@ -48,7 +50,7 @@ func (a *Alarm) Check(f Facts) (due []*alert.Alert) {
 			due = append(due, a.impairedAlert(o))
 		}
 	}
-	// Forget the outages that have been absent for clearAfter.
+	// Record which outages this check has seen, and forget those that have been absent for clearAfter.
 	a.outages = slices.DeleteFunc(a.outages, func(o *outage) bool {
 		o.seenInLastCheck = slices.Contains(current, o)
 		over := f.Now.Sub(o.last) >= clearAfter
@@ -68,6 +70,7 @@ func (f *Facts) warrantsAlert(s api.BlindSpot) bool {
 	h := f.Health[s.Source]
 	switch s.ID {
 	case PacketDrops:
+		// DropSteps counts the ten-second intervals in which packets were dropped.
 		return h.LastTenMinutes.DropSteps >= minIntervalsWithDrops
 	case NoTraffic:
 		if f.Now.Sub(h.Since) > silentAfter {
@@ -99,6 +102,7 @@ func (a *Alarm) recordOutage(s api.BlindSpot, now time.Time) *outage {
 func (a *Alarm) impairedAlert(o *outage) *alert.Alert {
 	s := o.spot
 	level := alert.Medium
+	// NoTraffic is only a warning if the source still receives packets but no TCP, hence the name of the rule.
 	rule := map[string]string{NoTraffic: "capture-no-tcp", PacketDrops: "capture-drops"}[s.ID]
 	if s.Severity == api.SeverityBlind { // a separate rule, so that the alert is not aggregated with the warning
 		level = alert.High

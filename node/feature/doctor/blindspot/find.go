@@ -51,6 +51,7 @@ func HasSource(capture []api.CaptureStatus, inputs []api.InputStatus) bool {
 	return readsPackets(capture) || readsLogs(inputs)
 }
 
+// readsPackets reports whether any capture source is an interface, or a pcap file that is still being read.
 func readsPackets(list []api.CaptureStatus) bool {
 	return slices.ContainsFunc(list, func(c api.CaptureStatus) bool {
 		return c.Kind == "interface" || c.State == "running"
@@ -61,7 +62,8 @@ func readsLogs(list []api.InputStatus) bool {
 	return slices.ContainsFunc(list, func(in api.InputStatus) bool { return in.State != "done" })
 }
 
-// Find lists the blind spots, the worst first.
+// Find lists the blind spots, the worst first. The worst severity is SeverityBlind, followed by SeverityWarning and
+// SeverityNote.
 func Find(f Facts) []api.BlindSpot {
 	list := append([]api.BlindSpot{}, f.sourceSpots()...)
 	list = append(list, f.ruleSpots()...)
@@ -82,6 +84,8 @@ func sortBySeverity(list []api.BlindSpot) []api.BlindSpot {
 	return list
 }
 
+// wordingf formats a message in Chinese and in English. An argument of type error is translated for the Chinese text,
+// which is why callers wrap error strings in errors.New.
 func wordingf(zh, en string, args ...any) api.Wording { return api.Wordingf(zh, en, args...) }
 
 // needsNoSource reports whether the node has no source and needs none, because child sites or other nodes of its site
@@ -221,6 +225,9 @@ func Links(f Facts) (list []api.CaptureLink) {
 	return list
 }
 
+// silentSource reports whether a captured interface delivers no useful traffic. s describes the problem, and is
+// meaningful only if silent is true. Silence is measured from the last packet or, if there was none, from the start of
+// monitoring (Since).
 func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool) {
 	health := f.Health[c.Name]
 	s = api.BlindSpot{
@@ -260,6 +267,7 @@ func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool)
 	return s, true
 }
 
+// silentInput is like silentSource, for a log input.
 func (f *Facts) silentInput(in api.InputStatus) (s api.BlindSpot, silent bool) {
 	s = api.BlindSpot{
 		ID:       NoTraffic,
@@ -291,6 +299,7 @@ func (f *Facts) notificationSpots() (list []api.BlindSpot) {
 	if reach == nil {
 		return nil
 	}
+	// Deliveries is the number of messages that an alert raised now would cause.
 	if reach.Deliveries == 0 {
 		list = append(list, NotNotified(*reach))
 	}
