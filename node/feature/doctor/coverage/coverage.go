@@ -90,23 +90,23 @@ func areasOf(region string) []string {
 // Evaluate computes the coverage of the site at the root of tree. nodes holds the health reports of the site's nodes
 // that answered. assigned maps the ID of each probe to its areas.
 func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]string) ProbeCoverage {
-	own := regionOf(tree.Site)
+	ownRegion := regionOf(tree.Site)
 	probes := map[string]ProbeState{}
 	// Enter every probe that has assigned areas as offline. The next two loops overwrite the entries of the probes
 	// that they find, so only those that have disappeared stay offline.
 	for id := range assigned {
 		p := ProbeState{ID: id, Name: id, Region: regionOf(id), State: Offline}
-		if node, source, local := strings.Cut(id, "/"); local {
+		if node, source, isInterface := strings.Cut(id, "/"); isInterface {
 			p.Node = node
 			p.Name = source
-			p.Region = own
+			p.Region = ownRegion
 		}
 		probes[id] = p
 	}
 	for _, n := range nodes {
 		for _, c := range n.Captures {
 			id := n.Node + "/" + c.Name
-			probes[id] = ProbeState{ID: id, Name: c.Name, Node: n.Node, Region: own, State: c.State}
+			probes[id] = ProbeState{ID: id, Name: c.Name, Node: n.Node, Region: ownRegion, State: c.State}
 		}
 	}
 	for _, s := range tree.Children {
@@ -120,7 +120,7 @@ func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]s
 		}
 	}
 	out := ProbeCoverage{Probes: []ProbeState{}}
-	regions := []string{own}
+	regions := []string{ownRegion}
 	for _, id := range slices.Sorted(maps.Keys(probes)) {
 		p := probes[id]
 		p.Areas = append([]string{}, assigned[id]...)
@@ -142,13 +142,13 @@ func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]s
 // stateOf returns the state of a child site that runs as a probe. The probe is silent if it reports a lack of traffic
 // at the level SiteBlind, which means that attacks go unnoticed there.
 func stateOf(s api.TopologySite) string {
-	silent := func(p api.SiteProblem) bool { return p.ID == blindspot.NoTraffic && p.Level == api.SiteBlind }
+	isBlindWithoutTraffic := func(p api.SiteProblem) bool { return p.ID == blindspot.NoTraffic && p.Level == api.SiteBlind }
 	switch {
 	case !s.IsReachable():
 		return Offline
 	case !s.Health.Reported:
 		return Unknown
-	case slices.ContainsFunc(s.Health.Problems, silent):
+	case slices.ContainsFunc(s.Health.Problems, isBlindWithoutTraffic):
 		return api.LinkSilent
 	case s.Health.Captures == 0:
 		return Idle
