@@ -1,8 +1,9 @@
-// Package coverage reports whether each network area that a tier must watch has a working probe (T/DSAG 003 §5.3.2 to
-// §5.3.4). A tier is a level of government: province, city or county.
+// Package coverage reports whether each network area that a tier must watch has a working probe, as the standard T/DSAG
+// 003 requires (§5.3.2 to §5.3.4). A tier is a level of government: province, city or county.
 //
-// A probe is a captured interface of one of the site's nodes, or a child site that runs as a probe. Operators assign
-// the areas of a probe by hand, because they depend on the switch that the probe is connected to.
+// A probe is either a captured interface of one of the site's nodes, or a probe site: a child site that runs as a
+// probe. Operators assign the areas of a probe by hand, because they depend on the switch that the probe is connected
+// to.
 package coverage
 
 import (
@@ -22,14 +23,15 @@ const (
 	Cloud = "cloud" // the tier's government cloud
 )
 
-// States of a probe, beside those of api.CaptureLink.
+// These are the states of a probe, in addition to the link states of api.CaptureLink, such as up and silent.
 const (
 	Offline = "offline" // its node or site does not answer, or it has been removed
 	Idle    = "idle"    // a probe site that captures nothing
 	Unknown = "unknown" // a probe site of a release that reports no health
 )
 
-// ProbeCoverage lists a site's probes, and the coverage of each region that they watch.
+// ProbeCoverage lists a site's probes, and the coverage of each region that they watch. The site's own region comes
+// first. It is followed by the other regions in which its probe sites are located.
 type ProbeCoverage struct {
 	Regions []RegionCoverage `json:"regions" doc:"this site's own, then those below that have only probes"`
 	Probes  []ProbeState     `json:"probes"`
@@ -41,14 +43,16 @@ type RegionCoverage struct {
 	Areas  []AreaCoverage `json:"areas"`
 }
 
-// AreaCoverage is the coverage of one area. Its state is met while one of its probes is up.
+// AreaCoverage is the coverage of one area. Probes lists the IDs of the probes that are assigned to it. State is met if
+// one of them is up. Otherwise it is unknown if the state of one of them is unknown, and missing if not.
 type AreaCoverage struct {
 	Area   string   `json:"area" enum:"wan,man,cloud"`
 	State  string   `json:"state" enum:"met,unknown,missing"`
 	Probes []string `json:"probes" doc:"their ids"`
 }
 
-// ProbeState describes one probe and its state.
+// ProbeState describes one probe and its state. The ID of a captured interface has the form NODE/SOURCE. The ID of a
+// probe site is its site code, and its Node is empty.
 type ProbeState struct {
 	ID     string   `json:"id" doc:"NODE/SOURCE, or the code of a probe site"`
 	Name   string   `json:"name"`
@@ -58,7 +62,7 @@ type ProbeState struct {
 	Areas  []string `json:"areas" enum:"wan,man,cloud"`
 }
 
-// Tiers.
+// These are the tiers of government, from the top down.
 const (
 	Province = iota
 	City
