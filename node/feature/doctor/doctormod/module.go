@@ -99,10 +99,10 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	c := m.Config
-	dataPath := func(dir string) string { return filepath.Join(c.Data, dir) }
+	cfg := m.Config
+	dataPath := func(dir string) string { return filepath.Join(cfg.Data, dir) }
 	m.Service = &doctor.Doctor{
-		Config:          c,
+		Config:          cfg,
 		Version:         m.Version,
 		Signer:          m.Signer(),
 		Node:            m.collectNodeFacts,
@@ -114,14 +114,14 @@ func (m *Module) open(h *module.Host) error {
 		// These are the directories of each kind of data, with its retention in days. "waiting" is data that is still
 		// queued on disk.
 		DataLocations: []doctor.DataLocation{
-			{Kind: "store", Days: min(c.Store.EventDays, c.Store.LogDays), Dirs: []string{dataPath(format.StoreDir)}},
-			{Kind: "archive", Days: c.History.Days, Dirs: []string{dataPath(format.ArchiveDir)}},
-			{Kind: "evidence", Dirs: []string{m.sensor.Evidence.Dir(), c.Files.Store}},
+			{Kind: "store", Days: min(cfg.Store.EventDays, cfg.Store.LogDays), Dirs: []string{dataPath(format.StoreDir)}},
+			{Kind: "archive", Days: cfg.History.Days, Dirs: []string{dataPath(format.ArchiveDir)}},
+			{Kind: "evidence", Dirs: []string{m.sensor.Evidence.Dir(), cfg.Files.Store}},
 			{Kind: "ledger", Dirs: []string{dataPath(format.StateDir), dataPath(format.RaftDir)}},
 			{Kind: "waiting", Dirs: []string{dataPath(format.EventsDir), dataPath(format.SpoolDir)}},
 		},
 	}
-	zones, err := enrich.ReadZones(c)
+	zones, err := enrich.ReadZones(cfg)
 	if err != nil {
 		return err
 	}
@@ -135,7 +135,7 @@ func (m *Module) open(h *module.Host) error {
 	for _, z := range zones {
 		m.inputStats.ZoneNames = append(m.inputStats.ZoneNames, z.Name)
 	}
-	m.inputStats.Zones, err = enrich.OpenZones(c)
+	m.inputStats.Zones, err = enrich.OpenZones(cfg)
 	if err != nil {
 		return err
 	}
@@ -203,7 +203,7 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 			{Kind: "root", Until: m.Cred.Root().NotAfter()},
 		},
 	}
-	if c := m.Config.Console; c.Listen != "" && !c.Plain {
+	if console := m.Config.Console; console.Listen != "" && !console.Plain {
 		if until, err := m.CA.Expires(); err == nil { // on error, the node's health check reports the cause
 			out.Certificates = append(out.Certificates, api.Expiry{Kind: "console", Until: until})
 		}
