@@ -28,6 +28,8 @@ func (m *Module) role() string {
 	return roleIdle
 }
 
+// captureFacts returns the current state of packet capture, from which package blindspot derives the reasons why this
+// node may miss attacks.
 func (m *Module) captureFacts() blindspot.Facts {
 	f := blindspot.Facts{
 		Started: m.Started,
@@ -35,6 +37,7 @@ func (m *Module) captureFacts() blindspot.Facts {
 		Health:  m.sensor.Service.Health(),
 		Now:     time.Now(),
 	}
+	// The machine's network interfaces are needed only if some source captures from one.
 	if slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool { return c.Interface != "" }) {
 		f.Interfaces, _ = net.Interfaces() // on error, an unplugged interface is reported as one without traffic
 	}
@@ -67,7 +70,7 @@ func (m *Module) addSensorVitals(v *api.Vitals) {
 	}
 }
 
-// BlindSpots returns the reasons why this node may miss attacks.
+// BlindSpots returns the node's blind spots, which are the reasons why it may miss attacks.
 func (m *Module) BlindSpots(ctx context.Context) []api.BlindSpot {
 	f := m.captureFacts()
 	f.Inputs = m.collector.InputsStatus()
@@ -75,15 +78,17 @@ func (m *Module) BlindSpots(ctx context.Context) []api.BlindSpot {
 	f.SiblingHasSource = slices.ContainsFunc(m.mesh.Gossip.Members(), func(member gossip.Member) bool {
 		return member.Name != m.Config.Node && member.Meta.Role != roleIdle && m.mesh.Alive(member.Name)
 	})
-	children, _ := m.tree.Sites(ctx) // an unreadable ledger fails its own health check
+	children, _ := m.tree.Sites(ctx) // on error there are no children; a separate health check reports an unreadable ledger
 	f.HasChildren = slices.ContainsFunc(children, func(s api.Site) bool { return s.State == "approved" })
-	// reach describes who would be notified of an alert.
+	// reach describes who would be notified of an alert. It is left out on a probe, a node that only monitors, because
+	// a probe's users are at the parent site.
 	if reach, err := m.dispatch.Service.Notifier.Reach(); err == nil && !m.Config.Probe {
 		f.Notifications = &reach
 	}
 	return blindspot.Find(f)
 }
 
+// replayHints returns the blind spots that may have hidden attacks in a replayed capture file.
 func (m *Module) replayHints(faults []pipeline.Fault) []api.BlindSpot {
 	return blindspot.OfReplay(faults, m.detection.Status())
 }
@@ -137,6 +142,7 @@ func (m *Module) publishBlindSpots() {
 	})
 }
 
+// selfTester returns the node's self-test. A probe gets no notifier, because it has no users of its own.
 func (m *Module) selfTester() *selftest.Tester {
 	t := &selftest.Tester{
 		Site:        m.Site,

@@ -74,6 +74,8 @@ type doctorRun struct {
 	lang  string
 }
 
+// diagnose prints the results of the node's checks. If modules is set, it instead prints one result for each of the
+// seven functional modules of the standard T/DSAG 003, such as collection and storage.
 func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) error {
 	d, err := Diagnose.Call(ctx, c, api.NoInput{})
 	if err != nil {
@@ -114,6 +116,7 @@ func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) er
 	return err
 }
 
+// compliance prints each clause of the standards with its state. It exits with 1 if any clause is not met.
 func (r doctorRun) compliance(ctx context.Context, c *api.Client) error {
 	all, err := Compliance.Call(ctx, c, api.NoInput{})
 	if err != nil {
@@ -164,6 +167,8 @@ func (r doctorRun) printAdvice(f api.Finding) {
 	}
 }
 
+// export writes the node's signed compliance report to a file. It then verifies the file, which also prints who signed
+// it.
 func (r doctorRun) export(ctx context.Context, c *api.Client, name string) error {
 	format := strings.TrimPrefix(filepath.Ext(name), ".")
 	if format != "html" && format != "csv" {
@@ -179,6 +184,8 @@ func (r doctorRun) export(ctx context.Context, c *api.Client, name string) error
 	return r.verify(name)
 }
 
+// verify checks the signature of an exported report. It prints the signing site, the time, and the root of the site's
+// certificate chain.
 func (r doctorRun) verify(name string) error {
 	file, err := command.ReadInput(r.Env, name, reportBytesMax)
 	if err != nil {

@@ -82,7 +82,9 @@ func New(
 		events:    events,
 		node:      node,
 	}
-	// Provide the callbacks through which other modules use this one. Vitals are a node's measurements for diagnosis.
+	// Provide the callbacks through which other modules use this one. m.tree manages the node's links within the
+	// hierarchy of sites. Role is the role that this node announces to the others, and Vitals are its measurements for
+	// diagnosis.
 	m.tree.Hooks.Role = m.role
 	m.tree.Hooks.Vitals = func() api.Vitals { return m.Service.Vitals() }
 	m.tree.Hooks.NodeHealth = m.nodeHealth
@@ -143,7 +145,7 @@ func (m *Module) open(h *module.Host) error {
 	m.publishBlindSpots()
 	m.Lifecycle.Add(lifecycle.Service{
 		// Services start in ascending Order and stop in reverse. Why gives the reason for the order, and Budget is the
-		// time allowed for stopping.
+		// time allowed for stopping. The service "feeds" updates inputStats.
 		Name:    "feeds",
 		Order:   500,
 		Budget:  time.Second,
@@ -161,8 +163,8 @@ func (m *Module) open(h *module.Host) error {
 		Restart: true,
 		Why:     "it raises alerts, and capture that is stopping is no outage",
 	})
-	// The disk alarm sends notifications about full volumes. Its Why below means that it proposes commands to the
-	// site's Raft ledger.
+	// The disk alarm sends notifications about full volumes. Sending a notification proposes a command to the site's
+	// Raft ledger, so the alarm may run only while the ledger does.
 	alarm := &diskalarm.Alarm{
 		Full:   m.events.FullVolumes,
 		Send:   m.dispatch.Service.Notifier.Send,
@@ -195,7 +197,8 @@ func commands() []command.Command {
 
 func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	out := doctor.Node{
-		Rules:        m.Users.Rules(),
+		Rules: m.Users.Rules(),
+		// CryptoModule names the cryptographic module that holds the site's key. It is "" for a key in software.
 		CryptoModule: m.Cred.SiteKey().Holder().Module(),
 		Certificates: []api.Expiry{
 			{Kind: "node", Until: m.Cred.Certificate().NotAfter()},
@@ -208,6 +211,7 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 			out.Certificates = append(out.Certificates, api.Expiry{Kind: "console", Until: until})
 		}
 	}
+	// The offset is the parent site's clock minus this node's clock.
 	if offset, known := m.tree.Up.Offset(); known {
 		out.ParentOffset = &offset
 	}
