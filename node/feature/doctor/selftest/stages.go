@@ -58,13 +58,15 @@ func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, out
 	// Turn the alert record into a self-test record, which has no severity.
 	r.Type = RecordType
 	r.Level = 0
-	hasNoRules := func(s api.BlindSpot) bool { return s.ID == blindspot.NoRules && s.Severity == api.SeverityBlind }
+	hasNoRules := func(blindSpot api.BlindSpot) bool {
+		return blindSpot.ID == blindspot.NoRules && blindSpot.Severity == api.SeverityBlind
+	}
 	if i := slices.IndexFunc(status.BlindSpots, hasNoRules); i >= 0 {
-		s := status.BlindSpots[i]
+		blindSpot := status.BlindSpots[i]
 		return &r, outcome{
 			api.StageFailed,
-			api.Wording{ZH: "测试规则命中，但" + s.Detail.ZH, EN: "the test rule matched, but " + s.Detail.EN},
-			s.Advice,
+			api.Wording{ZH: "测试规则命中，但" + blindSpot.Detail.ZH, EN: "the test rule matched, but " + blindSpot.Detail.EN},
+			blindSpot.Advice,
 		}
 	}
 	return &r, outcome{
@@ -82,16 +84,16 @@ func (t *Tester) raiseTestAlert(id journal.ID) (found *alert.Alert, err error) {
 	if len(refused) > 0 {
 		return nil, fmt.Errorf("the test rule was refused: %s", refused[0].Reason)
 	}
-	c := packettest.NewCapture()
-	c.Now = time.Now()
-	c.TCP(netip.MustParseAddrPort("192.0.2.1:40000"), netip.MustParseAddrPort("192.0.2.2:80")).Handshake().
+	traffic := packettest.NewCapture()
+	traffic.Now = time.Now()
+	traffic.TCP(netip.MustParseAddrPort("192.0.2.1:40000"), netip.MustParseAddrPort("192.0.2.2:80")).Handshake().
 		Send(flow.ToServer, []byte("GET /fengsui-selftest/"+id.String()+" HTTP/1.1\r\nHost: selftest.invalid\r\n\r\n")).
 		Send(flow.ToClient, []byte("HTTP/1.1 204 No Content\r\n\r\n")).Close()
 	rules := engine.New(&engine.Ruleset{Detectors: []engine.Detector{signature.NewDetector(set, &signature.Shared{})}})
 	pipe := pipeline.New(t.Pipeline, []pipeline.Inspector{rules.NewWorker(func(a *alert.Alert) { found = a })}, nil)
 	defer pipe.Close()
-	for i := range c.Frames {
-		pipe.Frame(&c.Frames[i])
+	for i := range traffic.Frames {
+		pipe.Frame(&traffic.Frames[i])
 	}
 	pipe.Flush()
 	if found == nil {
@@ -164,20 +166,20 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 	if err != nil {
 		return internalFailure(err)
 	}
-	m := notify.AlertMessage()
-	m.Key = keyPrefix + id
-	m.Title = notify.Text{ZH: "【测试】烽燧自测，未发生攻击", EN: "[TEST] Fengsui self-test: no attack"}
-	m.Body = notify.Text{
+	message := notify.AlertMessage()
+	message.Key = keyPrefix + id
+	message.Title = notify.Text{ZH: "【测试】烽燧自测，未发生攻击", EN: "[TEST] Fengsui self-test: no attack"}
+	message.Body = notify.Text{
 		ZH: "真实告警将按相同途径送达。无需处理。编号 " + id,
 		EN: "A real alert would come the same way. There is nothing to do. ID " + id,
 	}
-	if err := t.Notifier.Send(ctx, m); err != nil {
+	if err := t.Notifier.Send(ctx, message); err != nil {
 		return internalFailure(err)
 	}
 	// The notifier tracks the deliveries of the message in one or more notices.
 	var notices []*notify.Notice
 	pollUntil(ctx, func() bool {
-		notices, err = t.Notifier.Notices(func(n *notify.Notice) bool { return n.Key == m.Key })
+		notices, err = t.Notifier.Notices(func(n *notify.Notice) bool { return n.Key == message.Key })
 		if err != nil {
 			return true
 		}
@@ -230,7 +232,7 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 	// This site has one stream of urgent alerts for each epoch. (A new epoch begins when a site loses its ledger.) The
 	// target of a stream is the number of records that it had when this function first saw it. Later records are not
 	// waited for.
-	targetByEpoch := map[uint32]uint64{}
+	recordsToAckByEpoch := map[uint32]uint64{}
 	var err error
 	finished := pollUntil(ctx, func() bool {
 		// A balance gives the number of records that a stream has produced, and how many of them the parent has yet to
@@ -243,15 +245,15 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 		allAcked := true
 		for _, stream := range balances.Streams {
 			if stream.Origin == t.Site.String() && stream.Class == wire.ClassAlarm.Word() {
-				if _, ok := targetByEpoch[stream.Epoch]; !ok {
-					targetByEpoch[stream.Epoch] = stream.Produced
+				if _, ok := recordsToAckByEpoch[stream.Epoch]; !ok {
+					recordsToAckByEpoch[stream.Epoch] = stream.Produced
 				}
 				acked := stream.Produced - stream.Pending
-				allAcked = allAcked && acked >= targetByEpoch[stream.Epoch]
+				allAcked = allAcked && acked >= recordsToAckByEpoch[stream.Epoch]
 			}
 		}
 		if allAcked {
-			return len(targetByEpoch) > 0
+			return len(recordsToAckByEpoch) > 0
 		}
 		// Do not wait for a parent that has been unreachable for long.
 		if !parent.DisconnectedSince.IsZero() && time.Since(parent.DisconnectedSince) > maxLinkDownTime {
