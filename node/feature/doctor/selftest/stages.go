@@ -34,8 +34,11 @@ const (
 	maxLinkDownTime      = 30 * time.Second
 )
 
-// internalFailure returns the outcome of a stage that failed unexpectedly. An outcome consists of a state, a detail
-// text and advice. wordingf takes each text in Chinese and in English, and translates arguments of type error.
+// internalFailure returns the outcome of a self-test stage that failed unexpectedly. An outcome consists of a state, a
+// detail text and advice.
+//
+// wordingf takes each text in Chinese and in English. For the Chinese text, it translates the arguments of type error.
+// That is why this file wraps some strings in errors.New before passing them.
 func internalFailure(err error) outcome {
 	return outcome{
 		api.StageFailed,
@@ -44,8 +47,8 @@ func internalFailure(err error) outcome {
 	}
 }
 
-// detect returns the record of the test alert, or nil if none was raised. For a node without rules the stage fails, but
-// the test continues.
+// detect is the stage that raises the test alert. It returns the alert's record, or nil if none was raised. On a node
+// without detection rules the stage fails, but it still returns the record, so that the later stages can run.
 func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, outcome) {
 	a, err := t.raiseTestAlert(id)
 	if err != nil {
@@ -58,6 +61,7 @@ func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, out
 	// Turn the alert record into a self-test record, which has no severity.
 	r.Type = RecordType
 	r.Level = 0
+	// A blind spot is a reported gap in the node's monitoring. Here the gap of interest is that no rules are loaded.
 	hasNoRules := func(blindSpot api.BlindSpot) bool {
 		return blindSpot.ID == blindspot.NoRules && blindSpot.Severity == api.SeverityBlind
 	}
@@ -103,7 +107,7 @@ func (t *Tester) raiseTestAlert(id journal.ID) (found *alert.Alert, err error) {
 	return found, nil
 }
 
-// commit is the stage that writes the test record to the site's ledger.
+// commit is the stage that writes the test record to the ledger, the site's replicated state.
 func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 	var job ingest.Job
 	if err := t.Intake.Put(ctx, ingest.Record{Class: wire.ClassAlarm, Record: *r}, &job); err == nil {
@@ -132,6 +136,7 @@ func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 // notify is the stage that sends a test notification the way a real alert would go, and waits until every delivery has
 // been attempted.
 func (t *Tester) notify(ctx context.Context, id string) outcome {
+	// A probe, a node that only captures and detects, has no notifier.
 	if t.Notifier == nil {
 		return outcome{
 			state:  api.StageNotSetUp,
@@ -194,10 +199,12 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 func deliveryOutcome(notices []*notify.Notice) outcome {
 	var accepted, failed []string
 	for _, n := range notices {
+		// A round is one step of a notice's escalation. Only the first, which starts at once, is tested.
 		for _, d := range n.Rounds[0].Deliveries {
 			switch {
 			case d.State == notify.Accepted:
 				accepted = append(accepted, d.Channel)
+			// An SMS gateway responded, but the channel does not define which response means success.
 			case d.State == notify.Unchecked:
 				failed = append(failed, d.Channel+": "+gateway.ErrUnchecked.Error())
 			case d.Error != "":
@@ -229,9 +236,9 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 	if parent == nil {
 		return outcome{state: api.StageNotSetUp, detail: wordingf("本站点无上级", "this site has no parent")}
 	}
-	// This site has one stream of urgent alerts for each epoch. (A new epoch begins when a site loses its ledger.) The
-	// target of a stream is the number of records that it had when this function first saw it. Later records are not
-	// waited for.
+	// This site has one stream of urgent alerts for each epoch. (A new epoch begins when a site loses its ledger.) For
+	// each stream, remember how many records it had when this function first saw it. The parent must acknowledge that
+	// many. Later records are not waited for.
 	recordsToAckByEpoch := map[uint32]uint64{}
 	var err error
 	finished := pollUntil(ctx, func() bool {
@@ -253,6 +260,7 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 			}
 		}
 		if allAcked {
+			// If no stream has been seen yet, nothing was acknowledged, so keep polling.
 			return len(recordsToAckByEpoch) > 0
 		}
 		// Do not wait for a parent that has been unreachable for long.
@@ -271,6 +279,7 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 			detail: wordingf("上级 %s 已确认收到测试记录", "the parent %s has acknowledged the test record", parent.Site),
 		}
 	}
+	// The wait has failed. Read the link's current state to explain why, even if ctx has ended.
 	if s, err := t.Status(context.WithoutCancel(ctx)); err == nil && s.Parent != nil {
 		parent = s.Parent
 	}
