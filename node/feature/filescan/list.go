@@ -65,10 +65,10 @@ type Page struct {
 	Total int       `json:"total"`
 	// Verdicts counts all files by verdict, regardless of the filter.
 	Verdicts map[string]int `json:"verdicts" doc:"of all files"`
-	// Traffic reports whether this node analyses files from traffic and mail. Missed counts the files that it could not
+	// AnalyzesTraffic reports whether this node analyses files from traffic and mail. Missed counts the files that it could not
 	// analyse since it started.
-	Traffic bool   `json:"traffic" doc:"this node judges files of traffic and mail"`
-	Missed  uint64 `json:"missed" doc:"files that this node could not judge since its start"`
+	AnalyzesTraffic bool   `json:"traffic" doc:"this node judges files of traffic and mail"`
+	Missed          uint64 `json:"missed" doc:"files that this node could not judge since its start"`
 }
 
 // updateIndex stores the summary of a changed file, or removes it if the file has no report or sighting.
@@ -130,7 +130,7 @@ func (svc *Service) filterSummaries(keep func(*Summary) bool) []Summary {
 
 // List returns the files that match f.
 func (svc *Service) List(f Filter) Page {
-	page := Page{Verdicts: map[string]int{}, Traffic: svc.cfg.Traffic, Missed: svc.Missed.Load()}
+	page := Page{Verdicts: map[string]int{}, AnalyzesTraffic: svc.cfg.Traffic, Missed: svc.Missed.Load()}
 	text := strings.ToLower(f.Text)
 	list := svc.filterSummaries(func(s *Summary) bool {
 		page.Verdicts[s.Verdict]++

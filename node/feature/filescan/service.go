@@ -107,7 +107,7 @@ func New(cfg Config) (*Service, error) {
 // issuing site. Those of sites lower in the tree therefore come later, and take precedence.
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var texts []string
-	size, refused := 0, map[policy.Key]string{}
+	definitionCount, refused := 0, map[policy.Key]string{}
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
 		return cmp.Compare(a.Key.String(), b.Key.String())
 	}) {
@@ -115,10 +115,10 @@ func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, e
 		if combined, err := specimen.CompileTraits(append(texts, string(d.Body))...); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
-			texts, size = append(texts, string(d.Body)), combined.Size()
+			texts, definitionCount = append(texts, string(d.Body)), combined.Size()
 		}
 	}
-	return func(context.Context) (int, error) { svc.traitPolicies.Store(&texts); return size, nil }, refused
+	return func(context.Context) (int, error) { svc.traitPolicies.Store(&texts); return definitionCount, nil }, refused
 }
 
 // Offer queues a file and reports whether it fit into the queue. It never blocks.
@@ -186,42 +186,42 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	}
 	now := time.Now()
 	// Describe returns the basic facts of a file, such as its digest, without analysing it.
-	part := specimen.Describe(s.Name, s.Data)
+	description := specimen.Describe(s.Name, s.Data)
 	traits := *svc.traitPolicies.Load()
-	f, _, err := svc.files.Get(svc.site, part.SHA256)
+	stored, _, err := svc.files.Get(svc.site, description.SHA256)
 	if err != nil {
-		return f, err
+		return stored, err
 	}
 	// The traits are identified by the first 16 hex digits of the SHA-256 of their texts.
 	traitsDigest := specimen.Describe("", fmt.Append(nil, traits)).SHA256[:16]
-	report := f.Report
+	report := stored.Report
 	// A new file has no traits digest, so it has no current report. A report's first part is the file itself.
-	hasCurrentReport := f.TraitsDigest == traitsDigest && now.Sub(f.AnalyzedAt) <= 24*time.Hour
+	hasCurrentReport := stored.TraitsDigest == traitsDigest && now.Sub(stored.AnalyzedAt) <= 24*time.Hour
 	canReuseReport := s.Origin != FromPerson && hasCurrentReport &&
-		path.Base(report.Parts[0].Name) == path.Base(part.Name)
+		path.Base(report.Parts[0].Name) == path.Base(description.Name)
 	if !canReuseReport {
 		report, err = AnalyzeInSandbox(ctx, s.Name, s.Data, traits)
 		if err != nil {
-			return f, err
+			return stored, err
 		}
 		svc.Analyzed.Add(1)
 		// With unchanged traits, keep the higher score. A harmless file name must not clear a file that was seen under
 		// a deceptive one.
-		if f.TraitsDigest != traitsDigest || report.Score >= f.Report.Score {
-			f.Report = report
-			f.AnalyzedAt = now
-			f.TraitsDigest = traitsDigest
+		if stored.TraitsDigest != traitsDigest || report.Score >= stored.Report.Score {
+			stored.Report = report
+			stored.AnalyzedAt = now
+			stored.TraitsDigest = traitsDigest
 		}
 	}
-	f.SHA256 = part.SHA256
-	f.FirstSeen = cmp.Or(f.FirstSeen, now)
-	f.TimesSeen++
-	earlierSightings := f.Sightings[:min(len(f.Sightings), sightingsMax-1)]
-	f.Sightings = append([]Sighting{s.sighting(now, part.Name)}, earlierSightings...)
+	stored.SHA256 = description.SHA256
+	stored.FirstSeen = cmp.Or(stored.FirstSeen, now)
+	stored.TimesSeen++
+	earlierSightings := stored.Sightings[:min(len(stored.Sightings), sightingsMax-1)]
+	stored.Sightings = append([]Sighting{s.sighting(now, description.Name)}, earlierSightings...)
 	if s.Origin != FromPerson && (report.Verdict == specimen.Malicious || report.Verdict == specimen.Suspicious) {
-		svc.cfg.Raise(s.alert(f.SHA256, &report))
+		svc.cfg.Raise(s.alert(stored.SHA256, &report))
 	}
-	return f, errors.Join(svc.files.Delete(svc.keysToEvict()...), svc.files.Put(f.SHA256, f))
+	return stored, errors.Join(svc.files.Delete(svc.keysToEvict()...), svc.files.Put(stored.SHA256, stored))
 }
 
 func (s *Sample) loadData() error {
