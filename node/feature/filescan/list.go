@@ -29,7 +29,8 @@ type File struct {
 	Similar      []Summary  `json:"akin,omitempty" doc:"files of this site that resemble it"`
 }
 
-// Sighting is one occurrence of a file.
+// Sighting is one occurrence of a file. Origin says how the file reached the site. Where gives the details, such as the
+// protocol and the addresses of a transfer.
 type Sighting struct {
 	At     time.Time `json:"at"`
 	Name   string    `json:"name"`
@@ -51,7 +52,8 @@ type Summary struct {
 	tlsh string // TLSH hash of the outermost part that has one
 }
 
-// Filter selects files.
+// Filter selects files. Text is searched for in a file's family and SHA-256, and in the Name and Where of its last
+// sighting. A Limit of 0 means 100.
 type Filter struct {
 	Verdict string `query:"verdict" enum:",malicious,suspicious,unknown,clean"`
 	Text    string `query:"text" maxLength:"200" doc:"a part of its name, family, digest or whereabouts"`
@@ -65,13 +67,14 @@ type Page struct {
 	Total int       `json:"total"`
 	// Verdicts counts all files by verdict, regardless of the filter.
 	Verdicts map[string]int `json:"verdicts" doc:"of all files"`
-	// AnalyzesTraffic reports whether this node analyses files from traffic and mail. Missed counts the files that it could not
-	// analyse since it started.
+	// AnalyzesTraffic reports whether this node analyses files from traffic and mail. Missed counts the files that it
+	// could not analyse since it started.
 	AnalyzesTraffic bool   `json:"traffic" doc:"this node judges files of traffic and mail"`
 	Missed          uint64 `json:"missed" doc:"files that this node could not judge since its start"`
 }
 
-// updateIndex stores the summary of a changed file, or removes it if the file has no report or sighting.
+// updateIndex stores the summary of a changed file, or removes it if the file has no report or sighting. The Parts of a
+// report are the file itself, followed by the files nested in it.
 func (svc *Service) updateIndex(it lwwstore.Item[File]) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -113,6 +116,7 @@ func (svc *Service) keysToEvict() (keys []string) {
 	return keys
 }
 
+// filterSummaries calls keep for every summary, and returns those that it accepts, most recently seen first.
 func (svc *Service) filterSummaries(keep func(*Summary) bool) []Summary {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()

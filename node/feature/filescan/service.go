@@ -30,7 +30,7 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Where files come from.
+// These are the values of Sample.Origin. FromPerson is a file that a user has submitted.
 const (
 	FromTraffic = "traffic"
 	FromMail    = "mail"
@@ -50,7 +50,7 @@ const (
 type Sample struct {
 	Name     string
 	Origin   string
-	Where    string // the host's name, or the protocol
+	Where    string // the host's name if Origin is FromHost; for captured files, the protocol
 	Src, Dst netip.AddrPort
 	Data     []byte
 	Open     func() (io.ReadCloser, error) // used instead of Data for a file on disk
@@ -72,8 +72,7 @@ type Service struct {
 	cfg   Config
 	site  identity.Site
 	files *lwwstore.Collection[File]
-	// traitPolicies holds the texts of the policies in force. They define the traits, the rules by which files are
-	// analysed.
+	// traitPolicies holds the texts of the policies in force that define traits. A trait is a detection rule for files.
 	traitPolicies atomic.Pointer[[]string]
 	queue         chan *Sample
 	queuedBytes   atomic.Int64
@@ -185,7 +184,7 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 		return File{}, err
 	}
 	now := time.Now()
-	// Describe returns the basic facts of a file, such as its digest, without analysing it.
+	// Describe returns the basic facts of a file, such as its name and digest, without analysing it.
 	description := specimen.Describe(s.Name, s.Data)
 	traits := *svc.traitPolicies.Load()
 	stored, _, err := svc.files.Get(svc.site, description.SHA256)
@@ -205,8 +204,8 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 			return stored, err
 		}
 		svc.Analyzed.Add(1)
-		// With unchanged traits, keep the higher score. A harmless file name must not clear a file that was seen under
-		// a deceptive one.
+		// With unchanged traits, store the new report only if its score is at least as high as the stored one. A
+		// harmless file name must not clear a file that was seen under a deceptive name.
 		if stored.TraitsDigest != traitsDigest || report.Score >= stored.Report.Score {
 			stored.Report = report
 			stored.AnalyzedAt = now
@@ -224,6 +223,8 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	return stored, errors.Join(svc.files.Delete(svc.keysToEvict()...), svc.files.Put(stored.SHA256, stored))
 }
 
+// loadData reads a file on disk into s.Data. It reads at most one byte more than BytesMax, the size limit for analysis,
+// so that an oversized file is still recognisable as such.
 func (s *Sample) loadData() error {
 	if s.Open == nil {
 		return nil
