@@ -83,7 +83,7 @@ func fileAnalyzeCommand() command.Command {
 func newFileAnalyzer(
 	ctx context.Context, e command.Env, f *command.Flags, traitsFile string, submit bool,
 ) (analyze func(string, []byte) (specimen.Report, error), err error) {
-	var text []byte
+	var traitsText []byte
 	switch {
 	case submit && traitsFile != "":
 		return nil, command.Usagef("the node uses the policies in force: issue yours as a policy of the kind traits")
@@ -94,16 +94,16 @@ func newFileAnalyzer(
 			return file.Report, err
 		}, err
 	case traitsFile != "":
-		text, err = command.ReadText(e, traitsFile, filescan.BytesMax)
+		traitsText, err = command.ReadText(e, traitsFile, filescan.BytesMax)
 		if err != nil {
 			return nil, err
 		}
-		if _, err := specimen.CompileTraits(string(text)); err != nil {
+		if _, err := specimen.CompileTraits(string(traitsText)); err != nil {
 			return nil, fmt.Errorf("%s: %w", traitsFile, err)
 		}
 	}
 	return func(name string, data []byte) (specimen.Report, error) {
-		return filescan.AnalyzeInSandbox(ctx, name, data, []string{string(text)})
+		return filescan.AnalyzeInSandbox(ctx, name, data, []string{string(traitsText)})
 	}, nil
 }
 
