@@ -26,7 +26,7 @@ func fileAnalyzeCommand() command.Command {
     fengsui file analyse notice.docm` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			// Traits are the rules for analysing files. A family is a named kind of malware.
+			// The --traits file holds detection rules, called traits, and definitions of malware families.
 			traitsFile := f.String("traits", "", "a file of traits and families")
 			submit := f.Bool("submit", false, "analyse on the node")
 			const minArgs, noMaxArgs = 1, -1
@@ -38,7 +38,7 @@ func fileAnalyzeCommand() command.Command {
 				return err
 			}
 			var exitStatus, fileErrors error
-			// Declare that the output is a list in which each printed report is one row.
+			// Declare that the output is a list. The argument "" means that each printed report is itself one row.
 			f.Rows("")
 			progress := e.Progress()
 			for i, name := range f.Args {
@@ -120,6 +120,7 @@ func printReport(e command.Env, r *specimen.Report) error {
 		}
 		for _, reason := range p.Reasons {
 			description := api.Wording{ZH: cmp.Or(reason.ZH, reason.EN), EN: reason.EN}.In(e.Lang())
+			// Words are the strings of the detection rule that were found in the part.
 			details := strings.Join(append([]string{description}, reason.Words...), " · ")
 			fmt.Fprintf(&b, "%s  +%d %s\n", indent, reason.Weight, details)
 		}
