@@ -50,8 +50,8 @@ type (
 		Packed []byte `json:"packed"`
 	}
 	end struct {
-		Alerts map[uint32]uint64 `json:"alerts"`         // number of alerts that the parent holds, by epoch
-		Gaps   int               `json:"gaps,omitempty"` // number of records that were dropped
+		Alerts         map[uint32]uint64 `json:"alerts"`         // number of alerts that the parent holds, by epoch
+		DroppedRecords int               `json:"gaps,omitempty"` // number of records that were dropped
 	}
 )
 
@@ -107,7 +107,7 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 		return err
 	}
 	buffered := bufio.NewWriter(conn)
-	out := json.NewEncoder(buffered)
+	encoder := json.NewEncoder(buffered)
 	endFrame := &end{Alerts: alertsByEpoch(streams)}
 	for _, h := range heads {
 		if h.Class == wire.ClassAudit || h.Class == wire.ClassAsset {
@@ -117,7 +117,7 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 				Signature: h.Signature,
 				Chain:     h.Chain[:min(len(h.Chain), 1)],
 			}
-			if err := out.Encode(frame{Head: signed.Encode()}); err != nil {
+			if err := encoder.Encode(frame{Head: signed.Encode()}); err != nil {
 				return err
 			}
 		}
@@ -125,14 +125,14 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 	for _, class := range []wire.Class{wire.ClassAudit, wire.ClassAsset} {
 		if err := l.Reader.BatchesOf(ctx, child, class, r.Since, func(e *journal.Entry) error {
 			if e.Gap != nil {
-				endFrame.Gaps += e.Records
+				endFrame.DroppedRecords += e.Records
 				return nil
 			}
 			packed, err := l.Codec.Packed(e, l.Sealer)
 			if err != nil {
 				return err
 			}
-			return out.Encode(frame{Batch: &batch{
+			return encoder.Encode(frame{Batch: &batch{
 				Epoch:  e.Epoch,
 				Class:  e.Class,
 				First:  e.First,
@@ -144,7 +144,7 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 			return err
 		}
 	}
-	if err := out.Encode(frame{End: endFrame}); err != nil {
+	if err := encoder.Encode(frame{End: endFrame}); err != nil {
 		return err
 	}
 	return buffered.Flush()
@@ -295,5 +295,5 @@ func (c *collector) finish(e *end) {
 			c.alerts += n - min(held[epoch], n)
 		}
 	}
-	c.gaps = e.Gaps
+	c.gaps = e.DroppedRecords
 }

@@ -29,7 +29,7 @@ type outcome struct{ recoveredChanges, needsReview []string }
 // accountState is the final state of one account according to the lost audit entries.
 type accountState struct {
 	user.Change
-	unsigned bool // the entry that disabled the account is unsigned
+	disabledByUnsigned bool // the entry that disabled the account is unsigned
 }
 
 // replayer replays the lost audit entries that remove rights. Entries that grant rights are only reported, because a
@@ -55,14 +55,14 @@ const (
 func (s *Service) replay(ctx context.Context, lost lostData, restored time.Time) (outcome, error) {
 	r := &replayer{Service: s, restored: restored, accounts: map[uint32]*accountState{}}
 	var filings [][]byte
-	unsigned := 0
+	unsignedFilings := 0
 	for _, rec := range lost.records {
 		if rec.Type == directory.RecordType && rec.signed {
 			filings = append(filings, rec.Payload())
 		} else if rec.Type == directory.RecordType {
-			unsigned++
-		} else if line, err := audit.Decode(rec.Payload()); err == nil && !line.Refused() {
-			if err := r.replayEntry(ctx, line, rec.signed); err != nil {
+			unsignedFilings++
+		} else if entry, err := audit.Decode(rec.Payload()); err == nil && !entry.Refused() {
+			if err := r.replayEntry(ctx, entry, rec.signed); err != nil {
 				return outcome{}, err
 			}
 		}
@@ -84,7 +84,7 @@ func (s *Service) replay(ctx context.Context, lost lostData, restored time.Time)
 	addCount(&r.recoveredChanges, recovered.Changed, "entries of the directory")
 	addCount(&r.recoveredChanges, int(lost.alerts), "alerts that stay at the sites above")
 	addCount(&r.needsReview, recovered.Masked, "assets whose owner came back masked")
-	addCount(&r.needsReview, recovered.Rejected+unsigned,
+	addCount(&r.needsReview, recovered.Rejected+unsignedFilings,
 		"entries of the directory that are not signed or no longer fit")
 	addCount(&r.needsReview, lost.gaps, "audit lines and filings that were given up on the way")
 	if n := len(r.notReplayed); n > 0 {
@@ -96,27 +96,27 @@ func (s *Service) replay(ctx context.Context, lost lostData, restored time.Time)
 
 // replayEntry handles one lost audit entry. A revocation is repeated only if the entry is signed. Account changes are
 // collected for restrict.
-func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) error {
+func (r *replayer) replayEntry(ctx context.Context, entry audit.Line, signed bool) error {
 	var revoke RevokeFunc
-	objectKind, name, _ := strings.Cut(l.Object, " ")
+	objectKind, name, _ := strings.Cut(entry.Object, " ")
 	switch {
-	case l.Kind == user.KindAccount && user.NumberOf(l.Object) != 0:
-		r.trackAccountChange(l, signed)
+	case entry.Kind == user.KindAccount && user.NumberOf(entry.Object) != 0:
+		r.trackAccountChange(entry, signed)
 		return nil
 	// Package register keeps the table of enrolled sites and nodes. An object without "/" is a site rather than a node.
 	// The field l.What holds the entry's action.
-	case l.Kind == register.KindDecide && strings.HasPrefix(l.Action, "revoked") && !strings.Contains(l.Object, "/"):
+	case entry.Kind == register.KindDecide && strings.HasPrefix(entry.Action, "revoked") && !strings.Contains(entry.Object, "/"):
 		revoke = r.RevokeSite
 		objectKind = "site"
-		name = l.Object
-	case l.Kind == thirdparty.KindRevoke:
+		name = entry.Object
+	case entry.Kind == thirdparty.KindRevoke:
 		revoke = r.RevokePlatform
-	case l.Kind == docstore.KindChange && objectKind == "host" && l.Action == "revoke":
+	case entry.Kind == docstore.KindChange && objectKind == "host" && entry.Action == "revoke":
 		revoke = r.RevokeHost
-	case l.Kind == user.KindAdmission && l.Action == "ended":
+	case entry.Kind == user.KindAdmission && entry.Action == "ended":
 		revoke = r.endAdmission
 	default:
-		r.reportChange(l)
+		r.reportChange(entry)
 		return nil
 	}
 	if !signed {
@@ -134,68 +134,68 @@ func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) e
 }
 
 // reportChange lists a notable change by a user or operator for manual review.
-func (r *replayer) reportChange(l audit.Line) {
-	objectKind, _, _ := strings.Cut(l.Object, " ")
-	madeByPerson := l.Actor == ledger.ActorUser || l.Actor == ledger.ActorOperator
-	if !madeByPerson || !slices.Contains(l.Topics(), audit.TopicNotable) {
+func (r *replayer) reportChange(entry audit.Line) {
+	objectKind, _, _ := strings.Cut(entry.Object, " ")
+	madeByPerson := entry.Actor == ledger.ActorUser || entry.Actor == ledger.ActorOperator
+	if !madeByPerson || !slices.Contains(entry.Topics(), audit.TopicNotable) {
 		return
 	}
 	// Skip logins, and the commands that only write an audit entry.
-	if slices.Contains(l.Topics(), audit.TopicLogin) || slices.Contains(audit.Kinds(), l.Kind) {
+	if slices.Contains(entry.Topics(), audit.TopicLogin) || slices.Contains(audit.Kinds(), entry.Kind) {
 		return
 	}
 	// Skip actions on cases and triage decisions, which are recovered separately.
-	if l.Kind == acts.KindAppend || l.Kind == acts.KindAppendLasting {
+	if entry.Kind == acts.KindAppend || entry.Kind == acts.KindAppendLasting {
 		return
 	}
 	// Skip units and assets, which are recovered from the directory filings.
-	if l.Kind == docstore.KindChange && slices.Contains([]string{"unit", "units", "asset", "assets"}, objectKind) {
+	if entry.Kind == docstore.KindChange && slices.Contains([]string{"unit", "units", "asset", "assets"}, objectKind) {
 		return
 	}
-	object := l.Object
+	object := entry.Object
 	if a, err := r.Users.Account(user.NumberOf(object)); err == nil {
 		object = "account " + a.Name
 	}
-	r.notReplayed = append(r.notReplayed, fmt.Sprintf("%.60s: %.60s", object, l.Action))
+	r.notReplayed = append(r.notReplayed, fmt.Sprintf("%.60s: %.60s", object, entry.Action))
 }
 
 // trackAccountChange records a change of an account. An unsigned entry is trusted only if it disables the account. A
 // site signs its entries within seconds, but its machine may be lost in that time, so a genuine entry can be unsigned.
 // Disabling an account by mistake is easy to undo.
-func (r *replayer) trackAccountChange(l audit.Line, signed bool) {
-	number := user.NumberOf(l.Object)
-	change := user.ParseChange(l.Action)
+func (r *replayer) trackAccountChange(entry audit.Line, signed bool) {
+	number := user.NumberOf(entry.Object)
+	change := user.ParseChange(entry.Action)
 	if known, err := r.Users.Account(number); err != nil || known.Made.After(r.restored) {
-		r.reportChange(l) // the account was created after the backup
+		r.reportChange(entry) // the account was created after the backup
 		return
 	}
-	a := r.accounts[number]
-	if a == nil {
-		a = &accountState{}
-		r.accounts[number] = a
+	state := r.accounts[number]
+	if state == nil {
+		state = &accountState{}
+		r.accounts[number] = state
 	}
 	// DisabledReason is nil if unchanged, "" to enable the account, and otherwise the reason for disabling it.
 	disables := change.DisabledReason != nil && *change.DisabledReason != ""
 	enables := change.DisabledReason != nil && !disables
 	if disables || (enables && signed) {
-		a.DisabledReason = change.DisabledReason
-		a.unsigned = !signed
+		state.DisabledReason = change.DisabledReason
+		state.disabledByUnsigned = !signed
 	}
 	if signed && change.Roles != nil {
-		a.Roles = change.Roles
+		state.Roles = change.Roles
 	}
 	if signed && change.Groups != nil {
-		a.Groups = change.Groups
+		state.Groups = change.Groups
 	}
 	if !disables {
-		r.reportChange(l)
+		r.reportChange(entry)
 	}
 }
 
 // intersect returns the elements of have that are also in want. It returns nil, meaning no change, if want is nil or
 // contains all of them.
 func intersect[T comparable](have, want []T) []T {
-	kept := slices.DeleteFunc(append([]T{}, have...), func(one T) bool { return !slices.Contains(want, one) })
+	kept := slices.DeleteFunc(append([]T{}, have...), func(element T) bool { return !slices.Contains(want, element) })
 	if want == nil || len(kept) == len(have) {
 		return nil
 	}
@@ -203,25 +203,25 @@ func intersect[T comparable](have, want []T) []T {
 }
 
 // restrict disables an account, or removes its roles and groups, as the lost entries did. It never adds a right.
-func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState) error {
-	old, err := r.Users.Account(number)
+func (r *replayer) restrict(ctx context.Context, number uint32, lost *accountState) error {
+	current, err := r.Users.Account(number)
 	if err != nil {
 		return err
 	}
 	var change user.Change
-	message := "account " + old.Name + " has lost roles or groups"
+	message := "account " + current.Name + " has lost roles or groups"
 	// Only a local account, whose Source is empty, has roles and groups to remove here. Own lists the roles that it was
 	// given directly.
-	if old.Source == "" {
-		change.Roles = intersect(old.Own, a.Roles)
-		change.Groups = intersect(old.Groups, a.Groups)
+	if current.Source == "" {
+		change.Roles = intersect(current.Own, lost.Roles)
+		change.Groups = intersect(current.Groups, lost.Groups)
 	}
-	wasDisabled := a.DisabledReason != nil && *a.DisabledReason != ""
+	disabledAfterBackup := lost.DisabledReason != nil && *lost.DisabledReason != ""
 	// Stopped holds the reason why an account is disabled.
-	isEnabled := old.Stopped == ""
-	if wasDisabled && isEnabled {
-		change.DisabledReason = new(fmt.Sprintf("%.200s", *a.DisabledReason))
-		message = "account " + old.Name + " is stopped"
+	isEnabled := current.Stopped == ""
+	if disabledAfterBackup && isEnabled {
+		change.DisabledReason = new(fmt.Sprintf("%.200s", *lost.DisabledReason))
+		message = "account " + current.Name + " is stopped"
 	}
 	if change.Roles == nil && change.Groups == nil && change.DisabledReason == nil {
 		return nil
@@ -231,10 +231,10 @@ func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState)
 	switch {
 	case refused:
 		r.needsReview = append(r.needsReview, fmt.Sprintf(
-			"account %s was stopped or restricted after the backup, which cannot be repeated: %v", old.Name, err))
+			"account %s was stopped or restricted after the backup, which cannot be repeated: %v", current.Name, err))
 	case err != nil:
 		return err
-	case a.unsigned && change.DisabledReason != nil:
+	case lost.disabledByUnsigned && change.DisabledReason != nil:
 		r.needsReview = append(r.needsReview, message+" by a line that this site had not signed yet: check that")
 	default:
 		r.recoveredChanges = append(r.recoveredChanges, message)

@@ -141,9 +141,9 @@ func (s *Service) fetchObservations(ctx context.Context, open dialFunc) error {
 // pendingRestores returns the restores for which the parent has not answered yet.
 func (s *Service) pendingRestores() (list []*restores.Record, _ error) {
 	all, err := s.Restores.List()
-	for _, r := range all {
-		if r.ParentAnsweredAt.IsZero() {
-			list = append(list, r)
+	for _, restore := range all {
+		if restore.ParentAnsweredAt.IsZero() {
+			list = append(list, restore)
 		}
 	}
 	return list, err
@@ -157,28 +157,28 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 		return err
 	}
 	// The lost period runs from the end of the first pending restore's backup to the time of the last restore.
-	c := &collector{
+	collected := &collector{
 		site:  s.Site,
 		codec: s.Ledger.Codec,
 		since: pending[0].CompleteThrough,
 		until: pending[len(pending)-1].At,
 	}
-	for _, r := range pending {
-		for _, b := range r.Keys {
+	for _, restore := range pending {
+		for _, b := range restore.Keys {
 			if key, err := gmcrypto.ParsePublicKey(b); err == nil {
-				c.keys = append(c.keys, key)
+				collected.keys = append(collected.keys, key)
 			}
 		}
 	}
-	c.localStreams, _, err = s.Ledger.Reader.StreamsOf(s.Site)
+	collected.localStreams, _, err = s.Ledger.Reader.StreamsOf(s.Site)
 	if err != nil {
 		return err
 	}
 	// Note the batches that this site still has, and so has not lost. Each is identified by the chain's hash after it.
-	c.localBatches = map[journal.Hash]bool{}
+	collected.localBatches = map[journal.Hash]bool{}
 	for _, class := range []wire.Class{wire.ClassAudit, wire.ClassAsset} {
-		if err := s.Ledger.Reader.BatchesOf(ctx, s.Site, class, c.since, func(e *journal.Entry) error {
-			c.localBatches[e.After()] = true
+		if err := s.Ledger.Reader.BatchesOf(ctx, s.Site, class, collected.since, func(e *journal.Entry) error {
+			collected.localBatches[e.After()] = true
 			return nil
 		}); err != nil {
 			return err
@@ -186,10 +186,10 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 	}
 	var out outcome
 	err = askParent(ctx, open, AskRecords, func(conn io.ReadWriter) error {
-		if err := json.NewEncoder(conn).Encode(request{Since: c.since}); err != nil {
+		if err := json.NewEncoder(conn).Encode(request{Since: collected.since}); err != nil {
 			return err
 		}
-		return c.read(conn)
+		return collected.read(conn)
 	})
 	switch {
 	case errors.Is(err, backup.ErrNotOffered), errors.Is(err, errTooMuchData):
@@ -200,7 +200,7 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 	case err != nil:
 		return err
 	default:
-		out, err = s.replay(ctx, c.lostData, c.until)
+		out, err = s.replay(ctx, collected.lostData, collected.until)
 		if err != nil {
 			return err
 		}
@@ -211,12 +211,12 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 	return docstore.Retry(func() error {
 		pending, err := s.pendingRestores()
 		var changes []docstore.Change
-		for _, r := range pending {
-			done := *r
-			done.ParentAnsweredAt = time.Now()
-			done.Returned = out.recoveredChanges
-			done.NeedsReview = out.needsReview
-			changes = append(changes, s.Restores.Put(&done))
+		for _, restore := range pending {
+			updated := *restore
+			updated.ParentAnsweredAt = time.Now()
+			updated.Returned = out.recoveredChanges
+			updated.NeedsReview = out.needsReview
+			changes = append(changes, s.Restores.Put(&updated))
 		}
 		return errors.Join(err, s.Docs.Commit(ctx, "site", "has its parent's answer after a restore", changes...))
 	})
@@ -225,14 +225,14 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 // TakeOver reassigns the work of the lost node to the restored one, once for each restore.
 func (s *Service) TakeOver(ctx context.Context, move func(ctx context.Context, from, to string) error) error {
 	all, err := s.Restores.List()
-	for _, r := range all {
+	for _, restore := range all {
 		// LostNode is cleared once that node's work has been moved, so that the work is moved only once.
-		if err == nil && r.LostNode != "" {
-			done := *r
-			done.LostNode = ""
-			err = move(ctx, r.LostNode, r.Node)
+		if err == nil && restore.LostNode != "" {
+			updated := *restore
+			updated.LostNode = ""
+			err = move(ctx, restore.LostNode, restore.Node)
 			if err == nil {
-				err = s.Docs.Commit(ctx, "site", r.Node+" has taken the place of "+r.LostNode, s.Restores.Put(&done))
+				err = s.Docs.Commit(ctx, "site", restore.Node+" has taken the place of "+restore.LostNode, s.Restores.Put(&updated))
 			}
 		}
 	}
@@ -245,18 +245,18 @@ func (s *Service) Check(context.Context) (telemetry.State, string) {
 	if len(all) == 0 || s.Parent() == "" {
 		return telemetry.OK, ""
 	}
-	last := all[len(all)-1]
+	lastRestore := all[len(all)-1]
 	switch {
-	case last.ParentAnsweredAt.IsZero():
+	case lastRestore.ParentAnsweredAt.IsZero():
 		return telemetry.Degraded, fmt.Sprintf(
 			"accounts stopped and sites revoked since %s are let in until %s is reached",
-			beijing.Stamp(last.CompleteThrough),
+			beijing.Stamp(lastRestore.CompleteThrough),
 			s.Parent())
-	case len(last.NeedsReview) > 0 && time.Since(last.ParentAnsweredAt) < reviewPeriod:
+	case len(lastRestore.NeedsReview) > 0 && time.Since(lastRestore.ParentAnsweredAt) < reviewPeriod:
 		return telemetry.Degraded, fmt.Sprintf(
 			"after the restore: %s; at %s see: fengsui audit list --site %s --since %s",
-			strings.Join(slices.Concat(last.NeedsReview, last.Returned), "; "),
-			s.Parent(), s.Site, beijing.Stamp(last.CompleteThrough))
+			strings.Join(slices.Concat(lastRestore.NeedsReview, lastRestore.Returned), "; "),
+			s.Parent(), s.Site, beijing.Stamp(lastRestore.CompleteThrough))
 	}
-	return telemetry.OK, strings.Join(last.Returned, "; ")
+	return telemetry.OK, strings.Join(lastRestore.Returned, "; ")
 }
