@@ -20,16 +20,18 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// A hand-back returns to a restored child site the records that it had sent to its parent. The child sends a request,
-// and the parent replies with frames, each a line of JSON. The frames carry, in this order:
+// A hand-back returns to a child site, which was restored from a backup, the records that it had sent to its parent.
+// The child sends a request, and the parent replies with frames, each a line of JSON. The frames carry, in this order:
 //
-// First, the chain heads that the child has signed. A chain head is the hash of a record stream up to some point.
+// First, the chain heads that the child has signed. The records of one class form a stream, whose batches are chained
+// by hashes. A chain head is the hash of a stream up to some batch.
 //
-// Second, the child's batches of audit entries and of directory filings, which are changes to its units and assets.
+// Second, the child's batches of audit entries and of directory filings. A filing is a change to the child's units
+// (monitored organizations) and assets.
 //
 // Last, an end frame with counts.
 //
-// Fields of these types may only be added.
+// The two sites may run different releases, so fields of these types may be added, but not changed or removed.
 type (
 	request struct {
 		Since time.Time `json:"since"`
@@ -51,11 +53,13 @@ type (
 	}
 	end struct {
 		Alerts         map[uint32]uint64 `json:"alerts"`         // number of alerts that the parent holds, by epoch
-		DroppedRecords int               `json:"gaps,omitempty"` // number of records that were dropped
+		DroppedRecords int               `json:"gaps,omitempty"` // number of requested records that the parent has discarded
 	}
 )
 
 const (
+	// These limits bound the data that is accepted from the peer: the size of one frame, the number of frames, and the
+	// total size of the records that are kept.
 	lineBytesMax     = 2 << 20
 	framesMax        = 500_000
 	maxRetainedBytes = 128 << 20
@@ -63,7 +67,7 @@ const (
 
 var errTooMuchData = errors.New("the peer sent more data than a site accepts in a handback")
 
-// Ledger gives read access to the records of a site.
+// Ledger gives read access to the records of a site. Codec decodes the stored batches, and Sealer decrypts them.
 type Ledger struct {
 	Reader *records.Reader
 	Codec  *journal.Codec
@@ -84,7 +88,8 @@ func readLine(lines *bufio.Scanner, v any) error {
 }
 
 // alertsByEpoch counts the alerts that the streams hold in each epoch, without those that were discarded. An epoch is a
-// span of a site's journal; a restore begins a new one. The class Alarm holds the high and critical alerts.
+// period of a site's record streams, and a restore begins a new one. Alerts are in two classes: ClassAlarm holds the
+// high and critical ones, and ClassAlert the others.
 func alertsByEpoch(streams []*journal.StreamState) map[uint32]uint64 {
 	counts := map[uint32]uint64{}
 	for _, stream := range streams {
@@ -96,7 +101,8 @@ func alertsByEpoch(streams []*journal.StreamState) map[uint32]uint64 {
 	return counts
 }
 
-// Serve sends a child its own audit entries and directory filings.
+// Serve is the parent's side of a hand-back. It sends a child the child's own audit entries (ClassAudit) and directory
+// filings (ClassAsset).
 func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
 	var r request
 	if err := readLine(readLines(conn), &r); err != nil {
@@ -124,6 +130,7 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 	}
 	for _, class := range []wire.Class{wire.ClassAudit, wire.ClassAsset} {
 		if err := l.Reader.BatchesOf(ctx, child, class, r.Since, func(e *journal.Entry) error {
+			// A gap is a placeholder for records that were discarded.
 			if e.Gap != nil {
 				endFrame.DroppedRecords += e.Records
 				return nil
@@ -158,15 +165,16 @@ type lostRecord struct {
 	signed bool         // covered by a chain head that the site has signed
 }
 
-// lostData is the data that the parent has and this site does not.
+// lostData is the data that the parent has and this site does not. Alerts are not handed back, so alerts is only their
+// number. gaps is the number of records that the parent has discarded too.
 type lostData struct {
 	records []lostRecord // oldest first
 	alerts  uint64
 	gaps    int
 }
 
-// ownKeyVerifier verifies signatures against one of the site's own keys. It ignores certificates, because the parent
-// issues them.
+// ownKeyVerifier verifies signatures against one of the site's own keys. It ignores certificates. The parent issues
+// them, so trusting them would let the parent forge this site's signature.
 type ownKeyVerifier struct {
 	site identity.Site
 	key  *gmcrypto.PublicKey
@@ -183,8 +191,8 @@ type collector struct {
 	codec        *journal.Codec
 	keys         []*gmcrypto.PublicKey
 	localStreams []*journal.StreamState
-	// localBatches holds the chain heads of this site's batches that are not older than since. It is keyed by hash,
-	// because the restored site has reused sequence numbers.
+	// localBatches holds the chain head after each batch that this site has stored at or after the time since. It
+	// identifies batches by hash, because the restored site has reused sequence numbers.
 	localBatches map[journal.Hash]bool
 	// The lost period runs from since, the end of the backup, to until, the time of the restore.
 	since time.Time
@@ -196,6 +204,7 @@ type collector struct {
 	lostData
 }
 
+// read processes the parent's frames up to the end frame.
 func (c *collector) read(r io.Reader) error {
 	c.previousHead = map[journal.Hash]journal.Hash{}
 	lines := readLines(r)
@@ -290,7 +299,7 @@ func (c *collector) finish(e *end) {
 	})
 	held := alertsByEpoch(c.localStreams)
 	for epoch, n := range e.Alerts {
-		// only epochs that began before the restore; an epoch's number is its Unix start time
+		// Count only the epochs that began before the restore. An epoch's number is its start in Unix time.
 		if int64(epoch) < c.until.Unix() {
 			c.alerts += n - min(held[epoch], n)
 		}

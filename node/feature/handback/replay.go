@@ -23,7 +23,8 @@ import (
 type RevokeFunc func(ctx context.Context, name, reason string, restored time.Time) (bool, error)
 
 // outcome is the result of a hand-back, in which the parent site returns the data that this site lost when it was
-// restored from a backup. It lists, for operators, the changes that were recovered and those that need a manual check.
+// restored from a backup. Both lists hold messages for operators. recoveredChanges describes the data that was
+// recovered or is still kept by the sites above. needsReview describes the changes that need a manual check.
 type outcome struct{ recoveredChanges, needsReview []string }
 
 // accountState is the final state of one account according to the lost audit entries.
@@ -32,8 +33,8 @@ type accountState struct {
 	disabledByUnsigned bool // the entry that disabled the account is unsigned
 }
 
-// replayer replays the lost audit entries that remove rights. Entries that grant rights are only reported, because a
-// later entry that removed those rights may never have reached the parent.
+// replayer replays the lost audit entries (of type audit.Line) that remove rights. Entries that grant rights are only
+// reported, because a later entry that removed those rights may never have reached the parent.
 //
 // An entry counts as signed if this site's signature covers it. An unsigned entry could have been forged by the parent.
 type replayer struct {
@@ -50,8 +51,8 @@ const (
 )
 
 // replay applies the data that the parent returned to a site that was restored at the given time. It repeats
-// revocations and account restrictions, and recovers the signed filings (records of the site's directory of units and
-// assets). It lists everything else for review.
+// revocations and account restrictions, and recovers the signed filings. A filing is a record of a change to the site's
+// directory of organisational units and assets. replay lists everything else for review.
 func (s *Service) replay(ctx context.Context, lost lostData, restored time.Time) (outcome, error) {
 	r := &replayer{Service: s, restored: restored, accounts: map[uint32]*accountState{}}
 	var filings [][]byte
@@ -83,9 +84,11 @@ func (s *Service) replay(ctx context.Context, lost lostData, restored time.Time)
 	}
 	addCount(&r.recoveredChanges, recovered.Changed, "entries of the directory")
 	addCount(&r.recoveredChanges, int(lost.alerts), "alerts that stay at the sites above")
+	// Personal data is masked before it leaves the site, so the parent can return an asset's owner only in masked form.
 	addCount(&r.needsReview, recovered.Masked, "assets whose owner came back masked")
 	addCount(&r.needsReview, recovered.Rejected+unsignedFilings,
 		"entries of the directory that are not signed or no longer fit")
+	// Gaps stand for records that were dropped before they reached the parent.
 	addCount(&r.needsReview, lost.gaps, "audit lines and filings that were given up on the way")
 	if n := len(r.notReplayed); n > 0 {
 		r.needsReview = append(r.needsReview, fmt.Sprintf("changes that are not repeated: %d (%s)", n,
@@ -104,7 +107,6 @@ func (r *replayer) replayEntry(ctx context.Context, entry audit.Line, signed boo
 		r.trackAccountChange(entry, signed)
 		return nil
 	// Package register keeps the table of enrolled sites and nodes. An object without "/" is a site rather than a node.
-	// The field l.What holds the entry's action.
 	case entry.Kind == register.KindDecide && strings.HasPrefix(entry.Action, "revoked") && !strings.Contains(entry.Object, "/"):
 		revoke = r.RevokeSite
 		objectKind = "site"
@@ -187,6 +189,7 @@ func (r *replayer) trackAccountChange(entry audit.Line, signed bool) {
 	if signed && change.Groups != nil {
 		state.Groups = change.Groups
 	}
+	// Any other change may have granted a right, which is never replayed, so list it for review.
 	if !disables {
 		r.reportChange(entry)
 	}

@@ -44,7 +44,8 @@ import (
 	"fengsui/node/storage/restores"
 )
 
-// These are the kinds of data that a child can request from its parent.
+// These are the kinds of data that a child can request from its parent. Records are the audit entries and directory
+// filings. Observations are data that the site could observe again, such as discovered machines.
 const (
 	AskRecords      = "records"
 	AskObservations = "observations"
@@ -55,7 +56,7 @@ const (
 	reviewPeriod = 24 * time.Hour // how long health stays degraded while items need a manual check
 )
 
-// Service is the child's side of a hand-back. All fields are required.
+// Service is the child's side of a hand-back, in which the parent site returns lost data. All fields are required.
 type Service struct {
 	Site         identity.Site
 	Parent       func() string // returns "" at the top site
@@ -78,7 +79,8 @@ type dialFunc = func(context.Context) (net.Conn, error)
 
 // Uplink requests lost data from the parent until ctx ends.
 func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFunc) error {
-	// this is a backup parent, which stands in only temporarily and has too little of the data
+	// The connection leads to a backup parent, which replaces the real parent only temporarily and has too little of
+	// the data.
 	if parent.String() != s.Parent() {
 		return nil
 	}
@@ -90,7 +92,8 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 	for task.Sleep(ctx, pause) {
 		err := s.fetchRecords(ctx, open)
 		// Decide whether to fetch the observations. An empty store needs them, unless the parent has already answered
-		// that it has none. A store with content needs them until it has received them all (HandedBack).
+		// that it has none. A store with content needs them until HandedBack reports that the parent has returned them
+		// all.
 		empty := s.Observations.IsEmpty()
 		needsFetch := !parentHadNone
 		if !empty {
@@ -149,8 +152,8 @@ func (s *Service) pendingRestores() (list []*restores.Record, _ error) {
 	return list, err
 }
 
-// fetchRecords asks the parent for the records that were lost in the pending restores, and replays them. It stores the
-// outcome in the restores' records.
+// fetchRecords asks the parent for the records that were lost in the pending restores, and replays them. It then saves
+// the outcome with each of those restores.
 func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 	pending, err := s.pendingRestores()
 	if len(pending) == 0 {
@@ -164,6 +167,8 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 		until: pending[len(pending)-1].At,
 	}
 	for _, restore := range pending {
+		// Keys holds the public keys with which this site signed data after the backup. The returned records are
+		// verified with them.
 		for _, b := range restore.Keys {
 			if key, err := gmcrypto.ParsePublicKey(b); err == nil {
 				collected.keys = append(collected.keys, key)
@@ -174,7 +179,8 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 	if err != nil {
 		return err
 	}
-	// Note the batches that this site still has, and so has not lost. Each is identified by the chain's hash after it.
+	// Records are stored in batches, which form a hash chain. Note the batches that this site still has, and so has not
+	// lost. Each is identified by the hash of the chain up to and including that batch.
 	collected.localBatches = map[journal.Hash]bool{}
 	for _, class := range []wire.Class{wire.ClassAudit, wire.ClassAsset} {
 		if err := s.Ledger.Reader.BatchesOf(ctx, s.Site, class, collected.since, func(e *journal.Entry) error {
@@ -192,6 +198,7 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 		return collected.read(conn)
 	})
 	switch {
+	// Asking again would not help, so leave the lost changes to the operator.
 	case errors.Is(err, backup.ErrNotOffered), errors.Is(err, errTooMuchData):
 		out.needsReview = []string{
 			fmt.Sprintf("accounts stopped and sites revoked after the backup are let in again, since %s: %v",
@@ -239,7 +246,9 @@ func (s *Service) TakeOver(ctx context.Context, move func(ctx context.Context, f
 	return err
 }
 
-// Check is the health check for the last restore.
+// Check is the health check for the last restore. Health is degraded until the parent has answered, because accounts
+// and sites that were disabled after the backup have access again until then. It stays degraded for reviewPeriod
+// afterwards if some changes need a manual check.
 func (s *Service) Check(context.Context) (telemetry.State, string) {
 	all, _ := s.Restores.List() // an unreadable ledger is reported elsewhere
 	if len(all) == 0 || s.Parent() == "" {
