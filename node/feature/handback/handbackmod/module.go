@@ -92,7 +92,7 @@ func (m *Module) open(h *module.Host) error {
 			// the replicated ledger. Budget is the timeout for stopping the service.
 			Order:   415,
 			Budget:  time.Second,
-			Run:     m.takeOver,
+			Run:     m.runTakeOver,
 			Restart: true,
 			Why:     "it proposes",
 		})
@@ -100,9 +100,9 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-// takeOver moves the work of the node that was lost to the node that was restored in its place, and retries until that
+// runTakeOver moves the work of the node that was lost to the node that was restored in its place, and retries until that
 // succeeds. It then waits for ctx to end.
-func (m *Module) takeOver(ctx context.Context) error {
+func (m *Module) runTakeOver(ctx context.Context) error {
 	backoff := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
 	for m.svc.TakeOver(ctx, m.reassignWork) != nil && ctx.Err() == nil {
 		backoff.Wait(ctx)
@@ -113,18 +113,18 @@ func (m *Module) takeOver(ctx context.Context) error {
 
 // reassignWork calls every module's hook that reassigns work from one node to another.
 func (m *Module) reassignWork(ctx context.Context, from, to string) (err error) {
-	for _, move := range m.TakeOver {
-		err = errors.Join(err, move(ctx, from, to))
+	for _, hook := range m.TakeOver {
+		err = errors.Join(err, hook(ctx, from, to))
 	}
 	return err
 }
 
 // revokeSite revokes a site again, unless it has re-enrolled since the restore. It reports whether it tried to.
-func (m *Module) revokeSite(ctx context.Context, code, reason string, restored time.Time) (bool, error) {
+func (m *Module) revokeSite(ctx context.Context, code, reason string, restoredAt time.Time) (bool, error) {
 	sites, err := m.tree.Sites(ctx)
 	needsRevoking := func(s api.Site) bool {
 		isActive := s.State == "approved" || s.State == "standby"
-		return s.Site == code && isActive && s.Requested.Before(restored)
+		return s.Site == code && isActive && s.Requested.Before(restoredAt)
 	}
 	if err != nil || !slices.ContainsFunc(sites, needsRevoking) {
 		return false, err
