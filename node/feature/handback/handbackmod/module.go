@@ -61,8 +61,9 @@ func (m *Module) open(h *module.Host) error {
 		Observations: m.Observations,
 		Users:        m.Users,
 		Logger:       m.Log.With("part", "hand-back"),
-		// Observations are the items that this site has replicated upward, such as its list of machines. Once the
-		// parent has returned them, TakeBack updates the local list of machines from them.
+		// Observations are the items that this site has replicated to its parent, such as its list of machines. When
+		// the parent has returned them, Service.TakeBack of the assets module updates the local list of machines from
+		// them.
 		OnObservations: m.assets.Service.TakeBack,
 		// Filings are the changes to the directory of units and assets that this site has reported to its parent.
 		RecoverDirectory: m.dispatch.Service.RecoverFilings,
@@ -77,6 +78,7 @@ func (m *Module) open(h *module.Host) error {
 	m.backups.Hooks.Uplink = m.svc.Uplink
 	m.backups.HandleRequest(handback.AskRecords,
 		func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
+			// Catch up with the site's leader first, so that the child gets all committed records.
 			m.WaitApplied(ctx)
 			return m.svc.Ledger.Serve(ctx, conn, child)
 		})
@@ -88,8 +90,9 @@ func (m *Module) open(h *module.Host) error {
 		m.Health.Add("restore", m.svc.Check)
 		m.Lifecycle.Add(lifecycle.Service{
 			Name: "restore",
-			// Order is the position in the start sequence, and Why the reason for it: the service proposes commands to
-			// the replicated ledger. Budget is the timeout for stopping the service.
+			// Order is the service's position in the start sequence. Why gives the reason for that position: this
+			// service proposes commands to the replicated ledger, so it must start after the ledger. Budget is the
+			// timeout for stopping the service.
 			Order:   415,
 			Budget:  time.Second,
 			Run:     m.runTakeOver,
@@ -100,8 +103,8 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-// runTakeOver moves the work of the node that was lost to the node that was restored in its place, and retries until that
-// succeeds. It then waits for ctx to end.
+// runTakeOver moves the work of the node that was lost to the node that was restored in its place, and retries until
+// that succeeds. It then waits for ctx to end.
 func (m *Module) runTakeOver(ctx context.Context) error {
 	backoff := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
 	for m.svc.TakeOver(ctx, m.reassignWork) != nil && ctx.Err() == nil {
@@ -111,7 +114,8 @@ func (m *Module) runTakeOver(ctx context.Context) error {
 	return nil
 }
 
-// reassignWork calls every module's hook that reassigns work from one node to another.
+// reassignWork moves work from one node to another. It calls the hooks that the modules have registered for this in
+// Host.TakeOver.
 func (m *Module) reassignWork(ctx context.Context, from, to string) (err error) {
 	for _, hook := range m.TakeOver {
 		err = errors.Join(err, hook(ctx, from, to))
@@ -119,7 +123,8 @@ func (m *Module) reassignWork(ctx context.Context, from, to string) (err error) 
 	return err
 }
 
-// revokeSite revokes a site again, unless it has re-enrolled since the restore. It reports whether it tried to.
+// revokeSite repeats the revocation of a child site. It does nothing if the site is not active, or has enrolled again
+// since the restore. It reports whether it attempted the revocation.
 func (m *Module) revokeSite(ctx context.Context, code, reason string, restoredAt time.Time) (bool, error) {
 	sites, err := m.tree.Sites(ctx)
 	needsRevoking := func(s api.Site) bool {
