@@ -24,7 +24,7 @@ const (
 // tally for each source address and day.
 type recorder struct {
 	*Service
-	failing bool
+	lastFlushFailed bool
 
 	mu      sync.Mutex
 	pending map[*session]bool
@@ -69,13 +69,13 @@ func (r *recorder) flush() {
 	if errors.Is(err, lwwstore.ErrFull) {
 		err = errors.Join(r.evictOldest(), r.connections.PutAll(connections))
 	}
-	if err = errors.Join(err, r.tallies.PutAll(tallies)); err != nil {
+	if err = errors.Join(err, r.dailySummaries.PutAll(tallies)); err != nil {
 		r.DroppedCount.Add(uint64(len(alerts)))
-		if !r.failing {
+		if !r.lastFlushFailed {
 			r.cfg.Logger.Warn("honeypot connections raise alerts, but not all of them are stored", "error", err)
 		}
 	}
-	r.failing = err != nil
+	r.lastFlushFailed = err != nil
 	for _, a := range alerts {
 		r.cfg.Raise(a)
 	}
@@ -92,7 +92,7 @@ func (r *recorder) takePending() (connections map[string]Connection, tallies map
 		key := dateOf(se.Began) + "/" + r.cfg.Node + "/" + se.Source
 		tally, known := tallies[key]
 		if !known {
-			tally, _, _ = r.tallies.Get(r.cfg.Site, key) // a failing store is reported by the write
+			tally, _, _ = r.dailySummaries.Get(r.cfg.Site, key) // a failing store is reported by the write
 		}
 		if !se.keepTranscript {
 			se.keepTranscript = tally.Connections < transcriptsMax || se.Action.Rank() > tally.Action.Rank()

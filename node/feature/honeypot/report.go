@@ -68,15 +68,15 @@ func (svc *Service) Report(id string) (*Report, error) {
 
 // nextReport returns an empty report for the first unreported seven days in which a honeypot was enabled, and the list
 // of finished reports.
-func (svc *Service) nextReport() (r *Report, written []Report, err error) {
+func (svc *Service) nextReport() (r *Report, finished []Report, err error) {
 	honeypots, honeypotsErr := svc.Honeypots()
-	written, err = svc.Reports()
+	finished, err = svc.Reports()
 	var reportedUntil time.Time
-	if len(written) > 0 {
-		reportedUntil = written[0].To
+	if len(finished) > 0 {
+		reportedUntil = finished[0].To
 	}
 	r = &Report{Head: docstore.Head{ID: Current}}
-	first := time.Now()
+	earliestEnabled := time.Now()
 	for _, honeypot := range honeypots {
 		// Skip a honeypot that was switched off before the unreported period began.
 		if honeypot.Off && honeypot.Changed.Before(reportedUntil) {
@@ -84,17 +84,17 @@ func (svc *Service) nextReport() (r *Report, written []Report, err error) {
 		}
 		r.Honeypots = append(r.Honeypots,
 			fmt.Sprintf("%s (%s, %s)", honeypot.ID, honeypot.Service, cmp.Or(honeypot.State.Address, honeypot.Listen)))
-		if honeypot.Since.Before(first) {
-			first = honeypot.Since
+		if honeypot.Since.Before(earliestEnabled) {
+			earliestEnabled = honeypot.Since
 		}
 	}
-	year, month, date := first.In(duty.Zone).Date()
+	year, month, date := earliestEnabled.In(duty.Zone).Date()
 	r.From = time.Date(year, month, date, 0, 0, 0, 0, duty.Zone)
 	if r.From.Before(reportedUntil) {
 		r.From = reportedUntil
 	}
 	r.To = r.From.Add(reportDays * day)
-	return r, written, errors.Join(err, honeypotsErr)
+	return r, finished, errors.Join(err, honeypotsErr)
 }
 
 // fillReport adds the daily counts and the sources of r's period, from the stored tallies.
@@ -102,7 +102,7 @@ func (svc *Service) fillReport(r *Report) error {
 	sources := map[string]Source{}
 	r.Days = make([]int, reportDays)
 	for i := range r.Days {
-		if err := svc.tallies.Each(svc.cfg.Site, dateOf(r.From.AddDate(0, 0, i)), func(it lwwstore.Item[Source]) bool {
+		if err := svc.dailySummaries.Each(svc.cfg.Site, dateOf(r.From.AddDate(0, 0, i)), func(it lwwstore.Item[Source]) bool {
 			s := sources[it.Value.Address]
 			s.merge(it.Value)
 			sources[s.Address] = s
@@ -143,7 +143,7 @@ func (svc *Service) writeReports(ctx context.Context) {
 
 // writeReport stores the next report once its period is over, and notifies the duty officer.
 func (svc *Service) writeReport(ctx context.Context) error {
-	r, written, err := svc.nextReport()
+	r, finished, err := svc.nextReport()
 	// A session that began just before the end of the period may last for maxSessionDuration, so wait that long.
 	if err != nil || svc.cfg.Docs.Clock.Age(r.To) < maxSessionDuration {
 		return err
@@ -153,8 +153,8 @@ func (svc *Service) writeReport(ctx context.Context) error {
 	}
 	r.ID = dateOf(r.From)
 	changes := []docstore.Change{svc.reports.Put(r)}
-	if len(written) >= reportsMax {
-		changes = append(changes, svc.reports.Remove(&written[len(written)-1]))
+	if len(finished) >= reportsMax {
+		changes = append(changes, svc.reports.Remove(&finished[len(finished)-1]))
 	}
 	if err := svc.cfg.Docs.Commit(ctx, "decoy report "+r.ID, "written", changes...); err != nil {
 		return err

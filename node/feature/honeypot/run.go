@@ -73,17 +73,17 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 }
 
 // publishState stores a honeypot's state for the site, if it has changed.
-func (svc *Service) publishState(honeypot *storedHoneypot, s State) {
+func (svc *Service) publishState(honeypot *storedHoneypot, state State) {
 	old, _, _ := svc.states.Get(svc.cfg.Site, honeypot.ID) // on an error, treat the state as changed
 	// ConfigChanged is the time of the configuration that a state refers to. Times must be compared with Equal, so copy
 	// the old value to exclude this field from the == comparison.
-	s.ConfigChanged = old.ConfigChanged
-	if s == old && old.ConfigChanged.Equal(honeypot.Changed) {
+	state.ConfigChanged = old.ConfigChanged
+	if state == old && old.ConfigChanged.Equal(honeypot.Changed) {
 		return
 	}
-	s.ConfigChanged = honeypot.Changed
-	if err := svc.states.Put(honeypot.ID, s); err != nil || s.Problem != "" {
-		svc.cfg.Logger.Warn("a honeypot is unhealthy", "decoy", honeypot.ID, "trouble", s.Problem, "error", err)
+	state.ConfigChanged = honeypot.Changed
+	if err := svc.states.Put(honeypot.ID, state); err != nil || state.Problem != "" {
+		svc.cfg.Logger.Warn("a honeypot is unhealthy", "decoy", honeypot.ID, "trouble", state.Problem, "error", err)
 	}
 }
 
@@ -135,8 +135,8 @@ func (s *server) listen(ctx context.Context, honeypot *storedHoneypot) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	at, _ := netip.ParseAddrPort(honeypot.Listen) // validated by Set
-	listener, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(at))
+	listenAddr, _ := netip.ParseAddrPort(honeypot.Listen) // validated by Set
+	listener, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(listenAddr))
 	if err != nil {
 		return fmt.Errorf("%w: choose a free port, on an address that %s has", err, honeypot.Node)
 	}
@@ -176,13 +176,13 @@ func addrPortOf(a net.Addr) netip.AddrPort {
 func (s *server) admit(from netip.Addr) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	same := 0
+	fromSameAddr := 0
 	for _, client := range s.clientAddrs {
 		if client == from {
-			same++
+			fromSameAddr++
 		}
 	}
-	if len(s.clientAddrs) == sessionsMax || same == sessionsPerSourceMax {
+	if len(s.clientAddrs) == sessionsMax || fromSameAddr == sessionsPerSourceMax {
 		return false
 	}
 	s.clientAddrs = append(s.clientAddrs, from)

@@ -26,7 +26,7 @@ import (
 const (
 	honeypotsMax         = 64
 	storedConnectionsMax = 10_000
-	talliesMax           = 100_000
+	dailySummariesMax    = 100_000
 	reportsMax           = 156 // three years
 	day                  = 24 * time.Hour
 )
@@ -57,7 +57,7 @@ type Service struct {
 	states      *lwwstore.Collection[State]
 	connections *lwwstore.Collection[Connection]
 	// A tally sums up the activity of one source address on one day.
-	tallies *lwwstore.Collection[Source]
+	dailySummaries *lwwstore.Collection[Source]
 }
 
 // New returns a Service. Nothing listens before Run.
@@ -72,9 +72,9 @@ func New(cfg Config) *Service {
 			MaxKeysPerOrigin: storedConnectionsMax,
 			TTL:              190 * day,
 		}),
-		tallies: lwwstore.NewCollection[Source](cfg.Observations, lwwstore.Options{
+		dailySummaries: lwwstore.NewCollection[Source](cfg.Observations, lwwstore.Options{
 			Name:             "decoy-tallies",
-			MaxKeysPerOrigin: talliesMax,
+			MaxKeysPerOrigin: dailySummariesMax,
 			TTL:              30 * day,
 		}),
 	}
