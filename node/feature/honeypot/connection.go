@@ -96,6 +96,7 @@ type actionInfo struct {
 	zh, en string
 }
 
+// infoForAction returns the alert level, attack stage and description for an action.
 func infoForAction(action emulator.Action) actionInfo {
 	switch action {
 	case emulator.Login:

@@ -20,8 +20,9 @@ const (
 	transcriptsMax = 100
 )
 
-// recorder collects updates of sessions and writes them in batches. It stores a transcript for each connection, and a
-// tally for each source address and day.
+// recorder collects updates of sessions and writes them in batches. A session is a connection that is still being
+// recorded. The recorder stores a transcript (a Connection) for each connection, and a tally (a Source) for each source
+// address and day. The embedded Service has the two stores, connections and tallies.
 type recorder struct {
 	*Service
 	lastFlushFailed bool
@@ -62,6 +63,7 @@ func (r *recorder) update(se *session, change func()) {
 // a more severe action, without waiting for the session to end.
 func (r *recorder) flush() {
 	connections, tallies, alerts := r.takePending()
+	// Every pending session contributes to a tally, so no tallies means that nothing was pending.
 	if len(tallies) == 0 {
 		return
 	}
@@ -70,6 +72,7 @@ func (r *recorder) flush() {
 		err = errors.Join(r.evictOldest(), r.connections.PutAll(connections))
 	}
 	if err = errors.Join(err, r.dailySummaries.PutAll(tallies)); err != nil {
+		// Count each connection that raises an alert below as not stored. Only the first failure of a series is logged.
 		r.DroppedCount.Add(uint64(len(alerts)))
 		if !r.lastFlushFailed {
 			r.cfg.Logger.Warn("honeypot connections raise alerts, but not all of them are stored", "error", err)
@@ -152,14 +155,16 @@ type Source struct {
 	Address string `json:"address"`
 	Asset   string `json:"asset,omitempty"`
 	// Inside is set if the address belongs to the site, so its host may be compromised.
-	Inside      bool            `json:"inside,omitempty" doc:"one of the site's own: it may have been taken over"`
-	Connections int             `json:"touches"`
-	First       time.Time       `json:"first"`
-	Last        time.Time       `json:"last"`
-	Action      emulator.Action `json:"deed" enum:"connect,login,command,exploit,bridge"`
-	Summary     string          `json:"gist,omitempty"`
-	Honeypots   []string        `json:"decoys"`
-	Logins      []string        `json:"logins,omitempty" doc:"some that it has tried"`
+	Inside      bool      `json:"inside,omitempty" doc:"one of the site's own: it may have been taken over"`
+	Connections int       `json:"touches"`
+	First       time.Time `json:"first"`
+	Last        time.Time `json:"last"`
+	// Action is the most severe action that the source has attempted, and Summary describes it.
+	Action    emulator.Action `json:"deed" enum:"connect,login,command,exploit,bridge"`
+	Summary   string          `json:"gist,omitempty"`
+	Honeypots []string        `json:"decoys"`
+	// Logins is a sample of the logins that the source has tried.
+	Logins []string `json:"logins,omitempty" doc:"some that it has tried"`
 }
 
 func (s *Source) merge(other Source) {

@@ -27,14 +27,16 @@ const Current = "current"
 // Report summarizes the honeypot connections of seven days. Its ID is the date of its first day.
 type Report struct {
 	docstore.Head
-	From      time.Time `json:"from"`
-	To        time.Time `json:"to" doc:"the end of the seventh day"`
-	Honeypots []string  `json:"decoys,omitempty"`
+	From time.Time `json:"from"`
+	To   time.Time `json:"to" doc:"the end of the seventh day"`
+	// Honeypots describes each honeypot that was enabled in the period, by its ID, service and address.
+	Honeypots []string `json:"decoys,omitempty"`
 	// Days holds the number of connections on each of the seven days.
 	Days        []int `json:"days" doc:"touches of each"`
 	Connections int   `json:"touches"`
-	Addresses   int   `json:"addresses"`
-	Inside      int   `json:"inside" doc:"addresses that are the site's own"`
+	// Addresses is the number of distinct source addresses. Inside is the number of those that belong to the site.
+	Addresses int `json:"addresses"`
+	Inside    int `json:"inside" doc:"addresses that are the site's own"`
 	// Sources lists the site's own addresses first, and then the external ones. Within each group, the sources whose
 	// actions were the most severe come first.
 	Sources []Source `json:"sources,omitempty" doc:"the site's own first, then by how far they went"`
@@ -78,7 +80,8 @@ func (svc *Service) nextReport() (r *Report, finished []Report, err error) {
 	r = &Report{Head: docstore.Head{ID: Current}}
 	earliestEnabled := time.Now()
 	for _, honeypot := range honeypots {
-		// Skip a honeypot that was switched off before the unreported period began.
+		// Skip a honeypot that was switched off before the unreported period began. For such a honeypot, Changed is
+		// taken as the time when it was switched off.
 		if honeypot.Off && honeypot.Changed.Before(reportedUntil) {
 			continue
 		}
@@ -88,6 +91,7 @@ func (svc *Service) nextReport() (r *Report, finished []Report, err error) {
 			earliestEnabled = honeypot.Since
 		}
 	}
+	// The period begins at midnight, in the duty roster's time zone, but never overlaps the previous report.
 	year, month, date := earliestEnabled.In(duty.Zone).Date()
 	r.From = time.Date(year, month, date, 0, 0, 0, 0, duty.Zone)
 	if r.From.Before(reportedUntil) {
@@ -97,7 +101,8 @@ func (svc *Service) nextReport() (r *Report, finished []Report, err error) {
 	return r, finished, errors.Join(err, honeypotsErr)
 }
 
-// fillReport adds the daily counts and the sources of r's period, from the stored tallies.
+// fillReport adds the daily counts and the sources of r's period. It reads them from the stored tallies, each of which
+// sums up the activity of one source address on one day.
 func (svc *Service) fillReport(r *Report) error {
 	sources := map[string]Source{}
 	r.Days = make([]int, reportDays)
@@ -130,6 +135,7 @@ func (svc *Service) fillReport(r *Report) error {
 	return nil
 }
 
+// writeReports checks periodically whether a report is due, and writes it if this node is the leader.
 func (svc *Service) writeReports(ctx context.Context) {
 	for task.Sleep(ctx, maxSessionDuration) {
 		if !svc.cfg.IsLeader() {

@@ -49,6 +49,7 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 		}
 	}
 	if len(honeypots) > 0 {
+		// writeReports runs on every node, but writes only while the node is the leader.
 		tasks.Go(func() { svc.writeReports(ctx) })
 	}
 	if len(local) > 0 {
@@ -75,8 +76,9 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 // publishState stores a honeypot's state for the site, if it has changed.
 func (svc *Service) publishState(honeypot *storedHoneypot, state State) {
 	old, _, _ := svc.states.Get(svc.cfg.Site, honeypot.ID) // on an error, treat the state as changed
-	// ConfigChanged is the time of the configuration that a state refers to. Times must be compared with Equal, so copy
-	// the old value to exclude this field from the == comparison.
+	// A state's ConfigChanged identifies the configuration that the state refers to: it is a copy of honeypot.Changed,
+	// the time of the last edit. Times must be compared with Equal, so copy the old value first to exclude this field
+	// from the == comparison.
 	state.ConfigChanged = old.ConfigChanged
 	if state == old && old.ConfigChanged.Equal(honeypot.Changed) {
 		return
@@ -87,8 +89,11 @@ func (svc *Service) publishState(honeypot *storedHoneypot, state State) {
 	}
 }
 
-// server is a honeypot process with its listeners and open connections. The process is a sandboxed child that emulates
-// the services; this process accepts the connections and passes them to it.
+// server is a honeypot process with its listeners and open connections. The honeypot process is a sandboxed child that
+// emulates the services. The node's own process accepts the connections and passes them to the child.
+//
+// The embedded recorder records each connection as a session, through its begin, add and end methods. clientAddrs has
+// one element for each open connection.
 type server struct {
 	*recorder
 	process *child.Process
@@ -141,6 +146,7 @@ func (s *server) listen(ctx context.Context, honeypot *storedHoneypot) error {
 		return fmt.Errorf("%w: choose a free port, on an address that %s has", err, honeypot.Node)
 	}
 	defer func() { _ = listener.Close() }()
+	// When ctx ends, an expired deadline interrupts AcceptTCP.
 	defer context.AfterFunc(ctx, func() { _ = listener.SetDeadline(time.Now()) })()
 	// Namespaces reports whether the child process is confined by Linux namespaces in addition to seccomp.
 	s.publishState(honeypot, State{Address: listener.Addr().String(), Namespaces: s.process.Namespaces})
@@ -205,6 +211,8 @@ func (s *server) serveConn(ctx context.Context, conn *net.TCPConn, honeypot *sto
 	defer idle.Stop()
 	s.begin(sess)
 	defer s.end(sess)
+	// The role tells the child which service to emulate and which host name to present. Host keys are derived from
+	// Seed.
 	role := emulator.Role{Service: honeypot.Service, Host: honeypot.Host, Seed: honeypot.Seed}
 	recordLine := func(l emulator.Line) {
 		idle.Reset(idleTimeout)

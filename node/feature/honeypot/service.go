@@ -27,7 +27,7 @@ const (
 	honeypotsMax         = 64
 	storedConnectionsMax = 10_000
 	dailySummariesMax    = 100_000
-	reportsMax           = 156 // three years
+	reportsMax           = 156 // weekly reports for three years
 	day                  = 24 * time.Hour
 )
 
@@ -49,18 +49,19 @@ type Config struct {
 // Service manages a site's honeypots on one of its nodes.
 type Service struct {
 	ConnectionCount atomic.Uint64
-	DroppedCount    atomic.Uint64 // connections that were not served, or whose transcript or tally could not be stored
+	DroppedCount    atomic.Uint64 // connections that were not served, or whose transcript or daily summary could not be stored
 
 	cfg         Config
 	honeypots   *docstore.Collection[*storedHoneypot]
 	reports     *docstore.Collection[*Report]
 	states      *lwwstore.Collection[State]
 	connections *lwwstore.Collection[Connection]
-	// A tally sums up the activity of one source address on one day.
+	// dailySummaries holds one summary (a Source) of the activity of each source address on each day.
 	dailySummaries *lwwstore.Collection[Source]
 }
 
-// New returns a Service. Nothing listens before Run.
+// New returns a Service. Nothing listens before Run. The collection of reports has one spare place, because a new
+// report is added before the oldest is removed.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg:       cfg,
@@ -80,7 +81,8 @@ func New(cfg Config) *Service {
 	}
 }
 
-// Honeypot is the configuration of one emulated service. Its ID is its name.
+// Honeypot is the configuration of one emulated service. Its ID is its name. The embedded Head holds that ID, and the
+// time of the last change (Changed). Host is the host name that the emulated service presents to clients.
 type Honeypot struct {
 	docstore.Head
 	Service string `json:"service" enum:"ssh,web,smb,redis,mysql"`
