@@ -20,12 +20,12 @@ import (
 )
 
 const (
-	childArg        = "-decoy-cell"
-	readyMessage    = "ready"
-	startTimeout    = 30 * time.Second
-	handOverTimeout = 10 * time.Second
-	roleBytesMax    = 4096
-	reportBytesMax  = 1 << 20 // per connection
+	childArg           = "-decoy-cell"
+	readyMessage       = "ready"
+	startTimeout       = 30 * time.Second
+	handOverTimeout    = 10 * time.Second
+	roleBytesMax       = 4096
+	transcriptBytesMax = 1 << 20 // per connection
 )
 
 // Process is a running honeypot process.
@@ -43,9 +43,9 @@ func Start(ctx context.Context, memory int64) (*Process, error) {
 	self, _ := os.Executable() // on an error self is "", which sandbox.Command rejects
 	// Try to start the process in namespaces, and fall back to seccomp alone.
 	if child, err := sandbox.Command(ctx, sandbox.Limits{}, self, args...); err == nil {
-		if c, err := start(child); err == nil {
-			c.Namespaces = true
-			return c, nil
+		if process, err := start(child); err == nil {
+			process.Namespaces = true
+			return process, nil
 		}
 	}
 	return start(sandbox.SelfCommand(ctx, args...))
@@ -60,7 +60,7 @@ func start(child *exec.Cmd) (*Process, error) {
 	if err := errors.Join(child.Start(), theirs.Close()); err != nil {
 		return nil, errors.Join(fmt.Errorf("start the honeypot process: %w", err), ours.Close())
 	}
-	c := &Process{child: child, control: ours}
+	process := &Process{child: child, control: ours}
 	answer := make([]byte, 512)
 	_ = ours.SetReadDeadline(time.Now().Add(startTimeout))
 	n, err := ours.Read(answer)
@@ -69,9 +69,9 @@ func start(child *exec.Cmd) (*Process, error) {
 	}
 	if err != nil {
 		_ = child.Process.Kill()
-		return nil, fmt.Errorf("confine the honeypot process: %w", errors.Join(err, c.Wait()))
+		return nil, fmt.Errorf("confine the honeypot process: %w", errors.Join(err, process.Wait()))
 	}
-	return c, nil
+	return process, nil
 }
 
 // Wait waits for the child to exit. The child is killed when its context ends.
@@ -94,7 +94,7 @@ func (p *Process) Serve(ctx context.Context, conn *net.TCPConn, role emulator.Ro
 	if err := errors.Join(p.handOver(role, conn, theirs), theirs.Close()); err != nil {
 		return fmt.Errorf("pass a connection to the honeypot process: %w", err)
 	}
-	for lines := bufio.NewScanner(io.LimitReader(ours, reportBytesMax)); lines.Scan(); {
+	for lines := bufio.NewScanner(io.LimitReader(ours, transcriptBytesMax)); lines.Scan(); {
 		var l emulator.Line
 		if err := json.Unmarshal(lines.Bytes(), &l); err != nil {
 			return fmt.Errorf("read from the honeypot process: %w", err)
@@ -106,14 +106,14 @@ func (p *Process) Serve(ctx context.Context, conn *net.TCPConn, role emulator.Ro
 
 // handOver sends the child the role and two file descriptors: the client's connection, and the socket for the
 // transcript.
-func (p *Process) handOver(role emulator.Role, conn *net.TCPConn, report *os.File) error {
+func (p *Process) handOver(role emulator.Role, conn *net.TCPConn, transcript *os.File) error {
 	message, errRole := json.Marshal(role)
 	raw, err := conn.SyscallConn()
 	if err = errors.Join(err, errRole, p.control.SetWriteDeadline(time.Now().Add(handOverTimeout))); err != nil {
 		return err
 	}
 	errControl := raw.Control(func(fd uintptr) {
-		_, _, err = p.control.WriteMsgUnix(message, unix.UnixRights(int(fd), int(report.Fd())), nil)
+		_, _, err = p.control.WriteMsgUnix(message, unix.UnixRights(int(fd), int(transcript.Fd())), nil)
 	})
 	return errors.Join(err, errControl)
 }
