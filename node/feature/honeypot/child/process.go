@@ -37,7 +37,8 @@ type Process struct {
 }
 
 // Start starts a honeypot process with a memory limit in bytes, or no limit if memory is 0. It re-executes this
-// program, whose main must begin by calling sandbox.Enter and Enter.
+// program. The program's main must therefore begin by calling sandbox.Enter, and then the Enter function of this
+// package, which runs the honeypot in the child.
 func Start(ctx context.Context, memory int64) (*Process, error) {
 	args := []string{childArg, strconv.FormatInt(memory, 10)}
 	self, _ := os.Executable() // on an error self is "", which sandbox.Command rejects
@@ -51,6 +52,8 @@ func Start(ctx context.Context, memory int64) (*Process, error) {
 	return start(sandbox.SelfCommand(ctx, args...))
 }
 
+// start runs the child with a control socket as its standard input. It waits for the child's first message, which is
+// either readyMessage or the text of an error.
 func start(child *exec.Cmd) (*Process, error) {
 	ours, theirs, err := socketPair(unix.SOCK_SEQPACKET)
 	if err != nil {
@@ -77,8 +80,9 @@ func start(child *exec.Cmd) (*Process, error) {
 // Wait waits for the child to exit. The child is killed when its context ends.
 func (p *Process) Wait() error { return errors.Join(p.child.Wait(), p.control.Close()) }
 
-// Serve passes a connection to the child, which emulates role on it. It calls emit for each transcript line, and
-// returns when the emulation or ctx ends. The caller closes conn.
+// Serve passes a connection to the child, which emulates on it the service that role describes. The child sends back a
+// transcript of the session, and Serve calls emit for each line of it. Serve returns when the emulation or ctx ends.
+// The caller closes conn.
 func (p *Process) Serve(ctx context.Context, conn *net.TCPConn, role emulator.Role, emit func(emulator.Line)) error {
 	ours, theirs, err := socketPair(unix.SOCK_STREAM)
 	if err != nil {
@@ -88,7 +92,7 @@ func (p *Process) Serve(ctx context.Context, conn *net.TCPConn, role emulator.Ro
 		_ = conn.CloseRead()
 		_ = conn.CloseWrite()
 		_ = ours.Close()
-	} // shutdown also affects the child's copy of the socket
+	} // unlike Close, CloseRead and CloseWrite also end the child's copy of conn
 	defer hangUp()
 	defer context.AfterFunc(ctx, hangUp)()
 	if err := errors.Join(p.handOver(role, conn, theirs), theirs.Close()); err != nil {
