@@ -70,7 +70,7 @@ func Services() []string { return []string{"ssh", "web", "smb", "redis", "mysql"
 const (
 	sessionBytesMax = 256 << 10
 	messageBytesMax = 64 << 10
-	firstBytesMax   = 200
+	maxFirstBytes   = 200
 )
 
 // session is one client connection.
@@ -113,7 +113,7 @@ func (s *session) Read(b []byte) (int, error) {
 	n, err := s.Conn.Read(b)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.firstBytes = append(s.firstBytes, b[:min(n, firstBytesMax-len(s.firstBytes))]...)
+	s.firstBytes = append(s.firstBytes, b[:min(n, maxFirstBytes-len(s.firstBytes))]...)
 	s.bytesRead += n
 	if s.bytesRead > sessionBytesMax {
 		return 0, io.EOF

@@ -20,7 +20,7 @@ const (
 
 	statusMoreProcessingRequired, statusDenied, statusLogonFailure = 0xc0000016, 0xc0000022, 0xc000006d
 
-	smbError      = "\x09\x00\x00\x00\x00\x00\x00\x00\x00"
+	smbErrorBody  = "\x09\x00\x00\x00\x00\x00\x00\x00\x00"
 	ntlmSignature = "NTLMSSP\x00"
 
 	oidSPNEGO = "\x06\x06\x2b\x06\x01\x05\x05\x02"
@@ -33,8 +33,8 @@ var le = binary.LittleEndian
 // recorded the account, the machine and the requested share.
 func serveSMB(s *session) {
 	// Each message is preceded by its length, in four bytes.
-	for head := s.readN(4); head != nil; head = s.readN(4) {
-		request := s.readN(int(binary.BigEndian.Uint32(head)))
+	for lengthPrefix := s.readN(4); lengthPrefix != nil; lengthPrefix = s.readN(4) {
+		request := s.readN(int(binary.BigEndian.Uint32(lengthPrefix)))
 		// An SMB1 message begins with "\xffSMB", and an SMB2 message with "\xfeSMB".
 		if bytes.HasPrefix(request, []byte("\xffSMB")) {
 			if !bytes.Contains(request, []byte("SMB 2.")) {
@@ -47,7 +47,7 @@ func serveSMB(s *session) {
 		if len(request) < smbHeaderBytes || !bytes.HasPrefix(request, []byte("\xfeSMB")) {
 			return
 		}
-		status, body := s.smbAnswer(request)
+		status, body := s.smbResponse(request)
 		// Reuse the request's header for the response. It has the status at offset 8 and the command at offset 12.
 		header := request[:smbHeaderBytes]
 		le.PutUint32(header[8:], status)
@@ -61,7 +61,7 @@ func serveSMB(s *session) {
 	}
 }
 
-func (s *session) smbAnswer(request []byte) (status uint32, body []byte) {
+func (s *session) smbResponse(request []byte) (status uint32, body []byte) {
 	switch le.Uint16(request[12:]) {
 	case smbNegotiate:
 		s.record(Connect, "negotiate SMB2", "2.0.2")
@@ -90,7 +90,7 @@ func (s *session) smbAnswer(request []byte) (status uint32, body []byte) {
 		// The share's path follows the request's fixed part of 8 bytes.
 		s.record(Command, "open "+decodeUTF16(request[min(smbHeaderBytes+8, len(request)):]), "denied")
 	}
-	return statusDenied, []byte(smbError)
+	return statusDenied, []byte(smbErrorBody)
 }
 
 // smbLogin answers a SESSION_SETUP request. It responds to the first NTLM message with a challenge, and accepts the
@@ -98,32 +98,32 @@ func (s *session) smbAnswer(request []byte) (status uint32, body []byte) {
 func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 	const (
 		unwrappedOffset = smbHeaderBytes + 24 // offset of an NTLM message that is not wrapped in SPNEGO
-		guest           = 1                   // SMB2_SESSION_FLAG_IS_GUEST
+		flagIsGuest     = 1                   // SMB2_SESSION_FLAG_IS_GUEST
 		accepted        = 0                   // SPNEGO state accept-completed
 		incomplete      = 1                   // SPNEGO state accept-incomplete
 	)
 	ntlmOffset := bytes.Index(request, []byte(ntlmSignature))
 	if ntlmOffset < 0 {
 		s.record(Login, "Kerberos or another mechanism", "denied")
-		return statusLogonFailure, []byte(smbError)
+		return statusLogonFailure, []byte(smbErrorBody)
 	}
 	var flags uint16
-	var token, wrapped []byte
+	var token, spnegoFields []byte
 	// Record the domain, user and workstation, at offsets 28, 36 and 44. The hashes are not recorded, because they
 	// could be cracked.
 	if message := request[ntlmOffset:]; bytes.HasPrefix(message, []byte(ntlmSignature+"\x03")) {
 		s.record(Login, ntlmField(message, 28)+`\`+ntlmField(message, 36)+" at "+ntlmField(message, 44), "guest")
-		flags = guest
-		wrapped = der(0xa0, der(0x0a, []byte{accepted}))
+		flags = flagIsGuest
+		spnegoFields = der(0xa0, der(0x0a, []byte{accepted}))
 	} else {
 		status = statusMoreProcessingRequired
 		token = ntlmChallenge(s.Host)
-		wrapped = slices.Concat(der(0xa0, der(0x0a, []byte{incomplete})), der(0xa1, []byte(oidNTLM)),
+		spnegoFields = slices.Concat(der(0xa0, der(0x0a, []byte{incomplete})), der(0xa1, []byte(oidNTLM)),
 			der(0xa2, der(0x04, token)))
 	}
 	// The client wrapped its NTLM message in SPNEGO, so wrap the response too.
 	if ntlmOffset != unwrappedOffset {
-		token = der(0xa1, der(0x30, wrapped))
+		token = der(0xa1, der(0x30, spnegoFields))
 	}
 	// The response holds its structure size, the session flags, and the offset and length of the token.
 	return status, pack([]uint16{9, flags, smbHeaderBytes + 8, uint16(len(token))}, token)
@@ -133,24 +133,24 @@ func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 func ntlmChallenge(host string) []byte {
 	const (
 		challengeType  = 2
-		fixed          = 56 // bytes before the payload
+		payloadOffset  = 56 // bytes before the payload
 		negotiateFlags = 0xe28a8215
 		windows2008R2  = "\x06\x01\xb1\x1d\x00\x00\x00\x0f"
 	)
 	name := pack(utf16.Encode([]rune(strings.ToUpper(host))))
 	length := uint16(len(name))
-	var names []byte
+	var targetInfo []byte
 	for _, kind := range []uint16{2, 1, 4, 3} { // domain and computer, for NetBIOS and for DNS
-		names = pack(names, kind, length, name)
+		targetInfo = pack(targetInfo, kind, length, name)
 	}
-	names = pack(names, uint32(0)) // end of the list
+	targetInfo = pack(targetInfo, uint32(0)) // end of the list
 	return pack(
 		[]byte(ntlmSignature), uint32(challengeType),
-		length, length, uint32(fixed), // length, capacity and offset of name
+		length, length, uint32(payloadOffset), // length, capacity and offset of name
 		uint32(negotiateFlags),
 		[]byte(rand.Text()[:8]), uint64(0), // server challenge, reserved
-		uint16(len(names)), uint16(len(names)), uint32(fixed+length), // length, capacity and offset of names
-		[]byte(windows2008R2), name, names,
+		uint16(len(targetInfo)), uint16(len(targetInfo)), uint32(payloadOffset+length), // length, capacity and offset of names
+		[]byte(windows2008R2), name, targetInfo,
 	)
 }
 

@@ -63,19 +63,19 @@ func serveSSH(s *session) {
 			_ = r.Reply(false, nil)
 		}
 	})
-	sessions := 0
+	channelCount := 0
 	for c := range channels {
 		if c.ChannelType() == "direct-tcpip" {
 			s.record(Bridge, "forward to "+endpoint(c.ExtraData()), "refused")
 		}
-		sessions++
-		if c.ChannelType() != "session" || sessions > sshChannelsMax {
+		channelCount++
+		if c.ChannelType() != "session" || channelCount > sshChannelsMax {
 			_ = c.Reject(ssh.ConnectionFailed, "No route to host")
 		} else if channel, requests, err := c.Accept(); err == nil {
 			tasks.Go(func() {
 				const maxUserBytes = 32
 				sh := &shell{session: s, user: printable(conn.User(), maxUserBytes)}
-				sh.serve(&tasks, channel, requests)
+				sh.serveChannel(&tasks, channel, requests)
 			})
 		}
 	}
@@ -92,7 +92,7 @@ func endpoint(payload []byte) string {
 	return net.JoinHostPort(to.Host, fmt.Sprint(to.Port))
 }
 
-func (s *shell) serve(tasks *task.Group, channel ssh.Channel, requests <-chan *ssh.Request) {
+func (s *shell) serveChannel(tasks *task.Group, channel ssh.Channel, requests <-chan *ssh.Request) {
 	hasTerminal := false
 	for r := range requests {
 		var argument struct{ Text string }
