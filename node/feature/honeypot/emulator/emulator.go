@@ -43,7 +43,8 @@ type Line struct {
 	Answer string `json:"answer,omitempty"`
 }
 
-// Clean returns the line truncated, and with characters that could affect a terminal replaced.
+// Clean returns the line truncated, and with characters that could affect a terminal replaced. An unknown action
+// becomes Connect.
 func (l Line) Clean() Line {
 	if l.Action.Rank() < 0 {
 		l.Action = Connect
@@ -109,6 +110,8 @@ func Serve(conn net.Conn, role Role, emit func(Line)) {
 	}
 }
 
+// Read implements io.Reader. It saves the first bytes of the session, and returns io.EOF once the client has sent more
+// than sessionBytesMax.
 func (s *session) Read(b []byte) (int, error) {
 	n, err := s.Conn.Read(b)
 	s.mu.Lock()
@@ -147,7 +150,9 @@ func (s *session) readN(n int) []byte {
 
 var (
 	commonPassword = regexp.MustCompile(`(?i)^(root|toor|admin|test|user|guest|redis|mysql|oracle|foobared|p[a@]ssw[o0]rd|qwerty|abc|1qaz[2@]wsx)?@?(123|1234|12345|123456|12345678|111111|888888)?$`)
-	secretField    = regexp.MustCompile(`(?i)((?:pass|pwd|token|secret)\w*(?:"?\s*[=:]\s*"?|"\r\n\r\n))([^&"\s]+)`)
+	// secretField matches a password or token in a query string, JSON, a header or a multipart form. Group 1 is the
+	// name with its separator, and group 2 is the value.
+	secretField = regexp.MustCompile(`(?i)((?:pass|pwd|token|secret)\w*(?:"?\s*[=:]\s*"?|"\r\n\r\n))([^&"\s]+)`)
 )
 
 // maskPassword replaces a password with its length, unless it is a well-known default or dictionary password.

@@ -21,11 +21,13 @@ var (
 	sqlPivotPattern   = regexp.MustCompile(`(?i)change\s+master|federated`)
 )
 
+// mysql is one session of the emulated MySQL server. sequence is the sequence number of the next packet to send.
 type mysql struct {
 	*session
 	sequence byte
 }
 
+// serveMySQL emulates a MySQL server that accepts any login and answers queries with canned results.
 func serveMySQL(s *session) {
 	// salt is random text. Its first 20 bytes are the authentication salt, and the next two serve as the connection ID.
 	m, salt := &mysql{session: s}, rand.Text()
@@ -60,7 +62,7 @@ func serveMySQL(s *session) {
 }
 
 func (m *mysql) receive() []byte {
-	// A packet begins with a 3-byte length and a 1-byte sequence number.
+	// A packet begins with a 3-byte little-endian (le) length and a 1-byte sequence number.
 	head := m.readN(4)
 	if head == nil {
 		return nil
@@ -94,7 +96,10 @@ func (m *mysql) query(text string) {
 		return
 	}
 	lengthPrefixed := func(s string) string { return string([]byte{byte(len(s))}) + s }
-	// The result set is the column count (1), the definition of one VARCHAR column, EOF, the rows, and EOF.
+	// The result set is the column count (1), the definition of the column, EOF, the rows, and EOF.
+	//
+	// The definition consists of the catalog "def", three empty schema and table names, the column's name, an empty
+	// original name, and a fixed block that declares a utf8 VARCHAR of 255 bytes.
 	packets := []string{
 		"\x01",
 		lengthPrefixed("def") + "\x00\x00\x00" + lengthPrefixed(column) +

@@ -41,7 +41,9 @@ func serveSMB(s *session) {
 				s.record(Connect, "negotiate SMB1 alone", "closed")
 				return
 			}
-			// answer the SMB1 request as SMB2 message 0
+			// The client offers SMB2 in an SMB1 request, and expects an SMB2 NEGOTIATE response. Substitute an SMB2
+			// header whose size field is 0x40 and whose other fields are zero, which makes it a NEGOTIATE request with
+			// message ID 0.
 			request = append([]byte("\xfeSMB\x40"), make([]byte, smbHeaderBytes-5)...)
 		}
 		if len(request) < smbHeaderBytes || !bytes.HasPrefix(request, []byte("\xfeSMB")) {
@@ -53,14 +55,17 @@ func serveSMB(s *session) {
 		le.PutUint32(header[8:], status)
 		le.PutUint16(header[14:], 1) // grant one credit
 		le.PutUint64(header[16:], 1) // flags: response; no further command in the chain
+		// Clear the session ID and the signature.
 		clear(header[40:])
 		if le.Uint16(header[12:]) != smbNegotiate {
-			le.PutUint64(header[40:], 0x4000000005) // session ID
+			le.PutUint64(header[40:], 0x4000000005) // an arbitrary session ID
 		}
 		s.respond(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(smbHeaderBytes+len(body))), header, body))
 	}
 }
 
+// smbResponse returns the status and the body of the response to one request. Status 0 means success. Every command
+// other than NEGOTIATE and SESSION_SETUP is denied.
 func (s *session) smbResponse(request []byte) (status uint32, body []byte) {
 	switch le.Uint16(request[12:]) {
 	case smbNegotiate:
@@ -73,7 +78,9 @@ func (s *session) smbResponse(request []byte) (status uint32, body []byte) {
 		)
 		fileTime := (time.Now().Unix() + since1601) * 1e7 // in units of 100 ns
 		guid := sha256.Sum256([]byte(s.Host))
-		// The SPNEGO token offers NTLM as the only mechanism.
+		// The SPNEGO token (RFC 4178) offers NTLM as the only mechanism. In the DER tags here and below, 0x60 is the
+		// GSS-API wrapper, 0x30 a sequence, 0x04 an octet string, 0x0a an enumeration, and 0xa0+n the field or choice
+		// number n.
 		offer := der(0x60, []byte(oidSPNEGO), der(0xa0, der(0x30, der(0xa0, der(0x30, []byte(oidNTLM))))))
 		// The fields are those of the NEGOTIATE response in [MS-SMB2] 2.2.4.
 		return 0, pack(
@@ -109,8 +116,8 @@ func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 	}
 	var flags uint16
 	var token, spnegoFields []byte
-	// Record the domain, user and workstation, at offsets 28, 36 and 44. The hashes are not recorded, because they
-	// could be cracked.
+	// An AUTHENTICATE message has the domain, user and workstation at offsets 28, 36 and 44. Record those. The password
+	// hashes are not recorded, because they could be cracked.
 	if message := request[ntlmOffset:]; bytes.HasPrefix(message, []byte(ntlmSignature+"\x03")) {
 		s.record(Login, ntlmField(message, 28)+`\`+ntlmField(message, 36)+" at "+ntlmField(message, 44), "guest")
 		flags = flagIsGuest
@@ -118,10 +125,11 @@ func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 	} else {
 		status = statusMoreProcessingRequired
 		token = ntlmChallenge(s.Host)
+		// The fields of the SPNEGO response are the state, the chosen mechanism and the NTLM challenge.
 		spnegoFields = slices.Concat(der(0xa0, der(0x0a, []byte{incomplete})), der(0xa1, []byte(oidNTLM)),
 			der(0xa2, der(0x04, token)))
 	}
-	// The client wrapped its NTLM message in SPNEGO, so wrap the response too.
+	// If the client wrapped its NTLM message in SPNEGO, wrap the response too.
 	if ntlmOffset != unwrappedOffset {
 		token = der(0xa1, der(0x30, spnegoFields))
 	}
@@ -129,7 +137,8 @@ func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 	return status, pack([]uint16{9, flags, smbHeaderBytes + 8, uint16(len(token))}, token)
 }
 
-// ntlmChallenge returns an NTLM CHALLENGE_MESSAGE ([MS-NLMP] 2.2.1.2) that gives host as every name.
+// ntlmChallenge returns an NTLM CHALLENGE_MESSAGE ([MS-NLMP] 2.2.1.2). It uses host as the server's computer name and
+// as its domain name.
 func ntlmChallenge(host string) []byte {
 	const (
 		challengeType  = 2
@@ -140,7 +149,7 @@ func ntlmChallenge(host string) []byte {
 	name := pack(utf16.Encode([]rune(strings.ToUpper(host))))
 	length := uint16(len(name))
 	var targetInfo []byte
-	for _, kind := range []uint16{2, 1, 4, 3} { // domain and computer, for NetBIOS and for DNS
+	for _, kind := range []uint16{2, 1, 4, 3} { // the IDs of the NetBIOS domain, NetBIOS computer, DNS domain and DNS computer names
 		targetInfo = pack(targetInfo, kind, length, name)
 	}
 	targetInfo = pack(targetInfo, uint32(0)) // end of the list
@@ -149,7 +158,7 @@ func ntlmChallenge(host string) []byte {
 		length, length, uint32(payloadOffset), // length, capacity and offset of name
 		uint32(negotiateFlags),
 		[]byte(rand.Text()[:8]), uint64(0), // server challenge, reserved
-		uint16(len(targetInfo)), uint16(len(targetInfo)), uint32(payloadOffset+length), // length, capacity and offset of names
+		uint16(len(targetInfo)), uint16(len(targetInfo)), uint32(payloadOffset+length), // length, capacity and offset of targetInfo
 		[]byte(windows2008R2), name, targetInfo,
 	)
 }

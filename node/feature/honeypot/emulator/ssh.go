@@ -19,6 +19,8 @@ const sshChannelsMax = 32
 
 var errDenied = errors.New("denied")
 
+// serveSSH emulates an SSH server. It records logins, refuses port forwarding, and gives each session channel an
+// emulated shell.
 func serveSSH(s *session) {
 	// Derive the host key from the honeypot's seed, so that every connection sees the same key.
 	seed := sha256.Sum256(s.Seed)
@@ -69,6 +71,7 @@ func serveSSH(s *session) {
 			s.record(Bridge, "forward to "+endpoint(c.ExtraData()), "refused")
 		}
 		channelCount++
+		// Accept only session channels, and only among the first sshChannelsMax channels of the connection.
 		if c.ChannelType() != "session" || channelCount > sshChannelsMax {
 			_ = c.Reject(ssh.ConnectionFailed, "No route to host")
 		} else if channel, requests, err := c.Accept(); err == nil {
@@ -92,6 +95,7 @@ func endpoint(payload []byte) string {
 	return net.JoinHostPort(to.Host, fmt.Sprint(to.Port))
 }
 
+// serveChannel answers the requests on one session channel, until it has run one command or one interactive shell.
 func (s *shell) serveChannel(tasks *task.Group, channel ssh.Channel, requests <-chan *ssh.Request) {
 	hasTerminal := false
 	for r := range requests {
