@@ -35,6 +35,7 @@ func honeypotSetCommand() command.Command {
 				if err != nil {
 					return err
 				}
+				// Overwrite only the settings whose flags were given.
 				command.ApplyGivenFlags(f, map[string]any{
 					"service": &hp.Service,
 					"listen":  &hp.Listen,
@@ -44,6 +45,7 @@ func honeypotSetCommand() command.Command {
 					"off":     &hp.Off,
 				})
 				hp.ID = f.Args[0]
+				// Clear the old state, so that the loop below waits for a new one.
 				hp.State = (honeypot.State{})
 				if hp.Service == "" || hp.Listen == "" {
 					return command.Usagef("a new honeypot requires --service and --listen")
@@ -56,6 +58,7 @@ func honeypotSetCommand() command.Command {
 					<-time.After(100 * time.Millisecond)
 					hp, err = findHoneypot(ctx, c, f.Args[0])
 				}
+				// The address is empty if the honeypot is not listening.
 				if err == nil && !hp.Off && hp.State.Address == "" {
 					err = fmt.Errorf("%s is set, but %s", hp.ID, describeState(f, hp))
 				}
@@ -213,6 +216,7 @@ func honeypotReportCommand() command.Command {
 				}); err != nil || *f.JSON {
 					return err
 				}
+				// JSON output already includes the sources. Text output gets them as a table.
 				return command.PrintAll(f, r.Sources, []string{"source", "inside", "touches", "last", "deed", "gist…"},
 					func(s honeypot.Source) []any {
 						return []any{
