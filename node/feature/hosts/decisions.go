@@ -55,15 +55,15 @@ func (svc *Service) currentPolicy() (*policy, error) {
 	po.revision = fmt.Sprint(updatesRevision, po.ownChecks.Version)
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	if svc.compiled == nil || svc.compiledText != po.ownChecks.Text {
+	if svc.compiledChecks == nil || svc.compiledChecksText != po.ownChecks.Text {
 		checks, err := baseline.Compile(po.ownChecks.Text)
 		if err != nil {
 			return nil, fmt.Errorf("read the site's baseline of hosts: %w", err)
 		}
-		svc.compiled = checks
-		svc.compiledText = po.ownChecks.Text
+		svc.compiledChecks = checks
+		svc.compiledChecksText = po.ownChecks.Text
 	}
-	po.checks = svc.compiled
+	po.checks = svc.compiledChecks
 	po.clock = svc.cfg.Docs.Clock
 	return po, nil
 }
@@ -88,7 +88,7 @@ func (po *policy) orderFor(m *Member, s *Status) *protocol.Order {
 		return &protocol.Order{ID: isolation.orderID(), Action: protocol.DoRelease, Decided: isolation.Since}
 	}
 	// Gaps are the updates that the host is missing. Order the first one that is ready for it.
-	for _, gap := range s.Gaps {
+	for _, gap := range s.MissingUpdates {
 		if u := po.updates[gap.Update]; u != nil && u.isReleasedTo(m.ID) && u.stateOn(s) == pending {
 			return &protocol.Order{
 				ID:      u.orderID(),

@@ -19,17 +19,17 @@ import (
 
 const (
 	maxPorts           = 64
-	maxGapPrograms     = 4
+	maxListedPrograms  = 4
 	maxSurveyProducts  = 500   // maximum number of products that buildSurvey reports for one host
 	firstEphemeralPort = 32768 // ports from this one up are not listed, because they change each time a program starts
 )
 
-// verdict is the result of evaluating a host's findings.
-type verdict struct {
+// evaluation is the result of evaluating a host's findings.
+type evaluation struct {
 	OS             string          `json:"os,omitempty"`
 	ClaimedAddress string          `json:"claims,omitempty"` // the host's first address, as it reports it
 	Ports          []uint16        `json:"ports,omitempty"`
-	Gaps           []MissingUpdate `json:"gaps,omitempty"`
+	MissingUpdates []MissingUpdate `json:"gaps,omitempty"`
 	Failed         []string        `json:"failed,omitempty"`  // IDs of failed checks
 	NotRun         []string        `json:"not_run,omitempty"` // checks that do not apply, or whose files cannot be read
 	// Penalties holds the points that are deducted from the host's score.
@@ -47,17 +47,17 @@ type MissingUpdate struct {
 	NeedsRestart bool `json:"restart,omitempty" doc:"the patch is on disk, and the programs have not been started anew"`
 }
 
-func parseSeverity(word string) (s vuln.Severity) {
-	_ = s.UnmarshalText([]byte(word)) // an unknown value stays unrated
+func parseSeverity(text string) (s vuln.Severity) {
+	_ = s.UnmarshalText([]byte(text)) // an unknown value stays unrated
 	return s
 }
 
 // evaluate compares a host's findings with the baseline checks and the updates that the site has announced.
 // allowedActions lists the remote actions that the host's owner permits, such as protocol.DoPatch (install a patch) and
 // protocol.DoLibrary (install a signature library).
-func (po *policy) evaluate(found *protocol.Findings, allowedActions []string) verdict {
-	inv := &found.Inventory
-	result := verdict{OS: inv.OS}
+func (po *policy) evaluate(report *protocol.Findings, allowedActions []string) evaluation {
+	inv := &report.Inventory
+	result := evaluation{OS: inv.OS}
 	if len(inv.Addresses) > 0 {
 		result.ClaimedAddress = inv.Addresses[0]
 	}
@@ -70,7 +70,7 @@ func (po *policy) evaluate(found *protocol.Findings, allowedActions []string) ve
 		}
 	}
 	for _, c := range po.checks {
-		switch resultOf(found, c.ID).State {
+		switch resultOf(report, c.ID).State {
 		case baseline.Failed:
 			result.Failed = append(result.Failed, c.ID)
 			result.Penalties.Baseline += severityWeight(c.Severity)
@@ -79,10 +79,10 @@ func (po *policy) evaluate(found *protocol.Findings, allowedActions []string) ve
 		}
 	}
 	for _, u := range po.updatesInOrder() {
-		if gap := u.gapIn(found, allowedActions); gap != nil {
-			result.Gaps = append(result.Gaps, *gap)
+		if missing := u.missingOn(report, allowedActions); missing != nil {
+			result.MissingUpdates = append(result.MissingUpdates, *missing)
 			// The exposure is 1 if the old code is only on disk, 2 if it is running, and 3 if it listens on a port.
-			result.Penalties.Updates += severityWeight(u.Severity) * gap.exposure()
+			result.Penalties.Updates += severityWeight(u.Severity) * missing.exposure()
 		}
 	}
 	return result
@@ -96,8 +96,8 @@ func (po *policy) updatesInOrder() []*Update {
 }
 
 // resultOf returns the host's result for a check. A check that the host has not run counts as not applicable.
-func resultOf(found *protocol.Findings, check string) baseline.Result {
-	for _, r := range found.Results {
+func resultOf(report *protocol.Findings, check string) baseline.Result {
+	for _, r := range report.Results {
 		if r.Check == check &&
 			slices.Contains([]string{baseline.Passed, baseline.Failed, baseline.Unreadable}, r.State) {
 			return r
@@ -106,13 +106,13 @@ func resultOf(found *protocol.Findings, check string) baseline.Result {
 	return baseline.Result{Check: check, State: baseline.Absent}
 }
 
-// gapIn returns the host's MissingUpdate for this update, or nil if the host does not need the update.
+// missingOn returns the host's MissingUpdate for this update, or nil if the host does not need the update.
 //
 // It truncates the strings that the host reported. The statuses of all hosts are written in one batch, so a status that
 // is too large for the store would block all the others.
-func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *MissingUpdate {
-	inv := &found.Inventory
-	gap := &MissingUpdate{Update: u.ID}
+func (u *Update) missingOn(report *protocol.Findings, allowedActions []string) *MissingUpdate {
+	inv := &report.Inventory
+	missing := &MissingUpdate{Update: u.ID}
 	// An update for "debian" also applies to "debian 12", and one for "debian 12" to "debian 12.4".
 	systemMatches := u.System == "" || inv.System == u.System ||
 		strings.HasPrefix(inv.System, u.System+" ") || strings.HasPrefix(inv.System, u.System+".")
@@ -120,16 +120,16 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Missi
 		return nil
 	}
 	if u.Kind == protocol.DoLibrary {
-		i := slices.IndexFunc(found.Libraries, func(file protocol.SignatureFile) bool { return file.Name == u.Name })
+		i := slices.IndexFunc(report.Libraries, func(file protocol.SignatureFile) bool { return file.Name == u.Name })
 		if i >= 0 {
-			gap.InstalledVersion = found.Libraries[i].Version
+			missing.InstalledVersion = report.Libraries[i].Version
 		}
 		// A host needs a signature library if its version is older, or if it has none and accepts libraries.
-		installed := gap.InstalledVersion != ""
-		outdated := installed && software.Deb.Compare(gap.InstalledVersion, u.TargetVersion) < 0
+		installed := missing.InstalledVersion != ""
+		outdated := installed && software.Deb.Compare(missing.InstalledVersion, u.TargetVersion) < 0
 		absentButAccepted := !installed && slices.Contains(allowedActions, protocol.DoLibrary)
 		if outdated || absentButAccepted {
-			return gap
+			return missing
 		}
 		return nil
 	}
@@ -137,11 +137,11 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Missi
 		archMatches := u.Arch == "" || u.Arch == p.Arch
 		formatMatches := u.Format == "" || u.Format == inv.Format
 		if p.Name == u.Name && archMatches && formatMatches {
-			gap.InstalledVersion = p.Version
+			missing.InstalledVersion = p.Version
 		}
 	}
-	versionCmp := inv.Format.Compare(gap.InstalledVersion, u.TargetVersion)
-	if gap.InstalledVersion == "" || versionCmp > 0 {
+	versionCmp := inv.Format.Compare(missing.InstalledVersion, u.TargetVersion)
+	if missing.InstalledVersion == "" || versionCmp > 0 {
 		return nil
 	}
 	for _, p := range inv.Programs {
@@ -149,11 +149,11 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Missi
 		// (Stale).
 		usesOutdatedPackage := versionCmp < 0 && slices.Contains(p.Packages, u.Name)
 		if usesOutdatedPackage || slices.Contains(p.Stale, u.Name) {
-			if len(gap.Programs) < maxGapPrograms {
-				gap.Programs = append(gap.Programs, fmt.Sprintf("%.160s", p.Path))
+			if len(missing.Programs) < maxListedPrograms {
+				missing.Programs = append(missing.Programs, fmt.Sprintf("%.160s", p.Path))
 			}
-			for _, port := range p.Ports[:min(len(p.Ports), maxPorts-len(gap.Ports))] {
-				gap.Ports = append(gap.Ports, inventory.Port{
+			for _, port := range p.Ports[:min(len(p.Ports), maxPorts-len(missing.Ports))] {
+				missing.Ports = append(missing.Ports, inventory.Port{
 					Number:    port.Number,
 					Transport: fmt.Sprintf("%.3s", port.Transport),
 				})
@@ -161,11 +161,11 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Missi
 		}
 	}
 	// If the new version is installed, the gap remains only while programs still run the old code.
-	gap.NeedsRestart = versionCmp == 0
-	if gap.NeedsRestart && len(gap.Programs) == 0 {
+	missing.NeedsRestart = versionCmp == 0
+	if missing.NeedsRestart && len(missing.Programs) == 0 {
 		return nil
 	}
-	return gap
+	return missing
 }
 
 // buildSurvey converts a host's findings to a survey, which is one source's report to the site's list of
@@ -173,11 +173,11 @@ func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Missi
 //
 // The survey covers only this host, and includes its address only if the address is verified. A host therefore cannot
 // add to another host's vulnerabilities or mark them as fixed.
-func (po *policy) buildSurvey(name string, s *Status, found *protocol.Findings) vuln.Survey {
+func (po *policy) buildSurvey(name string, s *Status, report *protocol.Findings) vuln.Survey {
 	host := vuln.Host{Address: s.Address, Name: name, OS: s.OS}
 	out := vuln.Survey{Source: "agent", Scope: name, Covered: []vuln.Host{host}}
 	for _, c := range po.checks {
-		if r := resultOf(found, c.ID); r.State == baseline.Failed {
+		if r := resultOf(report, c.ID); r.State == baseline.Failed {
 			out.Findings = append(out.Findings, vuln.Finding{
 				Tool:     out.Source,
 				Check:    c.ID,
@@ -192,8 +192,8 @@ func (po *policy) buildSurvey(name string, s *Status, found *protocol.Findings) 
 			})
 		}
 	}
-	for _, gap := range s.Gaps {
-		if u := po.updates[gap.Update]; u.Kind == protocol.DoPatch {
+	for _, missing := range s.MissingUpdates {
+		if u := po.updates[missing.Update]; u.Kind == protocol.DoPatch {
 			finding := vuln.Finding{
 				Tool:        out.Source,
 				Check:       u.ID,
@@ -202,26 +202,26 @@ func (po *policy) buildSurvey(name string, s *Status, found *protocol.Findings) 
 				Status:      vuln.Open,
 				Host:        host,
 				Component:   u.Name,
-				Version:     gap.InstalledVersion,
+				Version:     missing.InstalledVersion,
 				FixedIn:     u.TargetVersion,
 				IDs:         slices.Clone(u.Fixes),
 				Description: u.Note,
-				Evidence:    strings.Join(gap.Programs, " "),
+				Evidence:    strings.Join(missing.Programs, " "),
 			}
-			if len(gap.Ports) > 0 {
-				finding.Port = gap.Ports[0].Number
-				finding.Protocol = gap.Ports[0].Transport
+			if len(missing.Ports) > 0 {
+				finding.Port = missing.Ports[0].Number
+				finding.Protocol = missing.Ports[0].Transport
 			}
 			out.Findings = append(out.Findings, finding)
 		}
 	}
 	usedByListener := map[string]bool{}
-	for _, p := range found.Inventory.Programs {
+	for _, p := range report.Inventory.Programs {
 		for _, name := range p.Packages {
 			usedByListener[name] = usedByListener[name] || len(p.Ports) > 0
 		}
 	}
-	for _, p := range found.Inventory.Packages {
+	for _, p := range report.Inventory.Packages {
 		if usedByListener[p.Name] && len(out.Products) < maxSurveyProducts {
 			out.Products = append(out.Products, vuln.Product{Host: host, Name: p.Name, Version: p.Version})
 		}

@@ -69,12 +69,12 @@ func (svc *Service) isolate(ctx context.Context, host string, i Isolation, apply
 // Release ends a host's isolation at its next check-in.
 func (svc *Service) Release(ctx context.Context, host string) error {
 	return svc.updateMember(ctx, host, "let back", func(m *Member) error {
-		m.release()
+		m.endIsolation()
 		return nil
 	})
 }
 
-func (m *Member) release() {
+func (m *Member) endIsolation() {
 	if m.Isolation.isActive() {
 		ended := *m.Isolation
 		ended.Until = ended.Since // in the past by every node's clock
@@ -111,7 +111,7 @@ func (svc *Service) ReleaseHold(ctx context.Context, host string) error {
 	// The string describes the change. "Linkage" is the product's term for response actions.
 	return svc.updateMember(ctx, host, "let go by linkage", func(m *Member) error {
 		if m.Hold == holdExclusive {
-			m.release()
+			m.endIsolation()
 		}
 		m.Hold = holdNone
 		return nil

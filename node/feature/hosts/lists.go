@@ -50,12 +50,12 @@ func rowOf(m *Member, s *Status) Row {
 		Seen:              s.LastSeen,
 		Penalties:         s.costs(m),
 		Scored:            len(s.Trend) > 0 && m.RevokeReason == "",
-		MissingUpdates:    len(s.Gaps),
+		MissingUpdates:    len(s.MissingUpdates),
 		FailedChecks:      len(s.Failed),
 		UnreviewedChanges: s.unreviewed(m),
 		Trend:             s.Trend,
 	}
-	for _, gap := range s.Gaps {
+	for _, gap := range s.MissingUpdates {
 		if len(gap.Programs) > 0 {
 			r.InUse++
 		}
@@ -113,7 +113,7 @@ func (svc *Service) Hosts(filter Filter) (Page, error) {
 			rows = append(rows, r)
 		}
 	}
-	rank := func(r Row) int {
+	sortKey := func(r Row) int {
 		if !r.Scored {
 			// Hosts without a score sort after the best score, 100.
 			return 101
@@ -121,7 +121,7 @@ func (svc *Service) Hosts(filter Filter) (Page, error) {
 		return r.Score
 	}
 	slices.SortFunc(rows, func(a, b Row) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(cmp.Compare(sortKey(a), sortKey(b)), cmp.Compare(a.Name, b.Name))
 	})
 	page, total := paging.Slice(rows, filter.Offset, cmp.Or(filter.Limit, paging.DefaultLimit))
 	return Page{total, page}, err
@@ -181,8 +181,8 @@ func (svc *Service) Host(host string) (*Host, error) {
 		return nil, err
 	}
 	hostPolicy, errPolicy := svc.currentPolicy()
-	found, _, errFindings := svc.findings.Get(svc.cfg.Site, m.ID)
-	changes, _, errChanges := svc.changes.Get(svc.cfg.Site, m.ID)
+	findings, _, errFindings := svc.findings.Get(svc.cfg.Site, m.ID)
+	changes, _, errChanges := svc.fileChanges.Get(svc.cfg.Site, m.ID)
 	if err := errors.Join(errPolicy, errFindings, errChanges); err != nil {
 		return nil, err
 	}
@@ -205,16 +205,16 @@ func (svc *Service) Host(host string) (*Host, error) {
 			h.IsolationError = outcome.Error
 		}
 	}
-	for _, gap := range s.Gaps {
+	for _, gap := range s.MissingUpdates {
 		if u := hostPolicy.updates[gap.Update]; u != nil {
 			h.Missing = append(h.Missing, Missing{gap, u.Notice})
 		}
 	}
-	if found != nil {
-		h.Inventory = &found.Inventory
-		h.Libraries = found.Libraries
+	if findings != nil {
+		h.Inventory = &findings.Inventory
+		h.Libraries = findings.Libraries
 		for _, c := range hostPolicy.checks {
-			r := resultOf(found, c.ID)
+			r := resultOf(findings, c.ID)
 			h.Checks = append(h.Checks, Checked{Check: c, State: r.State, Found: r.Found})
 		}
 	}

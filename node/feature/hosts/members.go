@@ -52,8 +52,8 @@ type Invitation struct {
 func invitationID(secret string) string { return fmt.Sprintf("%.16x", gmcrypto.SM3([]byte(secret))) }
 
 // Invite creates an enrolment token for the given number of hosts.
-func (svc *Service) Invite(ctx context.Context, group string, hosts int, validFor time.Duration) (*Invitation, error) {
-	if hosts < 1 || hosts > hostsMax || validFor <= 0 || validFor > 30*day {
+func (svc *Service) Invite(ctx context.Context, group string, hostCount int, validFor time.Duration) (*Invitation, error) {
+	if hostCount < 1 || hostCount > hostsMax || validFor <= 0 || validFor > 30*day {
 		return nil, docstore.Invalidf("an invitation is for 1 to %d hosts and at most 30 days", hostsMax)
 	}
 	token := protocol.Token{
@@ -62,10 +62,10 @@ func (svc *Service) Invite(ctx context.Context, group string, hosts int, validFo
 		Nodes:  svc.cfg.Nodes(),
 		Secret: rand.Text(),
 	}
-	in := &Invitation{
+	invitation := &Invitation{
 		Head:     docstore.Head{ID: invitationID(token.Secret)},
 		Group:    group,
-		UsesLeft: hosts,
+		UsesLeft: hostCount,
 		Until:    time.Now().Add(validFor),
 	}
 	err := docstore.Retry(func() error {
@@ -81,11 +81,11 @@ func (svc *Service) Invite(ctx context.Context, group string, hosts int, validFo
 				changes = append(changes, svc.invitations.Remove(old))
 			}
 		}
-		return svc.cfg.Docs.Commit(ctx, "invitation "+in.ID, fmt.Sprintf("invite %d hosts", hosts),
-			append(changes, svc.invitations.Put(in))...)
+		return svc.cfg.Docs.Commit(ctx, "invitation "+invitation.ID, fmt.Sprintf("invite %d hosts", hostCount),
+			append(changes, svc.invitations.Put(invitation))...)
 	})
-	in.Token = token.Text()
-	return in, err
+	invitation.Token = token.Text()
+	return invitation, err
 }
 
 func (in *Invitation) isUsedUpOrExpired() bool { return in.UsesLeft <= 0 || time.Now().After(in.Until) }
@@ -101,11 +101,11 @@ func (svc *Service) Invitations() ([]*Invitation, error) {
 // RevokeInvitation deletes an invitation. Hosts that have used it stay enrolled.
 func (svc *Service) RevokeInvitation(ctx context.Context, id string) error {
 	return docstore.Retry(func() error {
-		in, err := svc.invitations.Get(id)
+		invitation, err := svc.invitations.Get(id)
 		if err != nil {
 			return err
 		}
-		return svc.cfg.Docs.Commit(ctx, "invitation "+id, "take back", svc.invitations.Remove(in))
+		return svc.cfg.Docs.Commit(ctx, "invitation "+id, "take back", svc.invitations.Remove(invitation))
 	})
 }
 
@@ -126,26 +126,26 @@ func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypt
 	svc.enrolMu.Lock()
 	defer svc.enrolMu.Unlock()
 	return docstore.Retry(func() error {
-		known, err := svc.members.Get(hello.Host)
-		alreadyEnrolled := err == nil && known.Key == key && known.RevokeReason == ""
-		if alreadyEnrolled && svc.cfg.Docs.Clock.Age(known.KeySince) < maxKeyAge {
+		existing, err := svc.members.Get(hello.Host)
+		alreadyEnrolled := err == nil && existing.Key == key && existing.RevokeReason == ""
+		if alreadyEnrolled && svc.cfg.Docs.Clock.Age(existing.KeySince) < maxKeyAge {
 			return nil
 		}
-		in, err := svc.invitations.Get(invitationID(hello.Invitation))
-		unusable := err == nil && in.isUsedUpOrExpired()
+		invitation, err := svc.invitations.Get(invitationID(hello.Invitation))
+		unusable := err == nil && invitation.isUsedUpOrExpired()
 		switch {
 		case errors.Is(err, docstore.ErrUnknown) || unusable:
 			return refusal("the token is unknown, used up or too old: ask the site for another")
 		case err != nil:
 			return err
-		case known != nil:
+		case existing != nil:
 			return refusal(
 				"the site has a host of that name: choose another with --name, or have the site remove the old one")
 		}
-		used, now := *in, time.Now()
-		used.UsesLeft--
-		m := &Member{Head: docstore.Head{ID: hello.Host}, Group: in.Group, Enrolled: now, Key: key, KeySince: now}
-		return svc.cfg.Docs.Commit(ctx, "host "+m.ID, "enrol by invitation "+in.ID, svc.invitations.Put(&used),
+		updated, now := *invitation, time.Now()
+		updated.UsesLeft--
+		m := &Member{Head: docstore.Head{ID: hello.Host}, Group: invitation.Group, Enrolled: now, Key: key, KeySince: now}
+		return svc.cfg.Docs.Commit(ctx, "host "+m.ID, "enrol by invitation "+invitation.ID, svc.invitations.Put(&updated),
 			svc.members.Put(m))
 	})
 }
@@ -237,10 +237,10 @@ func (svc *Service) Remove(ctx context.Context, host string) error {
 		return err
 	}
 	svc.mu.Lock()
-	delete(svc.unsaved, host)
+	delete(svc.unsavedStatuses, host)
 	delete(svc.limiters, host)
 	svc.mu.Unlock()
-	return errors.Join(svc.statuses.Delete(host), svc.findings.Delete(host), svc.changes.Delete(host))
+	return errors.Join(svc.statuses.Delete(host), svc.findings.Delete(host), svc.fileChanges.Delete(host))
 }
 
 // AcceptChanges marks the given number of a host's oldest file changes as reviewed, so that they no longer lower its

@@ -41,8 +41,8 @@ type Client struct {
 
 // hostLimiter limits the rate and concurrency of one host's check-ins.
 type hostLimiter struct {
-	active    chan struct{}
-	paidUntil time.Time // leaky bucket: each check-in advances it by one second
+	checkInSlot   chan struct{}
+	bucketEmptyAt time.Time // leaky bucket: each check-in advances it by one second
 
 	// slowUntil is set when a check-in is preempted for being slow. Until this time, in Unix nanoseconds, the host gets
 	// a check-in slot only if one is free.
@@ -94,14 +94,14 @@ func (svc *Service) serve(ctx context.Context, conn net.Conn, client Client) err
 		return refusal("this host comes too often")
 	}
 	// A check-in needs both the host's own single slot and one of the node's slots.
-	return withSlot(limiter.active, func() error {
-		return svc.slots.run(conn, limiter, func(conn net.Conn) error {
+	return withSlot(limiter.checkInSlot, func() error {
+		return svc.checkInSlots.run(conn, limiter, func(conn net.Conn) error {
 			client.MarkAuthenticated()
 			// Fetch is the ID of an order whose file the host wants to download.
 			if hello.Fetch != "" {
 				return withSlot(svc.downloadSlots, func() error { return svc.sendFile(ctx, conn, member, hello) })
 			}
-			return svc.exchange(ctx, conn, member, client.From)
+			return svc.regularCheckIn(ctx, conn, member, client.From)
 		})
 	})
 }
@@ -123,13 +123,13 @@ func (svc *Service) admit(host string) (limiter *hostLimiter, ok bool) {
 	defer svc.mu.Unlock()
 	limiter = svc.limiters[host]
 	if limiter == nil {
-		limiter = &hostLimiter{active: make(chan struct{}, 1)}
+		limiter = &hostLimiter{checkInSlot: make(chan struct{}, 1)}
 		svc.limiters[host] = limiter
 	}
-	debt := max(time.Until(limiter.paidUntil), 0)
-	ok = debt < checkInBurst*time.Second
+	bucketLevel := max(time.Until(limiter.bucketEmptyAt), 0)
+	ok = bucketLevel < checkInBurst*time.Second
 	if ok {
-		limiter.paidUntil = time.Now().Add(debt + time.Second)
+		limiter.bucketEmptyAt = time.Now().Add(bucketLevel + time.Second)
 	}
 	return limiter, ok
 }
@@ -140,10 +140,10 @@ func CheckInInterval(hosts int) time.Duration {
 	return max(2*time.Second, time.Duration(math.Sqrt(float64(hosts)/5000)*float64(time.Minute)))
 }
 
-// exchange runs a regular check-in: it sends a welcome, reads the host's report, and answers with the next order. An
+// regularCheckIn runs a regular check-in: it sends a welcome, reads the host's report, and answers with the next order. An
 // order is a signed instruction to the host, such as to isolate itself. If there is no order, the host may then upload
 // events.
-func (svc *Service) exchange(ctx context.Context, conn net.Conn, member *Member, from netip.Addr) error {
+func (svc *Service) regularCheckIn(ctx context.Context, conn net.Conn, member *Member, from netip.Addr) error {
 	renewalDue := svc.cfg.Docs.Clock.Age(member.KeySince) > keyRenewalAge
 	if err := protocol.Write(conn, protocol.Welcome{
 		Findings: svc.statusOf(member).FindingsDigest,

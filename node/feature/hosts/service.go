@@ -75,21 +75,21 @@ type Service struct {
 	ownChecks   *docstore.Collection[*OwnChecks]
 	statuses    *lwwstore.Collection[*Status]
 	findings    *lwwstore.Collection[*protocol.Findings]
-	changes     *lwwstore.Collection[[]integrity.Change]
+	fileChanges *lwwstore.Collection[[]integrity.Change]
 	stats       *lwwstore.Collection[SiteStats]
 
-	slots             slotPool
+	checkInSlots      slotPool
 	downloadSlots     chan struct{}
 	wakeup            chan struct{}
 	enrolMu           sync.Mutex // avoids repeated write conflicts between hosts that share a token
 	checkIns, refused atomic.Uint64
 
-	mu           sync.Mutex
-	statusCache  map[string]*Status // values are immutable, and are replaced on change
-	unsaved      map[string]*Status
-	limiters     map[string]*hostLimiter
-	compiled     []baseline.Check
-	compiledText string // the source text of compiled
+	mu                 sync.Mutex
+	statusCache        map[string]*Status // values are immutable, and are replaced on change
+	unsavedStatuses    map[string]*Status
+	limiters           map[string]*hostLimiter
+	compiledChecks     []baseline.Check
+	compiledChecksText string // the source text of compiled
 }
 
 // Open returns a Service, and loads the stored statuses of the hosts.
@@ -108,7 +108,7 @@ func Open(cfg Config) (*Service, error) {
 			Name:             "host-findings",
 			MaxKeysPerOrigin: hostsMax,
 		}),
-		changes: lwwstore.NewCollection[[]integrity.Change](cfg.Observations, lwwstore.Options{
+		fileChanges: lwwstore.NewCollection[[]integrity.Change](cfg.Observations, lwwstore.Options{
 			Name:             "host-changes",
 			MaxKeysPerOrigin: hostsMax,
 		}),
@@ -118,12 +118,12 @@ func Open(cfg Config) (*Service, error) {
 			MaxKeysPerOrigin: 1,
 			TTL:              trendDays * day,
 		}),
-		slots:         slotPool{semaphore: make(chan struct{}, maxCheckIns)},
-		downloadSlots: make(chan struct{}, downloadsMax),
-		wakeup:        make(chan struct{}, 1),
-		statusCache:   map[string]*Status{},
-		unsaved:       map[string]*Status{},
-		limiters:      map[string]*hostLimiter{},
+		checkInSlots:    slotPool{semaphore: make(chan struct{}, maxCheckIns)},
+		downloadSlots:   make(chan struct{}, downloadsMax),
+		wakeup:          make(chan struct{}, 1),
+		statusCache:     map[string]*Status{},
+		unsavedStatuses: map[string]*Status{},
+		limiters:        map[string]*hostLimiter{},
 	}
 	return svc, svc.statuses.Watch(func(item lwwstore.Item[*Status]) {
 		svc.mu.Lock()
@@ -149,7 +149,7 @@ func (svc *Service) CheckIns() uint64 { return svc.checkIns.Load() }
 func (svc *Service) Refused() uint64 { return svc.refused.Load() }
 
 // Preempted returns the number of check-ins that were aborted because they were slow while another host was waiting.
-func (svc *Service) Preempted() uint64 { return svc.slots.preempted.Load() }
+func (svc *Service) Preempted() uint64 { return svc.checkInSlots.preempted.Load() }
 
 func (svc *Service) wake() {
 	select {
@@ -188,10 +188,10 @@ func (svc *Service) Run(ctx context.Context) error {
 		}
 		select {
 		case <-ctx.Done():
-			return svc.save()
+			return svc.saveStatuses()
 		case <-time.After(batchDelay):
 		}
-		err := svc.save()
+		err := svc.saveStatuses()
 		if svc.cfg.IsLeader() {
 			err = errors.Join(err, svc.advanceRollouts(ctx), monitor.runOnce())
 		}
@@ -201,9 +201,9 @@ func (svc *Service) Run(ctx context.Context) error {
 	}
 }
 
-func (svc *Service) save() error {
+func (svc *Service) saveStatuses() error {
 	svc.mu.Lock()
-	batch := maps.Clone(svc.unsaved)
+	batch := maps.Clone(svc.unsavedStatuses)
 	svc.mu.Unlock()
 	if len(batch) == 0 {
 		return nil
@@ -213,7 +213,7 @@ func (svc *Service) save() error {
 	}
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	maps.DeleteFunc(svc.unsaved, func(host string, s *Status) bool { return batch[host] == s })
+	maps.DeleteFunc(svc.unsavedStatuses, func(host string, s *Status) bool { return batch[host] == s })
 	return nil
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	statsKey         = "figures"
+	siteStatsKey     = "figures"
 	maxSilenceAlerts = 10 // per call of alertSilentHosts; the last alert also counts the remaining hosts
 )
 
@@ -53,7 +53,7 @@ func (svc *Service) Overview() (o Overview, err error) {
 	}
 	o.CheckInInterval, o.Events = CheckInInterval(o.Here.Hosts), svc.acceptsEvents()
 	// "" selects the stored statistics of all sites.
-	err = svc.stats.Each("", statsKey, func(it lwwstore.Item[SiteStats]) bool {
+	err = svc.stats.Each("", siteStatsKey, func(it lwwstore.Item[SiteStats]) bool {
 		if v := it.Value; it.Origin != svc.cfg.Site && v.Hosts > 0 {
 			v.Site = it.Origin.String()
 			v.At = it.At
@@ -71,12 +71,12 @@ func (svc *Service) currentStats() (current, stored SiteStats, err error) {
 	if err != nil {
 		return current, stored, err
 	}
-	stored, _, err = svc.stats.Get(svc.cfg.Site, statsKey)
+	stored, _, err = svc.stats.Get(svc.cfg.Site, siteStatsKey)
 	current = SiteStats{Site: svc.cfg.Site.String(), At: time.Now(), Trend: stored.Trend}
 	var scores []int
 	for _, m := range members {
-		r := rowOf(m, svc.statusOf(m))
-		switch r.State {
+		summary := rowOf(m, svc.statusOf(m))
+		switch summary.State {
 		case Revoked:
 			continue
 		case Silent:
@@ -85,11 +85,11 @@ func (svc *Service) currentStats() (current, stored SiteStats, err error) {
 			current.Isolated++
 		}
 		current.Hosts++
-		if r.InUse > 0 {
+		if summary.InUse > 0 {
 			current.RunningVulnerable++
 		}
-		if r.Scored {
-			scores = append(scores, r.Score)
+		if summary.Scored {
+			scores = append(scores, summary.Score)
 		}
 	}
 	if len(scores) > 0 {
@@ -145,7 +145,7 @@ func (l *leaderMonitor) runOnce() error {
 	changeDue := current.Tally != stored.Tally && age >= minAge
 	refreshDue := current.Hosts > 0 && age > time.Hour
 	if changeDue || refreshDue {
-		if err := l.stats.Put(statsKey, current); err != nil {
+		if err := l.stats.Put(siteStatsKey, current); err != nil {
 			return err
 		}
 	}
@@ -171,16 +171,16 @@ func (l *leaderMonitor) alertSilentHosts() error {
 	}
 	l.alerted = silent
 	for i, m := range newlySilent[:min(len(newlySilent), maxSilenceAlerts)] {
-		s := l.statusOf(m)
-		minutes := int(time.Since(s.LastSeen).Minutes())
-		text := fmt.Sprintf("its agent has not reported for %d minutes", minutes)
+		status := l.statusOf(m)
+		minutes := int(time.Since(status.LastSeen).Minutes())
+		english := fmt.Sprintf("its agent has not reported for %d minutes", minutes)
 		chinese := fmt.Sprintf("代理已有 %d 分钟没有上报", minutes)
 		if i == maxSilenceAlerts-1 && len(newlySilent) > maxSilenceAlerts {
-			text += fmt.Sprintf("; %d more hosts are silent", len(newlySilent)-maxSilenceAlerts)
+			english += fmt.Sprintf("; %d more hosts are silent", len(newlySilent)-maxSilenceAlerts)
 			chinese += fmt.Sprintf("；另有 %d 台主机失联", len(newlySilent)-maxSilenceAlerts)
 		}
 		const severity = 3 // 1 is the highest
-		l.raise(m.ID, s, "agent-silent", "" /* subject */, severity, text, chinese)
+		l.raise(m.ID, status, "agent-silent", "" /* subject */, severity, english, chinese)
 	}
 	return nil
 }

@@ -48,7 +48,7 @@ type Status struct {
 	// SurveyDigest is the digest of the data that was last passed on to the vulnerability list (Config.AddSurvey) and
 	// the asset inventory (Config.AddSightings).
 	SurveyDigest string `json:"surveyed,omitempty"`
-	verdict
+	evaluation
 }
 
 func (s *Status) isSilent() bool { return time.Since(s.LastSeen) > silentAfter }
@@ -67,8 +67,8 @@ func (s *Status) outcome(order string) *protocol.Outcome {
 // missingUpdate returns the MissingUpdate that records that the host lacks the given update, or nil if it does not lack
 // it.
 func (s *Status) missingUpdate(update string) *MissingUpdate {
-	if i := slices.IndexFunc(s.Gaps, func(g MissingUpdate) bool { return g.Update == update }); i >= 0 {
-		return &s.Gaps[i]
+	if i := slices.IndexFunc(s.MissingUpdates, func(g MissingUpdate) bool { return g.Update == update }); i >= 0 {
+		return &s.MissingUpdates[i]
 	}
 	return nil
 }
@@ -76,90 +76,90 @@ func (s *Status) missingUpdate(update string) *MissingUpdate {
 // processReport applies a report from the enrolled host m, and returns the host's new status. po is the site's policy
 // for hosts, and from is the address that the report came from.
 func (svc *Service) processReport(
-	ctx context.Context, po *policy, m *Member, r *protocol.Report, from netip.Addr,
+	ctx context.Context, hostPolicy *policy, host *Member, r *protocol.Report, from netip.Addr,
 ) (*Status, error) {
-	old, now := svc.statusOf(m), time.Now()
+	old, now := svc.statusOf(host), time.Now()
 	s := new(*old)
 	s.RemoteAddress, s.Condition = from.String(), r.Condition
 	// Record a new outcome, and drop the outcomes of orders that no longer apply.
 	if o := r.Outcome; o != nil && s.outcome(o.Order) == nil {
 		s.Outcomes = slices.Concat(s.Outcomes, []protocol.Outcome{{Order: o.Order, Error: o.Error, At: now}})
 		s.Outcomes = slices.DeleteFunc(s.Outcomes, func(o protocol.Outcome) bool {
-			return !po.isCurrentOrder(m, o.Order)
+			return !hostPolicy.isCurrentOrder(host, o.Order)
 		})
 	}
 	// Evaluate the findings again if there are new ones, or if any of these has changed: the site's policy, the host's
 	// address, or the actions that the host's owner allows (Condition.Allows).
-	if r.Findings != nil || s.EvaluatedRevision != po.revision || s.RemoteAddress != old.RemoteAddress ||
+	if r.Findings != nil || s.EvaluatedRevision != hostPolicy.revision || s.RemoteAddress != old.RemoteAddress ||
 		!slices.Equal(s.Condition.Allows, old.Condition.Allows) {
-		if err := svc.processFindings(ctx, po, m, s, r, from); err != nil {
+		if err := svc.processFindings(ctx, hostPolicy, host, s, r, from); err != nil {
 			return nil, err
 		}
 	}
-	if err := svc.processChanges(m, s, r, now); err != nil {
+	if err := svc.processChanges(host, s, r, now); err != nil {
 		return nil, err
 	}
 	if r.Sample != nil && svc.cfg.Sample != nil && len(r.Sample.Content) <= protocol.SampleMax {
-		svc.cfg.Sample(m.ID, r.Sample)
+		svc.cfg.Sample(host.ID, r.Sample)
 	}
 	if s.FindingsDigest != "" {
 		// The host's score is 100 minus the penalties (costs) for its problems. Trend is the history of that score.
-		s.Trend = extendTrend(s.Trend, now, s.costs(m).score())
+		s.Trend = extendTrend(s.Trend, now, s.costs(host).score())
 	}
 	s.UnansweredSince = time.Time{}
-	if m.Isolation.isActive() && s.outcome(m.Isolation.orderID()) == nil {
+	if host.Isolation.isActive() && s.outcome(host.Isolation.orderID()) == nil {
 		s.UnansweredSince = cmp.Or(old.UnansweredSince, now)
 	}
 	// Save the status if it has changed, or has not been saved for a while. For a trial host, which gets an update
 	// before the others, save every check-in: the leader waits for that host's status, and may be another node.
-	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.SavedAt) >= idleWriteInterval || po.isTrialHost(m.ID)
+	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.SavedAt) >= idleWriteInterval || hostPolicy.isTrialHost(host.ID)
 	s.LastSeen = now
-	svc.raiseAlerts(po, m, old, s)
+	svc.raiseAlerts(hostPolicy, host, old, s)
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	svc.statusCache[m.ID] = s
+	svc.statusCache[host.ID] = s
 	if needsSave {
 		s.SavedAt = now
-		svc.unsaved[m.ID] = s
+		svc.unsavedStatuses[host.ID] = s
 		svc.wake()
 	}
 	return s, nil
 }
 
 // raiseAlerts raises alerts for conditions that have worsened since the previous check-in.
-func (svc *Service) raiseAlerts(po *policy, m *Member, old, s *Status) {
-	if stateOf(m, s) == IsolationLost && stateOf(m, old) != IsolationLost {
-		svc.raise(m.ID, s, "isolation-lost", "", severityIsolationLost,
+func (svc *Service) raiseAlerts(hostPolicy *policy, host *Member, old, s *Status) {
+	if stateOf(host, s) == IsolationLost && stateOf(host, old) != IsolationLost {
+		svc.raise(host.ID, s, "isolation-lost", "", severityIsolationLost,
 			"should be isolated and is not: "+
-				cmp.Or(s.outcome(m.Isolation.orderID()).Error, "the isolation was ended at the host"),
+				cmp.Or(s.outcome(host.Isolation.orderID()).Error, "the isolation was ended at the host"),
 			"应被隔离，但隔离未生效或已在本机解除")
 	}
 	if s.ignoresIsolation() && !old.ignoresIsolation() {
-		svc.raise(m.ID, s, "isolation-lost", "", severityIsolationLost,
+		svc.raise(host.ID, s, "isolation-lost", "", severityIsolationLost,
 			"should be isolated, and keeps reporting without an answer to that order", "应被隔离，但持续上报却不回应隔离指令")
 	}
-	for _, gap := range s.Gaps {
-		u, before := po.updates[gap.Update], old.missingUpdate(gap.Update)
-		wasListening := before != nil && len(before.Ports) > 0
-		startedListening := len(gap.Ports) > 0 && !wasListening
-		if u != nil && startedListening && parseSeverity(u.Severity) >= vuln.High {
-			svc.raise(m.ID, s, "weakness-in-use", u.Name, severityVulnerablePort,
-				fmt.Sprintf("%s older than %s serves port %d", u.Name, u.TargetVersion, gap.Ports[0].Number),
-				fmt.Sprintf("低于 %s 的 %s 正在端口 %d 上提供服务", u.TargetVersion, u.Name, gap.Ports[0].Number))
+	for _, missing := range s.MissingUpdates {
+		update, wasMissing := hostPolicy.updates[missing.Update], old.missingUpdate(missing.Update)
+		wasListening := wasMissing != nil && len(wasMissing.Ports) > 0
+		startedListening := len(missing.Ports) > 0 && !wasListening
+		if update != nil && startedListening && parseSeverity(update.Severity) >= vuln.High {
+			svc.raise(host.ID, s, "weakness-in-use", update.Name, severityVulnerablePort,
+				fmt.Sprintf("%s older than %s serves port %d", update.Name, update.TargetVersion, missing.Ports[0].Number),
+				fmt.Sprintf("低于 %s 的 %s 正在端口 %d 上提供服务", update.TargetVersion, update.Name, missing.Ports[0].Number))
 		}
 	}
 }
 
 // processFindings evaluates the findings in the report or, if it has none, re-evaluates the stored ones.
 func (svc *Service) processFindings(
-	ctx context.Context, po *policy, m *Member, s *Status, r *protocol.Report, from netip.Addr,
+	ctx context.Context, hostPolicy *policy, host *Member, s *Status, r *protocol.Report, from netip.Addr,
 ) (err error) {
 	found := r.Findings
 	if found != nil {
-		err = svc.findings.Put(m.ID, found)
+		err = svc.findings.Put(host.ID, found)
 		s.FindingsDigest = r.Digest
 	} else if s.FindingsDigest != "" {
-		found, _, err = svc.findings.Get(svc.cfg.Site, m.ID)
+		found, _, err = svc.findings.Get(svc.cfg.Site, host.ID)
 	}
 	if err != nil || found == nil {
 		s.FindingsDigest = "" // the host will resend them at its next check-in
@@ -169,10 +169,10 @@ func (svc *Service) processFindings(
 	if slices.Contains(found.Inventory.Addresses, s.RemoteAddress) {
 		s.Address = s.RemoteAddress
 	}
-	s.verdict = po.evaluate(found, s.Condition.Allows)
-	s.EvaluatedRevision = po.revision
+	s.evaluation = hostPolicy.evaluate(found, s.Condition.Allows)
+	s.EvaluatedRevision = hostPolicy.revision
 
-	survey := po.buildSurvey(m.ID, s, found)
+	survey := hostPolicy.buildSurvey(host.ID, s, found)
 	// Pass the findings on to the vulnerability list and the asset inventory, unless they are unchanged.
 	digest := protocol.Digest([]any{survey, s.Ports})
 	if digest == s.SurveyDigest {
@@ -182,11 +182,11 @@ func (svc *Service) processFindings(
 		err = svc.cfg.AddSurvey(ctx, survey)
 	}
 	if err == nil && svc.cfg.AddSightings != nil && s.Address != "" {
-		err = svc.cfg.AddSightings(buildSighting(m.ID, from, &found.Inventory))
+		err = svc.cfg.AddSightings(buildSighting(host.ID, from, &found.Inventory))
 	}
 	if err != nil { // the host must still get its orders
 		svc.cfg.Logger.Warn("a host's findings were not forwarded; will retry when they change",
-			"host", m.ID, "error", err)
+			"host", host.ID, "error", err)
 	} else {
 		s.SurveyDigest = digest
 	}
@@ -194,11 +194,11 @@ func (svc *Service) processFindings(
 }
 
 // processChanges stores the file changes in a report, and raises an alert for those that no package explains.
-func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now time.Time) error {
+func (svc *Service) processChanges(host *Member, s *Status, r *protocol.Report, now time.Time) error {
 	if len(r.Changes) == 0 {
 		return nil
 	}
-	stored, _, err := svc.changes.Get(svc.cfg.Site, m.ID)
+	stored, _, err := svc.fileChanges.Get(svc.cfg.Site, host.ID)
 	if err != nil {
 		return err
 	}
@@ -206,7 +206,7 @@ func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now
 	for _, c := range r.Changes {
 		c.At = c.At.UTC()
 		// Replace an implausible time from the host's clock.
-		if c.At.After(now.Add(day)) || c.At.Before(m.Enrolled.Add(-day)) {
+		if c.At.After(now.Add(day)) || c.At.Before(host.Enrolled.Add(-day)) {
 			c.At = now.UTC()
 		}
 		if slices.Contains(stored, c) { // resent because the host missed the acknowledgement
@@ -223,7 +223,7 @@ func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now
 		i := max(0, slices.IndexFunc(stored, func(c integrity.Change) bool { return c.Package != "" }))
 		stored = slices.Delete(stored, i, i+1)
 	}
-	if err := svc.changes.Put(m.ID, stored); err != nil || len(unexplained) == 0 {
+	if err := svc.fileChanges.Put(host.ID, stored); err != nil || len(unexplained) == 0 {
 		return err
 	}
 	// OmittedChanges counts further changes that the host did not list in the report.
@@ -234,8 +234,8 @@ func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now
 	}
 	// m.Reviewed is how many changes a user has accepted. Count on from at least there, so that the new ones show as
 	// unreviewed.
-	s.Changes = max(s.Changes, m.Reviewed) + count
-	svc.raise(m.ID, s, "file-changed", "", severityFileChanged, text,
+	s.Changes = max(s.Changes, host.Reviewed) + count
+	svc.raise(host.ID, s, "file-changed", "", severityFileChanged, text,
 		fmt.Sprintf("%d 处文件改动，如 %s", count, unexplained[0].Path))
 	return nil
 }

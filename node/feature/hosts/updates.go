@@ -97,15 +97,15 @@ const (
 func (u *Update) stateOn(s *Status) updateState {
 	// gap is nil unless the host is missing the update. NeedsRestart means that the update is installed, but running
 	// programs still use the old code.
-	gap := s.missingUpdate(u.ID)
+	missing := s.missingUpdate(u.ID)
 	outcome := s.outcome(u.orderID())
-	lacks := gap != nil && !gap.NeedsRestart
+	hasOldVersion := missing != nil && !missing.NeedsRestart
 	switch {
-	case outcome != nil && (lacks || outcome.Error != ""):
+	case outcome != nil && (hasOldVersion || outcome.Error != ""):
 		return failed
 	case outcome != nil:
 		return done
-	case !lacks:
+	case !hasOldVersion:
 		return notAffected
 	case !slices.Contains(s.Condition.Allows, u.Kind):
 		return declined
@@ -142,10 +142,10 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 	if file != nil {
 		content := bufio.NewReader(file)
 		// The first bytes identify the package format. The error is ignored, because a file may be shorter.
-		head, _ := content.Peek(32)
-		u.Format = software.FormatOf(head)
+		magic, _ := content.Peek(32)
+		u.Format = software.FormatOf(magic)
 		unknownPatchFormat := n.Kind == protocol.DoPatch && u.Format == ""
-		if len(head) == 0 || unknownPatchFormat {
+		if len(magic) == 0 || unknownPatchFormat {
 			return nil, docstore.Invalidf("the file is empty or, for a patch, neither a .deb nor an .rpm")
 		}
 		u.File, err = svc.cfg.Blobs.Put(content)
@@ -160,11 +160,11 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 		if old.Kind != n.Kind || old.Name != n.Name || old.System != n.System || old.Arch != n.Arch {
 			continue
 		}
-		switch order := software.Deb.Compare(old.TargetVersion, n.TargetVersion); {
-		case order > 0 && n.Kind == protocol.DoLibrary:
+		switch comparison := software.Deb.Compare(old.TargetVersion, n.TargetVersion); {
+		case comparison > 0 && n.Kind == protocol.DoLibrary:
 			return nil, docstore.Invalidf("%s is announced at version %s, and libraries cannot be downgraded", n.Name,
 				old.TargetVersion)
-		case order == 0 || n.Kind == protocol.DoLibrary:
+		case comparison == 0 || n.Kind == protocol.DoLibrary:
 			changes = append(changes, svc.updates.Remove(old))
 		}
 	}
@@ -221,12 +221,12 @@ func (svc *Service) canBeTrialHost(u *Update, m *Member) bool {
 	if m.RevokeReason != "" || s.isSilent() || !slices.Contains(s.Condition.Allows, u.Kind) {
 		return false
 	}
-	found, ok, _ := svc.findings.Get(svc.cfg.Site, m.ID)
+	findings, ok, _ := svc.findings.Get(svc.cfg.Site, m.ID)
 	if !ok {
 		return false
 	}
-	gap := u.gapIn(found, s.Condition.Allows)
-	return gap != nil && !gap.NeedsRestart
+	missing := u.missingOn(findings, s.Condition.Allows)
+	return missing != nil && !missing.NeedsRestart
 }
 
 // Halt stops sending an update to hosts. Push restarts the roll-out.
@@ -265,11 +265,11 @@ func (svc *Service) advanceRollouts(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	counted := svc.progressByUpdate(members, updates)
+	progress := svc.progressByUpdate(members, updates)
 	for _, u := range updates {
 		var failure *Failure
 		var passed bool
-		switch p := counted[u.ID]; {
+		switch p := progress[u.ID]; {
 		case u.State == Trial:
 			passed, failure = svc.checkTrial(u, members)
 		case u.State == ReleasedToAll && p.Failed >= max(minFailuresToHalt, (p.Done+p.Failed)/10):
