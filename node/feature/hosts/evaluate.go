@@ -24,11 +24,13 @@ const (
 	firstEphemeralPort = 32768 // ports from this one up are not listed, because they change each time a program starts
 )
 
-// evaluation is the result of evaluating a host's findings.
+// evaluation is the result of evaluating a host's report about itself (protocol.Findings). The report holds the host's
+// inventory and the results of its baseline checks, which test its configuration.
 type evaluation struct {
-	OS             string          `json:"os,omitempty"`
-	ClaimedAddress string          `json:"claims,omitempty"` // the host's first address, as it reports it
-	Ports          []uint16        `json:"ports,omitempty"`
+	OS             string   `json:"os,omitempty"`
+	ClaimedAddress string   `json:"claims,omitempty"` // the host's first address, as it reports it
+	Ports          []uint16 `json:"ports,omitempty"`
+	// Gaps lists the updates that the host is missing.
 	MissingUpdates []MissingUpdate `json:"gaps,omitempty"`
 	Failed         []string        `json:"failed,omitempty"`  // IDs of failed checks
 	NotRun         []string        `json:"not_run,omitempty"` // checks that do not apply, or whose files cannot be read
@@ -36,7 +38,8 @@ type evaluation struct {
 	Penalties Costs `json:"costs"`
 }
 
-// MissingUpdate is an update (a package patch or a signature library) that a host is missing.
+// MissingUpdate is an update that a host is missing. An update is a package patch or a signature library. The field
+// Update holds its ID, and InstalledVersion is the version on the host's disk.
 type MissingUpdate struct {
 	Update           string `json:"update"`
 	InstalledVersion string `json:"has,omitempty" doc:"the version on its disk"`
@@ -52,9 +55,10 @@ func parseSeverity(text string) (s vuln.Severity) {
 	return s
 }
 
-// evaluate compares a host's findings with the baseline checks and the updates that the site has announced.
+// evaluate compares a host's report with the baseline checks and the updates that the site has announced.
+//
 // allowedActions lists the remote actions that the host's owner permits, such as protocol.DoPatch (install a patch) and
-// protocol.DoLibrary (install a signature library).
+// protocol.DoLibrary (install a signature library). The same two constants are the values of Update.Kind.
 func (po *policy) evaluate(report *protocol.Findings, allowedActions []string) evaluation {
 	inv := &report.Inventory
 	result := evaluation{OS: inv.OS}
@@ -81,7 +85,8 @@ func (po *policy) evaluate(report *protocol.Findings, allowedActions []string) e
 	for _, u := range po.updatesInOrder() {
 		if missing := u.missingOn(report, allowedActions); missing != nil {
 			result.MissingUpdates = append(result.MissingUpdates, *missing)
-			// The exposure is 1 if the old code is only on disk, 2 if it is running, and 3 if it listens on a port.
+			// exposure is a multiplier: 1 if the old code is only on disk, 2 if it is running, and 3 if it also listens
+			// on a port.
 			result.Penalties.Updates += severityWeight(u.Severity) * missing.exposure()
 		}
 	}
@@ -95,7 +100,8 @@ func (po *policy) updatesInOrder() []*Update {
 	})
 }
 
-// resultOf returns the host's result for a check. A check that the host has not run counts as not applicable.
+// resultOf returns the host's result for a check. If the report has no valid result for the check, the state is
+// baseline.Absent, which means that the check does not apply.
 func resultOf(report *protocol.Findings, check string) baseline.Result {
 	for _, r := range report.Results {
 		if r.Check == check &&
@@ -106,7 +112,7 @@ func resultOf(report *protocol.Findings, check string) baseline.Result {
 	return baseline.Result{Check: check, State: baseline.Absent}
 }
 
-// missingOn returns the host's MissingUpdate for this update, or nil if the host does not need the update.
+// missingOn returns the MissingUpdate for u on the host that sent report, or nil if the host does not need u.
 //
 // It truncates the strings that the host reported. The statuses of all hosts are written in one batch, so a status that
 // is too large for the store would block all the others.
@@ -133,6 +139,7 @@ func (u *Update) missingOn(report *protocol.Findings, allowedActions []string) *
 		}
 		return nil
 	}
+	// The update is a package patch. Find the installed version of the package.
 	for _, p := range inv.Packages { // if several versions are installed, the newest comes last and wins
 		archMatches := u.Arch == "" || u.Arch == p.Arch
 		formatMatches := u.Format == "" || u.Format == inv.Format
@@ -141,12 +148,13 @@ func (u *Update) missingOn(report *protocol.Findings, allowedActions []string) *
 		}
 	}
 	versionCmp := inv.Format.Compare(missing.InstalledVersion, u.TargetVersion)
+	// The host does not need the patch if the package is not installed, or is newer than the patch.
 	if missing.InstalledVersion == "" || versionCmp > 0 {
 		return nil
 	}
 	for _, p := range inv.Programs {
-		// A program runs the old code if it uses the outdated package, or was started before the package was upgraded
-		// (Stale).
+		// A program runs the old code if it uses the outdated package. It also does so if it was started before the
+		// package was upgraded; p.Stale lists such packages.
 		usesOutdatedPackage := versionCmp < 0 && slices.Contains(p.Packages, u.Name)
 		if usesOutdatedPackage || slices.Contains(p.Stale, u.Name) {
 			if len(missing.Programs) < maxListedPrograms {
@@ -160,7 +168,7 @@ func (u *Update) missingOn(report *protocol.Findings, allowedActions []string) *
 			}
 		}
 	}
-	// If the new version is installed, the gap remains only while programs still run the old code.
+	// If the new version is installed, the update counts as missing only while programs still run the old code.
 	missing.NeedsRestart = versionCmp == 0
 	if missing.NeedsRestart && len(missing.Programs) == 0 {
 		return nil
@@ -168,10 +176,11 @@ func (u *Update) missingOn(report *protocol.Findings, allowedActions []string) *
 	return missing
 }
 
-// buildSurvey converts a host's findings to a survey, which is one source's report to the site's list of
-// vulnerabilities. The survey's products are the packages that listening programs use.
+// buildSurvey converts a host's report to a survey, which is one source's input to the site's list of vulnerabilities.
+// The survey's findings are the failed baseline checks and the missing patches. Its products are the packages that
+// listening programs use.
 //
-// The survey covers only this host, and includes its address only if the address is verified. A host therefore cannot
+// The survey covers only this host. s.Address is set only if the host's address is verified. A host therefore cannot
 // add to another host's vulnerabilities or mark them as fixed.
 func (po *policy) buildSurvey(name string, s *Status, report *protocol.Findings) vuln.Survey {
 	host := vuln.Host{Address: s.Address, Name: name, OS: s.OS}

@@ -13,7 +13,8 @@ import (
 
 const maxAllowedNetworks = 16
 
-// Isolation disconnects a host from everything except its site's nodes and the networks in Allow.
+// Isolation disconnects a host from everything except its site's nodes and the networks in Allow. The host's agent
+// receives the order at its next check-in, which is its periodic call to the site.
 type Isolation struct {
 	Since  time.Time      `json:"since"` // set by the Service
 	Until  time.Time      `json:"until"`
@@ -21,14 +22,16 @@ type Isolation struct {
 	Allow  []netip.Prefix `json:"allow,omitempty" doc:"networks that it may still speak with"`
 }
 
-func (i *Isolation) isActive() bool  { return i != nil && time.Now().Before(i.Until) }
+func (i *Isolation) isActive() bool { return i != nil && time.Now().Before(i.Until) }
+
+// orderID returns the ID under which the agent reports the outcome of this isolation.
 func (i *Isolation) orderID() string { return "isolation/" + i.Since.UTC().Format(time.RFC3339Nano) }
 
 // Isolate orders a host to be isolated at its next check-in, on behalf of a user. It replaces any earlier isolation.
 func (svc *Service) Isolate(ctx context.Context, host string, i Isolation) error {
 	return svc.isolate(ctx, host, i, func(m *Member, i *Isolation) {
-		// m.Hold records whether a response action, such as blocking from an alert, has asked for the isolation. If one
-		// has, the user and the action now share the isolation.
+		// m.Hold records whether a response action, such as blocking from an alert, has asked for the isolation; see
+		// responseHold. If such an isolation is active, the user and the action now share it.
 		if m.Hold != holdNone && m.Isolation.isActive() {
 			m.Hold = holdShared
 		} else {
@@ -88,6 +91,8 @@ func (m *Member) endIsolation() {
 type responseHold string
 
 const (
+	// holdNone means that no response action has requested the isolation, holdExclusive that only a response action
+	// has, and holdShared that a user has too.
 	holdNone      responseHold = ""
 	holdExclusive responseHold = "alone"
 	holdShared    responseHold = "shared"
@@ -108,7 +113,7 @@ func (svc *Service) Hold(ctx context.Context, host string, i Isolation) error {
 
 // ReleaseHold undoes Hold. An isolation ordered with Isolate stays in place.
 func (svc *Service) ReleaseHold(ctx context.Context, host string) error {
-	// The string describes the change. "Linkage" is the product's term for response actions.
+	// "let go by linkage" is the description of the change. "Linkage" is the product's term for response actions.
 	return svc.updateMember(ctx, host, "let go by linkage", func(m *Member) error {
 		if m.Hold == holdExclusive {
 			m.endIsolation()
@@ -157,6 +162,7 @@ func stateOf(m *Member, s *Status) string {
 		return Isolated
 	case shouldBeIsolated:
 		return IsolationLost
+	// The isolation has ended, but the host still reports that it is isolated.
 	case s.Condition.Isolated && m.Isolation != nil:
 		return Releasing
 	}

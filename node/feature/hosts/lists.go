@@ -15,7 +15,8 @@ import (
 )
 
 // Row is the summary of a host in a list. The state "loose" means that the host should be isolated, but the isolation
-// failed or was ended on the host.
+// failed or was ended on the host. A host's findings are the results of its agent's scan, and the baseline is the set
+// of configuration checks that the agent runs.
 type Row struct {
 	Name  string `json:"name"`
 	Group string `json:"group,omitempty"`
@@ -127,7 +128,8 @@ func (svc *Service) Hosts(filter Filter) (Page, error) {
 	return Page{total, page}, err
 }
 
-// Host holds all details of one host.
+// Host holds all details of one host. From is the address from which the site sees the host connect. Revoked is the
+// reason if the host was revoked. Isolation is set while the host is ordered to be isolated.
 type Host struct {
 	Row
 	From           string                   `json:"from,omitempty" doc:"the address that the site sees"`
@@ -152,7 +154,7 @@ type Host struct {
 // package. Both lists are newest first.
 func (h *Host) SplitChanges() (open, accepted []integrity.Change) {
 	for _, c := range h.Changes {
-		if c.Package == "" && len(open) < h.UnreviewedChanges { // accepted changes are always the oldest
+		if c.Package == "" && len(open) < h.UnreviewedChanges { // the newest unexplained changes are the open ones
 			open = append(open, c)
 		} else {
 			accepted = append(accepted, c)
@@ -161,7 +163,7 @@ func (h *Host) SplitChanges() (open, accepted []integrity.Change) {
 	return open, accepted
 }
 
-// Missing is an update that a host lacks. Gap says how the host is affected, and Notice describes the update.
+// Missing is an update that a host lacks. MissingUpdate says how the host is affected, and Notice describes the update.
 type Missing struct {
 	MissingUpdate
 	Notice
@@ -286,7 +288,9 @@ func (svc *Service) progressByUpdate(members map[string]*Member, updates map[str
 	return progress
 }
 
-// Baseline holds the current checks and their results over all hosts.
+// Baseline holds the current checks and their results over all hosts. Own holds the site's changes to the built-in
+// checks. Failing and Checked are keyed by check ID: they count the hosts on which the check failed, and the hosts on
+// which it ran.
 type Baseline struct {
 	Own     OwnChecks        `json:"own"`
 	Checks  []baseline.Check `json:"checks"`

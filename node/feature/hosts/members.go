@@ -20,7 +20,7 @@ import (
 const (
 	keyRenewalAge = 60 * day
 	keyExpiryAge  = 90 * day  // an older key is valid only for renewal
-	maxKeyAge     = 455 * day // a year later, the key is not accepted at all
+	maxKeyAge     = 455 * day // a year after keyExpiryAge, the key is not accepted at all
 )
 
 // Member is an enrolled host. Its ID is its name.
@@ -33,10 +33,10 @@ type Member struct {
 	NextKey      gmcrypto.Fingerprint `json:"next_key,omitzero"` // replaces Key when it is first used
 	RevokeReason string               `json:"revoked,omitempty"` // the reason for revocation; "": not revoked
 	Isolation    *Isolation           `json:"isolation,omitempty"`
-	// Hold records whether the isolation (cutting the host off from the network) was requested by a response action,
-	// either alone or in addition to a user's request.
+	// Hold says whether a response action has requested the host's isolation from the network. It is holdNone if not,
+	// holdExclusive if only a response action has, and holdShared if a user has too.
 	Hold responseHold `json:"hold,omitempty"`
-	// number of the host's reported file changes that a user has accepted
+	// Reviewed is the number of the host's reported file changes that a user has accepted.
 	Reviewed int `json:"reviewed,omitempty"`
 }
 
@@ -49,6 +49,7 @@ type Invitation struct {
 	Token    string    `json:"token,omitempty" doc:"shown once"`
 }
 
+// invitationID returns the first 16 bytes of the secret's digest, in hexadecimal.
 func invitationID(secret string) string { return fmt.Sprintf("%.16x", gmcrypto.SM3([]byte(secret))) }
 
 // Invite creates an enrolment token for the given number of hosts.
@@ -68,6 +69,7 @@ func (svc *Service) Invite(ctx context.Context, group string, hostCount int, val
 		UsesLeft: hostCount,
 		Until:    time.Now().Add(validFor),
 	}
+	// Retry runs the function again if its commit conflicts with another write.
 	err := docstore.Retry(func() error {
 		all, err := svc.invitations.All()
 		if err != nil {
@@ -84,6 +86,7 @@ func (svc *Service) Invite(ctx context.Context, group string, hostCount int, val
 		return svc.cfg.Docs.Commit(ctx, "invitation "+invitation.ID, fmt.Sprintf("invite %d hosts", hostCount),
 			append(changes, svc.invitations.Put(invitation))...)
 	})
+	// The token is set only after the commit, so that the secret is returned but never stored.
 	invitation.Token = token.Text()
 	return invitation, err
 }
@@ -109,7 +112,8 @@ func (svc *Service) RevokeInvitation(ctx context.Context, id string) error {
 	})
 }
 
-// isSimpleName reports whether s has 1 to 64 ASCII letters, digits or, after the first, characters from punctuation.
+// isSimpleName reports whether s has 1 to 64 bytes, begins with an ASCII letter or digit, and contains only ASCII
+// letters, digits and characters from punctuation.
 func isSimpleName(s, punctuation string) bool {
 	const alphanumeric = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 	return s != "" && len(s) <= 64 && strings.Contains(alphanumeric, s[:1]) &&
@@ -138,6 +142,7 @@ func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypt
 			return refusal("the token is unknown, used up or too old: ask the site for another")
 		case err != nil:
 			return err
+		// The name is taken by a host that has another key, is revoked, or has a key that is too old.
 		case existing != nil:
 			return refusal(
 				"the site has a host of that name: choose another with --name, or have the site remove the old one")
@@ -167,6 +172,7 @@ func (svc *Service) authenticate(ctx context.Context, host string, key gmcrypto.
 	case key == m.Key:
 		return m, nil
 	}
+	// The host has used NextKey for the first time.
 	renewed := *m
 	renewed.Key = key
 	renewed.NextKey = gmcrypto.Fingerprint{}
@@ -175,8 +181,8 @@ func (svc *Service) authenticate(ctx context.Context, host string, key gmcrypto.
 }
 
 // findMember finds a host by name or by IP address. An address must identify exactly one host that is not revoked and
-// has reported recently. Status.Address is set only if the host connects from that address and also lists it as its
-// own.
+// has reported recently. It is compared with Status.Address, which is set only if the host connects from that address
+// and also lists the address as its own.
 func (svc *Service) findMember(host string) (*Member, error) {
 	addr, parseErr := netip.ParseAddr(host)
 	if parseErr != nil {

@@ -42,10 +42,11 @@ type Client struct {
 // hostLimiter limits the rate and concurrency of one host's check-ins.
 type hostLimiter struct {
 	checkInSlot   chan struct{}
-	bucketEmptyAt time.Time // leaky bucket: each check-in advances it by one second
+	bucketEmptyAt time.Time // when the host's leaky bucket will be empty; each check-in adds one second
 
-	// slowUntil is set when a check-in is preempted for being slow. Until this time, in Unix nanoseconds, the host gets
-	// a check-in slot only if one is free.
+	// When all of the node's check-in slots are in use, a slow check-in may be aborted in favour of a waiting one.
+	// slowUntil is set when that happens to this host. Until this time, in Unix nanoseconds, the host gets a slot only
+	// if one is free.
 	slowUntil atomic.Int64
 }
 
@@ -74,7 +75,8 @@ func (svc *Service) serve(ctx context.Context, conn net.Conn, client Client) err
 	if err := protocol.Read(conn, protocol.HelloMax, &hello); err != nil {
 		return err
 	}
-	// A hello with an invitation is a request to enrol.
+	// A hello with an invitation is a request to enrol. A valid invitation authenticates the client to the link at
+	// once. enrol is called in either case, and decides whether to refuse.
 	if hello.Invitation != "" {
 		if invitation, err := svc.invitations.Get(invitationID(hello.Invitation)); err == nil &&
 			!invitation.isUsedUpOrExpired() {
@@ -97,7 +99,8 @@ func (svc *Service) serve(ctx context.Context, conn net.Conn, client Client) err
 	return withSlot(limiter.checkInSlot, func() error {
 		return svc.checkInSlots.run(conn, limiter, func(conn net.Conn) error {
 			client.MarkAuthenticated()
-			// Fetch is the ID of an order whose file the host wants to download.
+			// An order is a signed instruction to the host, such as to install an update. Fetch is the ID of an order
+			// whose file the host wants to download.
 			if hello.Fetch != "" {
 				return withSlot(svc.downloadSlots, func() error { return svc.sendFile(ctx, conn, member, hello) })
 			}
@@ -140,12 +143,12 @@ func CheckInInterval(hosts int) time.Duration {
 	return max(2*time.Second, time.Duration(math.Sqrt(float64(hosts)/5000)*float64(time.Minute)))
 }
 
-// regularCheckIn runs a regular check-in: it sends a welcome, reads the host's report, and answers with the next order. An
-// order is a signed instruction to the host, such as to isolate itself. If there is no order, the host may then upload
-// events.
+// regularCheckIn runs a check-in that is neither an enrolment nor a download. It sends a welcome, reads the host's
+// report, and answers with the next order. If there is no order, the host may then upload events.
 func (svc *Service) regularCheckIn(ctx context.Context, conn net.Conn, member *Member, from netip.Addr) error {
 	renewalDue := svc.cfg.Docs.Clock.Age(member.KeySince) > keyRenewalAge
 	if err := protocol.Write(conn, protocol.Welcome{
+		// This is the digest of the host's scan results, as the site has stored them.
 		Findings: svc.statusOf(member).FindingsDigest,
 		Renew:    renewalDue,
 		Events:   svc.acceptsEvents(),
@@ -161,6 +164,7 @@ func (svc *Service) regularCheckIn(ctx context.Context, conn net.Conn, member *M
 	if err != nil {
 		return err
 	}
+	// Look the host up again, because it may have been revoked while its report was being read.
 	member = sitePolicy.members[member.ID]
 	if member == nil || member.RevokeReason != "" {
 		return errors.New("the host was revoked during its session")

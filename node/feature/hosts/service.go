@@ -65,13 +65,15 @@ const (
 )
 
 // Service serves the hosts of a site on one node. A host is a machine that runs the agent, and a Member is its
-// enrolment record. In a check-in, a host connects to the node, reports its state and receives its orders.
+// enrolment record. In a check-in, a host connects to the node, reports its state and receives its orders, which are
+// commands such as to install an update.
 type Service struct {
 	cfg Config
 
 	members     *docstore.Collection[*Member]
 	invitations *docstore.Collection[*Invitation]
 	updates     *docstore.Collection[*Update]
+	// ownChecks holds the site's changes to the configuration checks that hosts run.
 	ownChecks   *docstore.Collection[*OwnChecks]
 	statuses    *lwwstore.Collection[*Status]
 	findings    *lwwstore.Collection[*protocol.Findings]
@@ -89,13 +91,14 @@ type Service struct {
 	unsavedStatuses    map[string]*Status
 	limiters           map[string]*hostLimiter
 	compiledChecks     []baseline.Check
-	compiledChecksText string // the source text of compiled
+	compiledChecksText string // the YAML text from which compiledChecks was compiled
 }
 
 // Open returns a Service, and loads the stored statuses of the hosts.
 func Open(cfg Config) (*Service, error) {
 	svc := &Service{
-		cfg:         cfg,
+		cfg: cfg,
+		// The last argument of docstore.Open is the maximum number of documents.
 		members:     docstore.Open[*Member](cfg.Docs, "hosts", hostsMax),
 		invitations: docstore.Open[*Invitation](cfg.Docs, "host-invitations", 1000),
 		updates:     docstore.Open[*Update](cfg.Docs, "host-updates", 200),
@@ -176,7 +179,8 @@ func (svc *Service) Run(ctx context.Context) error {
 	for {
 		changed := svc.members.Watch()
 		var periodic <-chan time.Time
-		// The error is ignored, because changed fires when an unreadable store recovers.
+		// The periodic timer runs only if there are hosts. The error is ignored, because changed fires when an
+		// unreadable store recovers.
 		if all, _ := svc.members.All(); len(all) > 0 {
 			periodic = time.After(time.Minute)
 		}
@@ -201,6 +205,8 @@ func (svc *Service) Run(ctx context.Context) error {
 	}
 }
 
+// saveStatuses stores the unsaved statuses in one batch. A status that is replaced during the write remains unsaved,
+// and is stored by the next call.
 func (svc *Service) saveStatuses() error {
 	svc.mu.Lock()
 	batch := maps.Clone(svc.unsavedStatuses)

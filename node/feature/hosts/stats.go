@@ -21,10 +21,11 @@ type Tally struct {
 	Isolated int `json:"isolated"`
 	// RunningVulnerable counts the hosts that run a program with a known vulnerability.
 	RunningVulnerable int `json:"in_use" doc:"with a weakness in a running program"`
-	Good              int `json:"sound" doc:"with a score of 85 or more"`
-	Fair              int `json:"fair"`
-	Poor              int `json:"poor" doc:"below 60"`
-	Score             int `json:"score" doc:"half the mean of all, half the mean of the worst tenth"`
+	// Good, Fair and Poor count the hosts whose score is at least 85, from 60 to 84, and below 60.
+	Good  int `json:"sound" doc:"with a score of 85 or more"`
+	Fair  int `json:"fair"`
+	Poor  int `json:"poor" doc:"below 60"`
+	Score int `json:"score" doc:"half the mean of all, half the mean of the worst tenth"`
 }
 
 // SiteStats holds the statistics of one site's hosts. It names no host, and is replicated to the sites above.
@@ -66,6 +67,8 @@ func (svc *Service) Overview() (o Overview, err error) {
 	return o, err
 }
 
+// currentStats computes this site's statistics from its members, the enrolled hosts. It also returns the statistics
+// that were last stored.
 func (svc *Service) currentStats() (current, stored SiteStats, err error) {
 	members, err := svc.members.All()
 	if err != nil {
@@ -85,6 +88,7 @@ func (svc *Service) currentStats() (current, stored SiteStats, err error) {
 			current.Isolated++
 		}
 		current.Hosts++
+		// InUse counts the host's missing updates that fix a vulnerability in a running program.
 		if summary.InUse > 0 {
 			current.RunningVulnerable++
 		}
@@ -124,6 +128,7 @@ func mean(list []int) int {
 type leaderMonitor struct {
 	*Service
 	started time.Time
+	// alerted holds the IDs of the hosts that were silent at the last check, and so need no further alert.
 	alerted map[string]bool
 }
 

@@ -24,9 +24,13 @@ const (
 	severityFileChanged    = 2
 )
 
-// Status is the summary of a host's state. Its times are by the site's clock. The host's agent checks in regularly with
-// a report, which may include findings: the results of its inventory and checks. In return it gets orders, such as to
-// isolate the host, and it reports the outcome of each.
+// Status is the summary of a host's state. Its times are by the site's clock.
+//
+// The host's agent checks in regularly with a report. A report may include findings: the results of the agent's
+// inventory and checks. In return the agent gets orders, such as to isolate the host, and it reports the outcome of
+// each. Condition is the state of the agent itself.
+//
+// The embedded verdict is the result of evaluating the findings, such as the missing updates and the failed checks.
 type Status struct {
 	Enrolled      time.Time `json:"enrolled"`
 	LastSeen      time.Time `json:"seen"`
@@ -38,7 +42,7 @@ type Status struct {
 	Condition       protocol.Condition `json:"condition"`
 	Outcomes        []protocol.Outcome `json:"outcomes,omitempty"`
 	UnansweredSince time.Time          `json:"ordered,omitzero"`  // since when an isolation order has gone unanswered
-	Changes         int                `json:"changes,omitempty"` // total file changes that no package explains
+	Changes         int                `json:"changes,omitempty"` // total file changes that are not due to a software package
 	Trend           []Point            `json:"trend,omitempty"`
 
 	FindingsDigest string `json:"findings,omitempty"` // digest of the findings
@@ -64,8 +68,8 @@ func (s *Status) outcome(order string) *protocol.Outcome {
 	return nil
 }
 
-// missingUpdate returns the MissingUpdate that records that the host lacks the given update, or nil if it does not lack
-// it.
+// missingUpdate returns the entry of s.MissingUpdates for the given update, or nil if the host does not lack that
+// update.
 func (s *Status) missingUpdate(update string) *MissingUpdate {
 	if i := slices.IndexFunc(s.MissingUpdates, func(g MissingUpdate) bool { return g.Update == update }); i >= 0 {
 		return &s.MissingUpdates[i]
@@ -73,8 +77,8 @@ func (s *Status) missingUpdate(update string) *MissingUpdate {
 	return nil
 }
 
-// processReport applies a report from the enrolled host m, and returns the host's new status. po is the site's policy
-// for hosts, and from is the address that the report came from.
+// processReport applies a report from an enrolled host, and returns the host's new status. from is the address that the
+// report came from.
 func (svc *Service) processReport(
 	ctx context.Context, hostPolicy *policy, host *Member, r *protocol.Report, from netip.Addr,
 ) (*Status, error) {
@@ -99,19 +103,21 @@ func (svc *Service) processReport(
 	if err := svc.processChanges(host, s, r, now); err != nil {
 		return nil, err
 	}
+	// A sample is a program that has appeared on the host. Pass it on for analysis.
 	if r.Sample != nil && svc.cfg.Sample != nil && len(r.Sample.Content) <= protocol.SampleMax {
 		svc.cfg.Sample(host.ID, r.Sample)
 	}
 	if s.FindingsDigest != "" {
-		// The host's score is 100 minus the penalties (costs) for its problems. Trend is the history of that score.
+		// A host gets a score once it has sent findings. The score is 100 minus the penalties (costs) for its problems.
+		// Trend is the history of that score.
 		s.Trend = extendTrend(s.Trend, now, s.costs(host).score())
 	}
 	s.UnansweredSince = time.Time{}
 	if host.Isolation.isActive() && s.outcome(host.Isolation.orderID()) == nil {
 		s.UnansweredSince = cmp.Or(old.UnansweredSince, now)
 	}
-	// Save the status if it has changed, or has not been saved for a while. For a trial host, which gets an update
-	// before the others, save every check-in: the leader waits for that host's status, and may be another node.
+	// Save the status if it has changed, or has not been saved for a while. A trial host gets an update before the
+	// other hosts do. Save its every check-in, because the site's leader waits for that status and may be another node.
 	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.SavedAt) >= idleWriteInterval || hostPolicy.isTrialHost(host.ID)
 	s.LastSeen = now
 	svc.raiseAlerts(hostPolicy, host, old, s)
@@ -138,6 +144,7 @@ func (svc *Service) raiseAlerts(hostPolicy *policy, host *Member, old, s *Status
 		svc.raise(host.ID, s, "isolation-lost", "", severityIsolationLost,
 			"should be isolated, and keeps reporting without an answer to that order", "应被隔离，但持续上报却不回应隔离指令")
 	}
+	// Raise an alert if software that lacks an update of high severity has begun to listen on a port.
 	for _, missing := range s.MissingUpdates {
 		update, wasMissing := hostPolicy.updates[missing.Update], old.missingUpdate(missing.Update)
 		wasListening := wasMissing != nil && len(wasMissing.Ports) > 0
@@ -193,7 +200,8 @@ func (svc *Service) processFindings(
 	return nil
 }
 
-// processChanges stores the file changes in a report, and raises an alert for those that no package explains.
+// processChanges stores the file changes in a report. A change is explained if it is due to a software package, which
+// c.Package then names. processChanges raises an alert for the unexplained changes.
 func (svc *Service) processChanges(host *Member, s *Status, r *protocol.Report, now time.Time) error {
 	if len(r.Changes) == 0 {
 		return nil
@@ -232,8 +240,8 @@ func (svc *Service) processChanges(host *Member, s *Status, r *protocol.Report, 
 	if count > 1 {
 		text += fmt.Sprintf(", and %d more", count-1)
 	}
-	// m.Reviewed is how many changes a user has accepted. Count on from at least there, so that the new ones show as
-	// unreviewed.
+	// host.Reviewed is the number of changes that a user has accepted, and only the excess of s.Changes over it shows
+	// as unreviewed. Start from at least that number, so that the new changes are all in the excess.
 	s.Changes = max(s.Changes, host.Reviewed) + count
 	svc.raise(host.ID, s, "file-changed", "", severityFileChanged, text,
 		fmt.Sprintf("%d 处文件改动，如 %s", count, unexplained[0].Path))

@@ -20,9 +20,9 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// States of an update.
+// States of an update. An update in the state Halted is no longer sent, because it failed or a user stopped it.
 const (
-	Announced     = "announced" // hosts are evaluated against it, but it is not sent
+	Announced     = "announced" // hosts that lack it are listed, but it is not sent
 	Trial         = "trial"     // sent to Update.TrialHosts only
 	ReleasedToAll = "general"   // sent to all hosts
 	Halted        = "halted"
@@ -35,7 +35,12 @@ const (
 	minFailuresToHalt = 3
 )
 
-// Notice is the description of an update that a user enters.
+// Notice is the description of an update that a user enters. An update is either a patch, which is a .deb or .rpm
+// package, or a library, which is a file of malware signatures such as daily.cvd.
+//
+// Name is the name of the package or of the library's file, and TargetVersion is the version that the update installs.
+// If System or Arch is set, the update applies only to hosts with that operating system, or to packages of that
+// architecture. Fixes lists the IDs of the vulnerabilities that the update fixes.
 type Notice struct {
 	Kind          string   `json:"kind" enum:"patch,library"`
 	Name          string   `json:"name" maxLength:"64" doc:"of the package, or of the library's file"`
@@ -47,7 +52,9 @@ type Notice struct {
 	Note          string   `json:"note,omitempty" maxLength:"500"`
 }
 
-// Update is a patch or a signature library that the site has announced.
+// Update is a patch or a signature library that the site has announced. File is zero if the update was announced
+// without a file, in which case it cannot be pushed to hosts. HaltReason says why the roll-out was halted
+// automatically.
 type Update struct {
 	docstore.Head
 	Notice
@@ -64,6 +71,7 @@ type Update struct {
 	Soak time.Duration `json:"soak_ns,omitempty" doc:"how long those must be well with it"`
 }
 
+// orderID returns the ID of the order, the command that tells a host to install the update, for the current attempt.
 func (u *Update) orderID() string     { return u.ID + "/" + strconv.Itoa(u.Attempt) }
 func (u *Update) auditObject() string { return u.Kind + " " + u.Name + " " + u.TargetVersion }
 
@@ -72,6 +80,8 @@ func (u *Update) isReleasedTo(host string) bool {
 	return u.State == ReleasedToAll || (u.State == Trial && isTrialHost)
 }
 
+// isTrialHost reports whether a host takes part in the trial of any update. A policy is a snapshot of the enrolled
+// hosts, the announced updates and the configuration checks.
 func (po *policy) isTrialHost(host string) bool {
 	for _, u := range po.updates {
 		if u.State == Trial && u.isReleasedTo(host) {
@@ -95,8 +105,8 @@ const (
 // stateOn returns the update's state on a host. It trusts the inventory over the reported outcome: a host that reports
 // success but still has the old version has failed.
 func (u *Update) stateOn(s *Status) updateState {
-	// gap is nil unless the host is missing the update. NeedsRestart means that the update is installed, but running
-	// programs still use the old code.
+	// missing is nil unless the host needs the update. NeedsRestart means that the update is installed, but running
+	// programs still use the old code. outcome is nil until the host has reported the result of the order.
 	missing := s.missingUpdate(u.ID)
 	outcome := s.outcome(u.orderID())
 	hasOldVersion := missing != nil && !missing.NeedsRestart
@@ -118,8 +128,8 @@ func (u *Update) failure(s *Status) string {
 	return cmp.Or(s.outcome(u.orderID()).Error, "it has answered that all went well, and does not have the new version")
 }
 
-// Announce registers an update. If file is nil, hosts are only evaluated against it. A library replaces its older
-// versions.
+// Announce registers an update. If file is nil, the update cannot be pushed, and serves only to list the hosts that
+// lack it. A library replaces its older versions.
 func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Update, error) {
 	knownKind := n.Kind == protocol.DoPatch || n.Kind == protocol.DoLibrary
 	switch {
@@ -272,11 +282,14 @@ func (svc *Service) advanceRollouts(ctx context.Context) error {
 		switch p := progress[u.ID]; {
 		case u.State == Trial:
 			passed, failure = svc.checkTrial(u, members)
+		// Too many hosts have failed. The first of them is named as the reason.
 		case u.State == ReleasedToAll && p.Failed >= max(minFailuresToHalt, (p.Done+p.Failed)/10):
 			failure = &p.Failures[0]
 		}
 		if failure != nil {
 			const severity = 3 // 1 is the highest
+			// The status is empty, so the alert has no host address. "update-halted" is the alert's rule, u.Name is its
+			// subject, and the last two arguments are its text in English and Chinese.
 			svc.raise(failure.Host, &Status{}, "update-halted", u.Name, severity,
 				u.auditObject()+" is halted: "+failure.Error, u.Name+" "+u.TargetVersion+" 的下发因该主机异常而停止")
 			err = errors.Join(err, svc.setUpdateState(ctx, *u, Halted, failure.Host+": "+failure.Error))
@@ -306,6 +319,7 @@ func (svc *Service) checkTrial(u *Update, members map[string]*Member) (passed bo
 		case state != done || s.LastSeen.Sub(s.outcome(u.orderID()).At) < u.Soak:
 			passed = false
 		default:
+			// The soak time is over. The host must still serve every port that it served before the update.
 			if i := slices.IndexFunc(ports, func(p uint16) bool { return !slices.Contains(s.Ports, p) }); i >= 0 {
 				return false, &Failure{host, fmt.Sprintf("it no longer serves port %d", ports[i])}
 			}
