@@ -20,19 +20,19 @@ type hostAction = func(context.Context, *api.Client) error
 
 // hostCommand returns a "host" subcommand that calls a node. The words of args before the first flag are its required
 // arguments. declare adds the flags and returns the action.
-func hostCommand(name, args, summary, help string, declare func(*command.Flags) hostAction) command.Command {
+func hostCommand(name, usage, summary, help string, declareFlags func(*command.Flags) hostAction) command.Command {
 	// Keep the part of args before the first "--" or "[".
-	requiredArgs, _, _ := strings.Cut(strings.ReplaceAll(args, "--", "["), "[")
+	requiredArgs, _, _ := strings.Cut(strings.ReplaceAll(usage, "--", "["), "[")
 	return command.Command{
 		Name:    "host " + name,
-		Args:    args,
+		Args:    usage,
 		Summary: summary,
 		Help:    help + command.NodeFlagsHelp,
-		Run: func(ctx context.Context, e command.Env, given []string) error {
+		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			requiredCount := len(strings.Fields(requiredArgs))
-			action := declare(f)
-			c, err := f.ParseAndDial(given, requiredCount, requiredCount, strings.TrimSpace(requiredArgs))
+			action := declareFlags(f)
+			c, err := f.ParseAndDial(args, requiredCount, requiredCount, strings.TrimSpace(requiredArgs))
 			if err != nil {
 				return err
 			}
@@ -159,12 +159,12 @@ func listHostInvitations(f *command.Flags) hostAction {
 	}
 }
 
-// scoreCell returns the table cell for a score, which is empty if there is no score yet.
-func scoreCell(score int, scored bool) any {
-	if !scored {
+// optionalCell returns the table cell for a score, which is empty if there is no score yet.
+func optionalCell(n int, known bool) any {
+	if !known {
 		return ""
 	}
-	return score
+	return n
 }
 
 func scoreHosts(f *command.Flags) hostAction {
@@ -179,7 +179,7 @@ func scoreHosts(f *command.Flags) hostAction {
 			return []any{
 				s.Site,
 				// A site has a score only if at least one of its hosts has been rated.
-				scoreCell(s.Score, s.Good+s.Fair+s.Poor > 0),
+				optionalCell(s.Score, s.Good+s.Fair+s.Poor > 0),
 				s.Hosts,
 				s.Poor,
 				// InUse counts the hosts that run a program with a known vulnerability.
@@ -218,7 +218,7 @@ func listHosts(f *command.Flags) hostAction {
 			"host", "address", "state", "score", "lacks", "in use", "fails", "changed", "system…",
 		}, func(r hosts.Row) []any {
 			return []any{
-				r.Name, r.Address, command.Word(r.State), scoreCell(r.Score, r.Scored),
+				r.Name, r.Address, command.Word(r.State), optionalCell(r.Score, r.Scored),
 				r.MissingUpdates, r.InUse, r.FailedChecks, r.UnreviewedChanges, r.OS,
 			}
 		})
@@ -299,12 +299,12 @@ func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 	}
 	// UnreviewedChanges also counts the unaccepted changes that the site no longer stores, so it may exceed the length
 	// of the list.
-	unshownOpen := h.UnreviewedChanges - min(len(unaccepted), maxChangesShown)
+	unacceptedNotShown := h.UnreviewedChanges - min(len(unaccepted), maxChangesShown)
 	storedButNotShown := max(0, len(all)-maxChangesShown)
 	noLongerStored := h.UnreviewedChanges - len(unaccepted)
 	if more := storedButNotShown + noLongerStored; more > 0 {
 		lines = append(lines,
-			"file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, unshownOpen,
+			"file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, unacceptedNotShown,
 				len(all)))
 	}
 	return lines
@@ -348,7 +348,7 @@ func hostBaseline(f *command.Flags) hostAction {
 			return command.PrintAll(f, b.Checks,
 				[]string{"check", "clause", "severity", "failing", "checked", "what must hold…"},
 				func(c baseline.Check) []any {
-					failing := scoreCell(b.Failing[c.ID], b.Checked[c.ID]+b.Failing[c.ID] > 0)
+					failing := optionalCell(b.Failing[c.ID], b.Checked[c.ID]+b.Failing[c.ID] > 0)
 					return []any{
 						c.ID,
 						c.Clause,

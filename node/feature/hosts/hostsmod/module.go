@@ -74,8 +74,8 @@ func (m *Module) open(h *module.Host) (err error) {
 		AddSightings: m.assets.Service.AddSightings,
 		Logger:       log,
 		Nodes: func() (list []string) {
-			for _, a := range m.mesh.Addrs() {
-				list = append(list, a.GetAddress())
+			for _, agentInput := range m.mesh.Addrs() {
+				list = append(list, agentInput.GetAddress())
 			}
 			slices.Sort(list) // so that every node returns the same list
 			return list
@@ -87,8 +87,8 @@ func (m *Module) open(h *module.Host) (err error) {
 	}
 	cfg.AcceptsEvents = func() bool { return m.collector.AgentInput() != nil }
 	cfg.Events = func(ctx context.Context, host string, batches []byte) error {
-		if a := m.collector.AgentInput(); a != nil {
-			return a.Take(ctx, host, batches)
+		if agentInput := m.collector.AgentInput(); agentInput != nil {
+			return agentInput.Take(ctx, host, batches)
 		}
 		return collectormod.ErrNoAgents
 	}

@@ -96,7 +96,7 @@ func hostRoutes(router *api.Router, svc *hosts.Service) {
 		func(_ context.Context, in *HostInput) (*hosts.Host, error) { return svc.Host(in.Host) })
 	handleNoResult(router, IsolateHost,
 		func(ctx context.Context, in *hostBodyInput[HostIsolate]) error {
-			i := hosts.Isolation{Until: time.Now().Add(in.Body.Duration), Reason: in.Body.Reason}
+			isolation := hosts.Isolation{Until: time.Now().Add(in.Body.Duration), Reason: in.Body.Reason}
 			for _, text := range in.Body.Allow {
 				p, err := netip.ParsePrefix(text)
 				if a, addrErr := netip.ParseAddr(text); addrErr == nil {
@@ -104,9 +104,9 @@ func hostRoutes(router *api.Router, svc *hosts.Service) {
 				} else if err != nil {
 					return api.Problemf(api.CodeBadRequest, "", "%.60q is neither an address nor a network", text)
 				}
-				i.Allow = append(i.Allow, p)
+				isolation.Allow = append(isolation.Allow, p)
 			}
-			return svc.Isolate(ctx, in.Host, i)
+			return svc.Isolate(ctx, in.Host, isolation)
 		})
 	handleNoResult(router, ReleaseHost,
 		func(ctx context.Context, in *HostInput) error { return svc.Release(ctx, in.Host) })
