@@ -18,10 +18,11 @@ import (
 
 type hostAction = func(context.Context, *api.Client) error
 
-// hostCommand returns a "host" subcommand that calls a node. The words of args before the first flag are its required
-// arguments. declare adds the flags and returns the action.
+// hostCommand returns a "host" subcommand that calls a node. The words of usage before the first flag are its required
+// arguments. declareFlags adds the flags and returns the action.
 func hostCommand(name, usage, summary, help string, declareFlags func(*command.Flags) hostAction) command.Command {
-	// Keep the part of args before the first "--" or "[".
+	// A flag begins with "--" or, if it is optional, with "[". Replacing the former with the latter lets one Cut find
+	// either.
 	requiredArgs, _, _ := strings.Cut(strings.ReplaceAll(usage, "--", "["), "[")
 	return command.Command{
 		Name:    "host " + name,
@@ -137,6 +138,7 @@ func inviteHosts(f *command.Flags) hostAction {
 	hosts := f.Int("hosts", 1, "")
 	valid := f.Duration("valid", 24*time.Hour, "")
 	group := f.String("group", "", "")
+	// Users see the flag as --duration. The older name --valid still works.
 	f.Alias("duration", "valid")
 	return func(ctx context.Context, c *api.Client) error {
 		invitation, err := InviteHosts.Call(ctx, c, api.BodyOf(HostInvite{Group: *group, Hosts: *hosts, Valid: *valid}))
@@ -159,7 +161,7 @@ func listHostInvitations(f *command.Flags) hostAction {
 	}
 }
 
-// optionalCell returns the table cell for a score, which is empty if there is no score yet.
+// optionalCell returns the table cell for a number, which is empty if the number is not known yet.
 func optionalCell(n int, known bool) any {
 	if !known {
 		return ""
@@ -182,7 +184,7 @@ func scoreHosts(f *command.Flags) hostAction {
 				optionalCell(s.Score, s.Good+s.Fair+s.Poor > 0),
 				s.Hosts,
 				s.Poor,
-				// InUse counts the hosts that run a program with a known vulnerability.
+				// The column "in use" counts the hosts that run a program with a known vulnerability.
 				s.RunningVulnerable,
 				s.Silent,
 				s.Isolated,
@@ -214,6 +216,7 @@ func listHosts(f *command.Flags) hostAction {
 			rows = append(rows, page.Rows...)
 			more = len(rows) < page.Total
 		}
+		// "lacks" counts the missing updates, and "in use" those of them that fix a vulnerability in a running program.
 		return command.PrintAll(f, rows, []string{
 			"host", "address", "state", "score", "lacks", "in use", "fails", "changed", "system…",
 		}, func(r hosts.Row) []any {
@@ -234,6 +237,8 @@ func showHost(f *command.Flags) hostAction {
 		if *f.JSON {
 			return command.PrintJSON(f.Env.Stdout, h)
 		}
+		// lines alternates labels and values. h.Revoked is the reason for a revocation, if any. "allows" lists the
+		// actions that the host's owner permits. "hears" is the agent's source of process and connection events.
 		lines := []any{
 			"host", h.Name,
 			"address", h.Address,
@@ -292,6 +297,7 @@ func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 	all := slices.Concat(unaccepted, accepted)
 	for i, c := range all[:min(len(all), maxChangesShown)] {
 		description := strings.TrimSpace(e.T(c.What) + " " + c.Package)
+		// Label an accepted change as such, unless its description already names the package that made it.
 		if i >= len(unaccepted) && c.Package == "" {
 			description = e.Sprintf("%s (accepted)", description)
 		}
@@ -313,6 +319,7 @@ func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 func isolateHost(f *command.Flags) hostAction {
 	var r HostIsolate
 	f.DurationVar(&r.Duration, "for", 4*time.Hour, "")
+	// Users see the flag as --duration. The older name --for still works.
 	f.Alias("duration", "for")
 	f.StringVar(&r.Reason, "reason", "", "")
 	f.Var((*command.List)(&r.Allow), "allow", "")
@@ -363,6 +370,7 @@ func hostBaseline(f *command.Flags) hostAction {
 		if err != nil {
 			return err
 		}
+		// b.Own is this site's own baseline, which modifies the shipped checks.
 		if b.Own.Text != "" {
 			if err := f.Confirm("This site's own baseline will be replaced with %s, for all of its hosts.",
 				*file); err != nil {
@@ -432,6 +440,8 @@ func pushUpdate(f *command.Flags) hostAction {
 	}
 }
 
+// confirmPush asks the user to confirm a roll-out. The update goes to the trial hosts first, and to all other hosts
+// after the waiting time push.Soak.
 func confirmPush(ctx context.Context, f *command.Flags, c *api.Client, push HostPush) error {
 	if !f.WillPrompt() {
 		return nil

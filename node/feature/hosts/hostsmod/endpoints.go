@@ -6,7 +6,7 @@ import (
 	"fengsui/node/feature/hosts"
 )
 
-// HostOverview returns the host statistics of this site and of the sites below.
+// HostOverview returns the host statistics of this site and of the sites below, with the security score and its trend.
 var HostOverview = api.Endpoint[api.NoInput, hosts.Overview]{
 	Method:  "GET",
 	Path:    routeHostOverview,
@@ -15,7 +15,7 @@ var HostOverview = api.Endpoint[api.NoInput, hosts.Overview]{
 	Summary: "Score and trend of the hosts of this site and those below",
 }
 
-// Hosts lists hosts, the worst first.
+// Hosts lists the hosts that run an agent, the lowest security score first.
 var Hosts = api.Endpoint[hosts.Filter, hosts.Page]{
 	Method:  "GET",
 	Path:    routeHosts,
@@ -43,7 +43,7 @@ var IsolateHost = api.Endpoint[hostBodyInput[HostIsolate], struct{}]{
 	Summary:  "Cut a host off its network for a time",
 }
 
-// ReleaseHost ends a host's isolation.
+// ReleaseHost ends a host's isolation, which restores its network access.
 var ReleaseHost = api.Endpoint[HostInput, struct{}]{
 	Method:  "DELETE",
 	Path:    routeHost + "/isolation",
@@ -62,7 +62,7 @@ var AcceptHostChanges = api.Endpoint[hostBodyInput[HostAccept], struct{}]{
 	Summary: "Accept the changes of a host's files",
 }
 
-// RevokeHost revokes a host's enrolment.
+// RevokeHost revokes a host's enrolment, so that the site no longer admits its agent.
 var RevokeHost = api.Endpoint[hostBodyInput[HostRevoke], struct{}]{
 	Method:  "POST",
 	Path:    routeHost + "/revoke",
@@ -80,7 +80,7 @@ var RemoveHost = api.Endpoint[HostInput, struct{}]{
 	Summary: "Forget a revoked host",
 }
 
-// InviteHosts creates an enrolment token.
+// InviteHosts creates an invitation, which is a token with which the agents on hosts enrol at this site.
 var InviteHosts = api.Endpoint[api.Body[HostInvite], *hosts.Invitation]{
 	Method:  "POST",
 	Path:    routeHostInvitations,
@@ -89,7 +89,7 @@ var InviteHosts = api.Endpoint[api.Body[HostInvite], *hosts.Invitation]{
 	Summary: "Make a token with which hosts enrol",
 }
 
-// HostInvitations lists the tokens that can still be used.
+// HostInvitations lists the enrolment tokens that can still be used.
 var HostInvitations = api.Endpoint[api.NoInput, []*hosts.Invitation]{
 	Method:  "GET",
 	Path:    routeHostInvitations,
@@ -136,7 +136,8 @@ var HostUpdates = api.Endpoint[api.NoInput, []*hosts.Progress]{
 	Summary: "Patches and libraries, and how far hosts are with them",
 }
 
-// AnnounceHostUpdate announces an update.
+// AnnounceHostUpdate registers a patch or a signature library as an update. [PushHostUpdate] then sends it to the
+// hosts.
 var AnnounceHostUpdate = api.Endpoint[api.Body[HostAnnounce], *hosts.Update]{
 	Method: "POST",
 	Path:   routeHostUpdates,
@@ -153,7 +154,9 @@ type PushHostUpdateInput struct {
 	Body HostPush
 }
 
-// PushHostUpdate starts the roll-out of an update.
+// PushHostUpdate starts the roll-out of an update. The update goes to trial hosts first: those that the request names,
+// which the site brings up to two if there are fewer. All other hosts follow once the trial hosts have stayed healthy
+// for the requested time.
 var PushHostUpdate = api.Endpoint[PushHostUpdateInput, struct{}]{
 	Method:   "POST",
 	Path:     routeHostUpdate + "/push",
@@ -163,7 +166,7 @@ var PushHostUpdate = api.Endpoint[PushHostUpdateInput, struct{}]{
 	Summary:  "Send an update to two hosts, and then to all",
 }
 
-// HaltHostUpdate stops the roll-out of an update.
+// HaltHostUpdate stops the roll-out of an update, so that no further host receives it.
 var HaltHostUpdate = api.Endpoint[idInput, struct{}]{
 	Method:  "DELETE",
 	Path:    routeHostUpdate + "/push",

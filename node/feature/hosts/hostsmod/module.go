@@ -1,4 +1,5 @@
-// Package hostsmod is the module that enrols host agents and receives their reports.
+// Package hostsmod is the module that enrols host agents and receives their reports. A host agent is the program that
+// runs on a monitored machine.
 package hostsmod
 
 import (
@@ -24,7 +25,8 @@ import (
 	"fengsui/node/site/tree"
 )
 
-// Module implements module.Module.
+// Module implements module.Module. The embedded module.Host is unrelated to monitored hosts: it is the node that runs
+// the module, and provides the node's shared services.
 type Module struct {
 	*module.Host
 	mesh      *mesh.Mesh
@@ -85,6 +87,8 @@ func (m *Module) open(h *module.Host) (err error) {
 			m.files.Service.Offer(filescan.Sample{Name: s.Path, Origin: "host", Where: host, Data: s.Content})
 		},
 	}
+	// The events that agents send go to the collector's input for agents, which is nil if the site has none. Take
+	// stores them.
 	cfg.AcceptsEvents = func() bool { return m.collector.AgentInput() != nil }
 	cfg.Events = func(ctx context.Context, host string, batches []byte) error {
 		if agentInput := m.collector.AgentInput(); agentInput != nil {
@@ -110,6 +114,8 @@ func (m *Module) open(h *module.Host) (err error) {
 			log.Debug("a host session ended with an error", "error", err)
 		}
 	})
+	// This metric counts the check-ins of agents. "slow" counts those that were aborted because they were slow while
+	// another host was waiting.
 	m.AddFamily(telemetry.Family{
 		Name:   "fengsui_host_visits_total",
 		Help:   "Visits of hosts' agents.",
@@ -121,11 +127,12 @@ func (m *Module) open(h *module.Host) (err error) {
 			emit(float64(m.Service.Preempted()), "slow")
 		},
 	})
+	// Services start in ascending Order and stop in reverse. Why documents the reason for the order: this service
+	// proposes commands to the site's Raft ledger, and raises alerts.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:  "hosts",
 		Order: 340,
-		// Services start in ascending Order and stop in reverse, and Budget is the time allowed for stopping. Why gives
-		// the reason for the order: this service proposes commands to the site's Raft ledger, and raises alerts.
+		// Budget is the time allowed for stopping.
 		Budget:  3 * time.Second,
 		Run:     m.Service.Run,
 		Restart: true,

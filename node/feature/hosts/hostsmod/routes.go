@@ -24,14 +24,16 @@ const (
 // HostUpdateBytesMax is the maximum size of an update file sent in a request body.
 const HostUpdateBytesMax = 32 << 20
 
-// HostInvite is a request for an enrolment token.
+// HostInvite is a request for an enrolment token. Hosts is the number of hosts that may enrol with the token, and Valid
+// is how long they may do so. The enrolled hosts are listed under Group.
 type HostInvite struct {
 	Group string        `json:"group,omitempty" maxLength:"64" doc:"that its hosts are listed under"`
 	Hosts int           `json:"hosts"`
 	Valid time.Duration `json:"valid_ns"`
 }
 
-// HostIsolate is a request to isolate a host.
+// HostIsolate is a request to cut a host off from the network for Duration. Allow lists the addresses and networks that
+// the host may still reach.
 type HostIsolate struct {
 	Duration time.Duration `json:"for_ns" doc:"at most 7 days"`
 	Reason   string        `json:"reason" maxLength:"500"`
@@ -49,7 +51,8 @@ type HostAccept struct {
 	TotalChanges int `json:"counted" doc:"as it was read"`
 }
 
-// HostAnnounce is a request to announce an update, with its file if it has one.
+// HostAnnounce is a request to announce a software update for hosts. Notice describes the update. If the update has a
+// file, either Content holds it, or Path names it on the node's machine.
 type HostAnnounce struct {
 	hosts.Notice
 	Content []byte `json:"content,omitempty" doc:"at most 32 MiB"`
@@ -98,6 +101,7 @@ func hostRoutes(router *api.Router, svc *hosts.Service) {
 		func(ctx context.Context, in *hostBodyInput[HostIsolate]) error {
 			isolation := hosts.Isolation{Until: time.Now().Add(in.Body.Duration), Reason: in.Body.Reason}
 			for _, text := range in.Body.Allow {
+				// An entry is either a network or a single address. An address becomes a network of that one address.
 				p, err := netip.ParsePrefix(text)
 				if a, addrErr := netip.ParseAddr(text); addrErr == nil {
 					p = netip.PrefixFrom(a, a.BitLen())
@@ -155,6 +159,7 @@ func hostUpdateRoutes(r *api.Router, svc *hosts.Service) {
 		func(ctx context.Context, in *idInput) error { return svc.Withdraw(ctx, in.ID) })
 }
 
+// announce registers an update. Its file comes from the request's Content or Path, or is absent if neither is set.
 func announce(
 	ctx context.Context, router *api.Router, svc *hosts.Service, in *api.Body[HostAnnounce],
 ) (*hosts.Update, error) {
