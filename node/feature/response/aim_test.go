@@ -28,7 +28,7 @@ func TestRulesGoByRoles(t *testing.T) {
 		{plan.Isolate, plan.Target, shell, server},
 		{plan.Isolate, plan.Attacker, lookup, server},
 	} {
-		if got := targetOf(plan.Act{Do: c.do, Whom: c.whom}, c.g); got != c.want {
+		if got := addressForGroup(plan.Act{Do: c.do, Whom: c.whom}, c.g); got != c.want {
 			t.Errorf("%s the %s of %+v: %q, want %q", c.do, c.whom, c.g.GroupKey, got, c.want)
 		}
 	}

@@ -36,7 +36,7 @@ func (s *Service) manualRule(o *Order) *plan.Act {
 func (o *Order) requireApproval(role cases.Word) {
 	if !o.DryRun && !slices.ContainsFunc(o.Approvals, func(a Approval) bool { return a.Role.EN == role.EN }) {
 		o.Approvals = append(o.Approvals, Approval{Role: role})
-		o.advance()
+		o.updateApprovalState()
 	}
 }
 
@@ -62,10 +62,10 @@ func (s *Service) requireSecondApprover(o *Order) error {
 	return nil
 }
 
-// restrict adds approvals and duration limits to new orders. trigger is the rule of the emergency plan that created
+// applyRestrictions adds approvals and duration limits to new orders. trigger is the rule of the emergency plan that created
 // them. Their cause is either an alert that matched that rule, or a completed step of an incident's procedure. A step
 // is completed by a person, so its orders get the same restrictions as manual orders.
-func (f *planFollower) restrict(ctx context.Context, trigger plan.Act, c cause, orders []*Order) error {
+func (f *planFollower) applyRestrictions(ctx context.Context, trigger plan.Act, c cause, orders []*Order) error {
 	unconfirmed := f.needsConfirmation(ctx, trigger, c)
 	for _, o := range orders {
 		if unconfirmed {
@@ -82,7 +82,7 @@ func (f *planFollower) restrict(ctx context.Context, trigger plan.Act, c cause, 
 				o.requireApproval(cases.Word(role))
 			}
 			// Recompute the order's end from its new duration, even if no approval was added.
-			o.advance()
+			o.updateApprovalState()
 		}
 		if err := f.requireSecondApprover(o); err != nil {
 			return err
@@ -112,11 +112,11 @@ func (o *Order) isUnconfirmed() bool {
 	return next != nil && next.Role == logConfirmer && o.Lifted == nil
 }
 
-// hasOrder reports whether one of the existing orders makes a new order for the cause unnecessary.
+// hasCoveringOrder reports whether one of the existing orders makes a new order for the cause unnecessary.
 //
 // An unconfirmed order does not suffice for an alert from captured packets. Such an order blocks nothing and can wait
 // for a day, so an attacker could otherwise avoid being blocked by forging a log line with their own address.
-func (f *planFollower) hasOrder(ctx context.Context, rule plan.Act, c cause, existing []*Order) bool {
+func (f *planFollower) hasCoveringOrder(ctx context.Context, rule plan.Act, c cause, existing []*Order) bool {
 	if slices.ContainsFunc(existing, func(o *Order) bool { return c.isCoveredBy(o) && !o.isUnconfirmed() }) {
 		return true
 	}

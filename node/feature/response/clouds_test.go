@@ -236,7 +236,7 @@ func TestAStoredHuaweiDeviceWithoutAVPCWorksAndCanBeGivenOne(t *testing.T) {
 		delete(v.Settings, "vpc")
 		v.Text = regexp.MustCompile(`(?m)^settings:.*$`).ReplaceAllString(driver.BuiltinProfiles()["huawei"],
 			`settings: {project: "", quarantine: ""}`)
-		v.Acts = []string{plan.Isolate}
+		v.Actions = []string{plan.Isolate}
 		must(0, s.cfg.Docs.Commit(t.Context(), "device huawei", "set", s.devices.Put(&v)))
 
 		dry := must(s.Submit(t.Context(), officer, Request{

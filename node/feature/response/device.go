@@ -28,13 +28,13 @@ type Device struct {
 	Networks []string `json:"networks,omitempty" maxItems:"200" doc:"it isolates hosts of these networks only; default: any"`
 	// Exempt lists the addresses and networks that the device never blocks or isolates.
 	Exempt []string `json:"spare,omitempty" maxItems:"500" doc:"addresses and networks that it is never turned against"`
-	// Dry makes every new order a dry run.
-	Dry bool `json:"dry,omitempty" doc:"on trial: new orders show what they would send"`
-	// Acts lists the actions that the profile supports: block, isolate or both.
-	Acts []string `json:"acts,omitempty" readOnly:"true"`
+	// DryRun makes every new order a dry run.
+	DryRun bool `json:"dry,omitempty" doc:"on trial: new orders show what they would send"`
+	// Actions lists the actions that the profile supports: block, isolate or both.
+	Actions []string `json:"acts,omitempty" readOnly:"true"`
 	// Leased reports whether the device undoes its actions by itself when this site stops renewing them.
 	Leased bool `json:"leased,omitempty" readOnly:"true" doc:"it ends acts by itself when the line is lost"`
-	// Since is when the device was added, or when Dry last changed. The emergency plan orders actions automatically in
+	// Since is when the device was added, or when DryRun last changed. The emergency plan orders actions automatically in
 	// response to alerts and completed procedure steps. Those that happened before Since cause no orders on this
 	// device.
 	Since time.Time `json:"since,omitzero" readOnly:"true" doc:"the plan orders nothing for what happened before"`
@@ -50,7 +50,7 @@ type Profile struct {
 	Name     string            `json:"name"`
 	Title    notify.Text       `json:"title"`
 	Via      string            `json:"via"`
-	Acts     []string          `json:"acts"`
+	Actions  []string          `json:"acts"`
 	Settings map[string]string `json:"settings,omitempty" doc:"with their defaults"`
 	Text     string            `json:"text"`
 }
@@ -68,7 +68,7 @@ func Profiles() (list []Profile, err error) {
 			Name:     name,
 			Title:    notify.Text{ZH: zh, EN: en},
 			Via:      p.Via,
-			Acts:     slices.Sorted(maps.Keys(p.Acts)),
+			Actions:  slices.Sorted(maps.Keys(p.Acts)),
 			Settings: p.Settings,
 			Text:     texts[name],
 		})
@@ -117,12 +117,12 @@ func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner b
 			"%w: use the profile agent; other agent profiles are set up at the node's command line",
 			ErrNotAllowed)
 	}
-	if err := s.verifyNew(ctx, &device, deviceDriver); err != nil {
+	if err := s.verifyQuarantineGroup(ctx, &device, deviceDriver); err != nil {
 		return Device{}, err
 	}
-	device.Acts = slices.Sorted(maps.Keys(deviceDriver.Profile.Acts))
+	device.Actions = slices.Sorted(maps.Keys(deviceDriver.Profile.Acts))
 	// The device counts as leased only if every one of its actions has a lease.
-	device.Leased = !slices.ContainsFunc(device.Acts, func(act string) bool {
+	device.Leased = !slices.ContainsFunc(device.Actions, func(act string) bool {
 		return deviceDriver.Profile.Acts[act].Lease == 0
 	})
 	if err := s.cfg.Docs.Commit(ctx, "device "+device.ID, strings.TrimSpace("set "+device.Profile+" "+device.Address),
@@ -159,21 +159,21 @@ func (s *Service) fillDefaults(device *Device) error {
 	if old == nil {
 		return nil
 	}
-	if old.Dry == device.Dry {
+	if old.DryRun == device.DryRun {
 		device.Since = old.Since
 	}
-	sameSteps := device.Text == old.Text && maps.Equal(device.Settings, old.Settings)
+	sameProfileAndSettings := device.Text == old.Text && maps.Equal(device.Settings, old.Settings)
 	if device.Secret == "" && old.Secret != "" {
 		// Reuse the stored secret only if it will be sent to the same peer in the same way. Otherwise a caller who does
 		// not know the secret could have it sent anywhere.
 		fingerprintChanged := old.Fingerprint != "" && device.Fingerprint != old.Fingerprint
-		if !sameSteps || device.Address != old.Address || fingerprintChanged {
+		if !sameProfileAndSettings || device.Address != old.Address || fingerprintChanged {
 			return docstore.Invalidf(
 				"changing the address, fingerprint, profile or a setting requires the secret again")
 		}
 		device.Secret = old.Secret
 	}
-	if !sameSteps {
+	if !sameProfileAndSettings {
 		return s.checkNoOpenOrders(device.ID)
 	}
 	return nil

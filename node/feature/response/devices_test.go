@@ -80,7 +80,7 @@ func TestARealFirewallAndARealRouterBlockAndLetGo(t *testing.T) {
 	for kind, profile := range map[string]string{"firewall": "nftables", "router": "ios"} {
 		t.Run(kind, func(t *testing.T) {
 			b, s := newBox(t, kind, 100), newSite(t)
-			v := Device{Profile: profile, Access: b.Access, Dry: true}
+			v := Device{Profile: profile, Access: b.Access, DryRun: true}
 			v.Fingerprint = ""
 			v = s.add(kind, v)
 			if o := s.reaches(s.ask(plan.Block, attacker, time.Hour),
@@ -95,7 +95,7 @@ func TestARealFirewallAndARealRouterBlockAndLetGo(t *testing.T) {
 			}
 			b.expect(t, attacker, true)
 
-			v.Dry = false
+			v.DryRun = false
 			s.add(kind, v)
 			neighbour := attacker + "9"
 			s.reaches(s.ask(plan.Block, neighbour, time.Hour), Active)

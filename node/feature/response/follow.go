@@ -48,9 +48,9 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 	rules := slices.DeleteFunc(slices.Clone(f.cfg.Plan().Linkage), func(rule plan.Act) bool {
 		return rule.Alert == nil
 	})
-	last, err := f.cfg.LastAlert()
+	latestAlert, err := f.cfg.LastAlert()
 	// There is nothing to do without rules, without a new alert, or too soon after the last listing.
-	if err != nil || len(rules) == 0 || last == f.lastAlert || time.Now().Before(f.nextListAt) {
+	if err != nil || len(rules) == 0 || latestAlert == f.lastAlert || time.Now().Before(f.nextListAt) {
 		return err
 	}
 	f.nextListAt = time.Now().Add(pollInterval)
@@ -62,13 +62,13 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 	for _, rule := range rules {
 		var causes []cause
 		for _, g := range slices.Backward(list.Groups) {
-			target := targetOf(rule, &g)
-			if target == "" || g.State == triage.StateFalsePositive || g.State == triage.StateDone {
+			address := addressForGroup(rule, &g)
+			if address == "" || g.State == triage.StateFalsePositive || g.State == triage.StateDone {
 				continue
 			}
-			if rule.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.isAllowedTarget(rule, target) {
+			if rule.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.mayActOn(rule, address) {
 				causes = append(causes, cause{
-					Order: Order{Target: target, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)},
+					Order: Order{Target: address, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)},
 					at:    cmp.Or(g.Received, g.Last),
 					group: &g,
 				})
@@ -77,18 +77,18 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 		err = errors.Join(err, f.issueOrders(ctx, rule, causes))
 	}
 	if err == nil {
-		f.lastAlert = last
+		f.lastAlert = latestAlert
 	}
 	return err
 }
 
-// targetOf returns the address that a rule applies to, or "" if there is none.
+// addressForGroup returns the address that a rule applies to, or "" if there is none.
 //
 // The usual rules, "block the attacker" and "isolate the target", select the attacker and the victim. The other two
 // combinations go by the direction of the packets, regardless of who attacks: "isolate the attacker" selects their
 // source (g.Source), and "block the target" their destination (g.Target). That destination is not blocked if it is a
 // victim inside the site's own networks.
-func targetOf(rule plan.Act, g *triage.Group) string {
+func addressForGroup(rule plan.Act, g *triage.Group) string {
 	attacker, victim := g.Parties()
 	switch {
 	case rule.Do == plan.Isolate && rule.Whom == plan.Target:
@@ -103,14 +103,14 @@ func targetOf(rule plan.Act, g *triage.Group) string {
 	return g.Target
 }
 
-// isAllowedTarget reports whether a rule may act on an address. An isolation applies only to the site's own addresses.
+// mayActOn reports whether a rule may act on an address. An isolation applies only to the site's own addresses.
 // A block applies to all outside addresses, and to the site's own only if the rule sets Inside.
-func (f *planFollower) isAllowedTarget(a plan.Act, target string) bool {
-	inside := f.cfg.Inside(parsePrefix(target).Addr())
-	if a.Do == plan.Isolate {
+func (f *planFollower) mayActOn(rule plan.Act, address string) bool {
+	inside := f.cfg.Inside(parsePrefix(address).Addr())
+	if rule.Do == plan.Isolate {
 		return inside
 	}
-	return !inside || a.Inside
+	return !inside || rule.Inside
 }
 
 // followIncidents lifts the orders of incidents that have closed, and follows each open incident that has changed.
@@ -150,40 +150,40 @@ func (f *planFollower) followIncidents(ctx context.Context) error {
 func (f *planFollower) followIncident(ctx context.Context, number string) error {
 	incident, err := f.cfg.Incidents.View(ctx, systemCaller(), number)
 	for _, step := range incident.Tasks {
-		action := step.ResponseAction
-		if action == nil || step.Done.IsZero() {
+		rule := step.ResponseAction
+		if rule == nil || step.Done.IsZero() {
 			continue // the step has no response rule, or is not completed yet
 		}
 		switch {
 		// A rule may name a later step that ends it. Once that step is completed, lift the rule's orders. Until is the
 		// 1-based number of the step. It also indexes Tasks, because the steps come first in that list.
-		case action.Until > 0 && !incident.Tasks[action.Until-1].Done.IsZero():
-			endingStep := incident.Tasks[action.Until-1]
-			fromThisAction := func(o *Order) bool { return o.Case == number && o.Rule == action.ID }
+		case rule.Until > 0 && !incident.Tasks[rule.Until-1].Done.IsZero():
+			endingStep := incident.Tasks[rule.Until-1]
+			fromThisAction := func(o *Order) bool { return o.Case == number && o.Rule == rule.ID }
 			err = errors.Join(err, f.liftAll(ctx, endingStep.Description.ZH, fromThisAction))
 		// The action's duration, counted from the completion of the step, has not passed yet.
-		case time.Since(step.Done) < action.For:
+		case time.Since(step.Done) < rule.For:
 			var causes []cause
-			for _, target := range f.targets(*action, &incident) {
+			for _, address := range f.addressesForStep(*rule, &incident) {
 				causes = append(causes, cause{
-					Order: Order{Target: target, Case: number, Reason: step.Description.ZH, By: step.Who},
+					Order: Order{Target: address, Case: number, Reason: step.Description.ZH, By: step.Who},
 					at:    step.Done,
 				})
 			}
-			err = errors.Join(err, f.issueOrders(ctx, *action, causes))
+			err = errors.Join(err, f.issueOrders(ctx, *rule, causes))
 		}
 	}
 	return err
 }
 
-// targets returns the addresses that a step acts on: the incident's own address, or else the sources on its attack
+// addressesForStep returns the addresses that a step acts on: the incident's own address, or else the sources on its attack
 // path.
-func (f *planFollower) targets(a plan.Act, v *cases.View) (list []string) {
-	if a.Whom == plan.Target {
-		return []string{v.Address}
+func (f *planFollower) addressesForStep(rule plan.Act, incident *cases.View) (list []string) {
+	if rule.Whom == plan.Target {
+		return []string{incident.Address}
 	}
-	for _, hop := range v.Path {
-		if hop.Source != v.Address && f.isAllowedTarget(a, hop.Source) {
+	for _, hop := range incident.Path {
+		if hop.Source != incident.Address && f.mayActOn(rule, hop.Source) {
 			list = append(list, hop.Source)
 		}
 	}
@@ -192,7 +192,7 @@ func (f *planFollower) targets(a plan.Act, v *cases.View) (list []string) {
 
 // liftAll ends the matching open orders early, except those that are already ending.
 func (f *planFollower) liftAll(ctx context.Context, reason string, matches func(*Order) bool) error {
-	open, err := f.openOrders(func(o *Order) bool { return !f.isDue(o) && matches(o) })
+	open, err := f.openOrders(func(o *Order) bool { return !f.mustEnd(o) && matches(o) })
 	for _, o := range open {
 		_, orderErr := f.Lift(ctx, o.ID, Lifting{Reason: reason})
 		err = errors.Join(err, orderErr)
@@ -208,30 +208,30 @@ func (f *planFollower) issueOrders(ctx context.Context, rule plan.Act, causes []
 	if err != nil {
 		return err
 	}
-	ordersByTarget := map[string][]*Order{}
-	targetsThisHour := map[string]bool{}
+	ordersByAddress := map[string][]*Order{}
+	addressesThisHour := map[string]bool{}
 	for _, o := range all {
 		if o.Rule == rule.ID {
-			ordersByTarget[o.Target] = append(ordersByTarget[o.Target], o)
+			ordersByAddress[o.Target] = append(ordersByAddress[o.Target], o)
 			if time.Since(o.Requested) < time.Hour {
-				targetsThisHour[o.Target] = true
+				addressesThisHour[o.Target] = true
 			}
 		}
 	}
 	for _, c := range causes {
-		target := parsePrefix(c.Target).Addr().String()
-		if f.hasOrder(ctx, rule, c, ordersByTarget[target]) {
+		address := parsePrefix(c.Target).Addr().String()
+		if f.hasCoveringOrder(ctx, rule, c, ordersByAddress[address]) {
 			continue
 		}
 		orders, err := f.draftOrders(ctx, rule, c.Order, c.at)
 		switch {
 		case errors.Is(err, docstore.ErrInvalid): // the address is exempt, or no device applies
 			continue
-		case err == nil && len(targetsThisHour) >= rule.Most && !targetsThisHour[target]:
+		case err == nil && len(addressesThisHour) >= rule.Most && !addressesThisHour[address]:
 			err = fmt.Errorf("%w: the rule has acted on %d addresses within an hour", docstore.ErrFull, rule.Most)
 		case err == nil:
 			// restrict adds the approvals and duration limits that the orders need.
-			if err = f.restrict(ctx, rule, c, orders); err == nil {
+			if err = f.applyRestrictions(ctx, rule, c, orders); err == nil {
 				err = f.commitOrders(ctx, orders)
 			}
 		}
@@ -241,8 +241,8 @@ func (f *planFollower) issueOrders(ctx context.Context, rule plan.Act, causes []
 		} else if err != nil {
 			return err
 		}
-		ordersByTarget[target] = orders
-		targetsThisHour[target] = true
+		ordersByAddress[address] = orders
+		addressesThisHour[address] = true
 	}
 	return nil
 }
@@ -263,12 +263,12 @@ func (c *cause) isCoveredBy(o *Order) bool {
 }
 
 // alertLimitReached raises an alert that a rule has reached a limit, at most once an hour for each rule.
-func (f *planFollower) alertLimitReached(a plan.Act, reason error) {
-	if time.Since(f.lastLimitAlert[a.ID]) >= time.Hour {
-		f.lastLimitAlert[a.ID] = time.Now()
-		f.raiseAlert("held-back", "rule:"+a.ID, notify.Text{
-			ZH: "联动规则达到上限，暂不处置新的地址：" + a.ID,
-			EN: "A rule of linkage has reached its limit: " + a.ID,
+func (f *planFollower) alertLimitReached(rule plan.Act, reason error) {
+	if time.Since(f.lastLimitAlert[rule.ID]) >= time.Hour {
+		f.lastLimitAlert[rule.ID] = time.Now()
+		f.raiseAlert("held-back", "rule:"+rule.ID, notify.Text{
+			ZH: "联动规则达到上限，暂不处置新的地址：" + rule.ID,
+			EN: "A rule of linkage has reached its limit: " + rule.ID,
 		}, reason.Error())
 	}
 }

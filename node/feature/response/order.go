@@ -88,17 +88,17 @@ type Lifting struct {
 
 func (o *Order) isOpen() bool { return o.Ended.IsZero() }
 
-// isDue reports whether an order must end, because it has expired or was lifted. Clock.HasPassed needs the time at
+// mustEnd reports whether an order must end, because it has expired or was lifted. Clock.HasPassed needs the time at
 // which the deadline was set, so that a later jump of the system clock does not make the order expire.
-func (s *Service) isDue(o *Order) bool {
+func (s *Service) mustEnd(o *Order) bool {
 	if o.Lifted != nil {
 		return true
 	}
-	begun := o.Decided
-	if begun.IsZero() {
-		begun = o.Requested
+	deadlineSetAt := o.Decided
+	if deadlineSetAt.IsZero() {
+		deadlineSetAt = o.Requested
 	}
-	return s.cfg.Docs.Clock.HasPassed(begun, o.Until)
+	return s.cfg.Docs.Clock.HasPassed(deadlineSetAt, o.Until)
 }
 
 func (o *Order) end(s State) {
@@ -124,8 +124,8 @@ func (o *Order) nextApproval() *Approval {
 // approvalTimeout is how long an order waits for its approvals.
 const approvalTimeout = 24 * time.Hour
 
-// advance updates the order's state, and starts its duration once all approvals are given.
-func (o *Order) advance() {
+// updateApprovalState updates the order's state, and starts its duration once all approvals are given.
+func (o *Order) updateApprovalState() {
 	o.State = Waiting
 	o.Until = o.Requested.Add(approvalTimeout)
 	if o.nextApproval() == nil {
@@ -185,7 +185,7 @@ func (o *Order) applyRule(rule plan.Act) {
 			o.Approvals = append(o.Approvals, Approval{Role: cases.Word(role)})
 		}
 	}
-	o.advance()
+	o.updateApprovalState()
 }
 
 // draftOrders returns an order for each device that can carry it out and already existed at causedAt. The rule gives
@@ -211,7 +211,7 @@ func (s *Service) draftOrders(
 	}
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
 		device := devices[name]
-		if !rule.AppliesTo(name) || !slices.Contains(device.Acts, rule.Do) {
+		if !rule.AppliesTo(name) || !slices.Contains(device.Actions, rule.Do) {
 			continue
 		}
 		addedAfterCause := causedAt.Before(device.Since)
@@ -226,7 +226,7 @@ func (s *Service) draftOrders(
 			o.Target = target.String()
 			o.Device = name
 			o.Duration = rule.For
-			o.DryRun = o.DryRun || device.Dry
+			o.DryRun = o.DryRun || device.DryRun
 			o.Requested = time.Now()
 			o.applyRule(rule)
 			orders = append(orders, &o)
@@ -245,7 +245,7 @@ func (s *Service) commitOrders(ctx context.Context, orders []*Order) error {
 	if err != nil {
 		return err
 	}
-	if len(open)+len(orders) > openMax {
+	if len(open)+len(orders) > maxOpenOrders {
 		return fmt.Errorf("%w: %d orders are open; lift some, or issue a block list", docstore.ErrFull, len(open))
 	}
 	var changes []docstore.Change
@@ -318,7 +318,7 @@ func (s *Service) amend(ctx context.Context, id, auditAction string, change func
 // checkApprover fails unless the caller may give the next approval. As in package cases, any staff member may act for a
 // role that has no holder.
 func (s *Service) checkApprover(who cases.Caller, o *Order) error {
-	if o.State != Waiting || s.isDue(o) {
+	if o.State != Waiting || s.mustEnd(o) {
 		return docstore.Invalidf("the order is not awaiting approval")
 	}
 	role := o.nextApproval().Role
@@ -344,7 +344,7 @@ func (s *Service) Approve(ctx context.Context, who cases.Caller, id string) (*Or
 		next := o.nextApproval()
 		next.Who = who.Person
 		next.At = time.Now()
-		o.advance()
+		o.updateApprovalState()
 		return nil
 	})
 	if err == nil {

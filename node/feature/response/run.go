@@ -64,7 +64,7 @@ func (s *Service) runAsLeader(ctx context.Context) {
 		maps.DeleteFunc(workers, func(name string, w *worker) bool { return !needed[name] && !w.busy.Load() })
 		for name := range needed {
 			if workers[name] == nil {
-				workers[name] = &worker{Service: s, name: name, schedules: map[string]schedule{}}
+				workers[name] = &worker{Service: s, deviceName: name, schedules: map[string]schedule{}}
 			}
 			if w := workers[name]; w.busy.CompareAndSwap(false, true) {
 				group.Go(func() { w.work(ctx) })

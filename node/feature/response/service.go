@@ -27,7 +27,7 @@ var ErrNotAllowed = errors.New("not allowed")
 
 const (
 	devicesMax       = 64
-	openMax          = 1000 // orders that have not ended; an order is one action on one device, such as a block
+	maxOpenOrders    = 1000 // orders that have not ended; an order is one action on one device, such as a block
 	ordersRetained   = 2000 // beyond this the oldest are deleted; the audit trail keeps them
 	ordersMax        = 5000 // hard limit on the stored orders
 	defaultListLimit = 200  // orders in an Overview if the filter sets no limit
@@ -115,8 +115,8 @@ type Overview struct {
 	// Orders omits the exchanges with the devices.
 	Orders []Order       `json:"orders" doc:"open ones first, then the newest; without what was said"`
 	States map[State]int `json:"states" doc:"of all orders"`
-	// Troubled counts the open orders whose last attempt failed.
-	Troubled int `json:"troubled" doc:"open orders that a device does not follow"`
+	// Failing counts the open orders whose last attempt failed.
+	Failing int `json:"troubled" doc:"open orders that a device does not follow"`
 }
 
 // Overview returns the devices, the rules, and the orders that match f.
@@ -131,7 +131,7 @@ func (s *Service) Overview(f Filter) (Overview, error) {
 	for _, o := range slices.Backward(sortedByAge(orders)) {
 		overview.States[o.State]++
 		if o.isOpen() && o.LastError != "" {
-			overview.Troubled++
+			overview.Failing++
 		}
 		searchable := strings.Join([]string{o.Target, o.Device, o.Rule, o.Case, o.Reason}, " ")
 		if !strings.Contains(searchable, f.Text) {

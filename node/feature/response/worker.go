@@ -32,8 +32,8 @@ const (
 // worker reconciles one device with its orders (requests to block or isolate an address), one order at a time.
 type worker struct {
 	*Service
-	name string
-	busy atomic.Bool
+	deviceName string
+	busy       atomic.Bool
 
 	device       *Device
 	driver       *driver.Device
@@ -46,9 +46,9 @@ type worker struct {
 
 // schedule holds the time of the next attempt, and the backoff state.
 type schedule struct {
-	next   time.Time
-	retry  task.Backoff
-	wasDue bool // at the last attempt, the order was due: it had expired or been lifted
+	next     time.Time
+	retry    task.Backoff
+	hadToEnd bool // at the last attempt, the order was due: it had expired or been lifted
 }
 
 func (s schedule) afterFailure() schedule {
@@ -66,7 +66,7 @@ func (w *worker) work(ctx context.Context) {
 	for ctx.Err() == nil {
 		// Start afresh if the device's document has changed, because its settings may have been fixed. If the device
 		// was removed, connect reports that.
-		if device, _ := w.devices.Get(w.name); device != w.device {
+		if device, _ := w.devices.Get(w.deviceName); device != w.device {
 			w.disconnect(ctx)
 			w.device = device
 			w.driver = nil
@@ -77,13 +77,13 @@ func (w *worker) work(ctx context.Context) {
 		if o == nil {
 			return
 		}
-		sched := w.schedules[o.ID]
-		sched.wasDue = w.isDue(o)
+		attempt := w.schedules[o.ID]
+		attempt.hadToEnd = w.mustEnd(o)
 		w.exchanges = nil
 		switch err := w.serve(ctx, o); {
 		case err != nil:
 			w.disconnect(ctx)
-			w.schedules[o.ID] = sched.afterFailure()
+			w.schedules[o.ID] = attempt.afterFailure()
 			w.recordFailure(ctx, o.ID, err)
 		case w.driver != nil:
 			// The step succeeded. Some devices keep an action only for a limited time, its lease. Check the order again
@@ -101,18 +101,18 @@ func (w *worker) work(ctx context.Context) {
 // checks last.
 func (w *worker) mostUrgent() *Order {
 	// The error is ignored, because runAsLeader reports an unreadable ledger.
-	open, _ := w.openOrders(func(o *Order) bool { return o.Device == w.name })
+	open, _ := w.openOrders(func(o *Order) bool { return o.Device == w.deviceName })
 	var ending, beginning, routine *Order
 	schedules := make(map[string]schedule, len(open))
 	for _, o := range open {
-		sched := w.schedules[o.ID]
-		schedules[o.ID] = sched
+		attempt := w.schedules[o.ID]
+		schedules[o.ID] = attempt
 		// The order waits for its next attempt, unless it has expired or been lifted since the last one.
-		if sched.wasDue == w.isDue(o) && time.Now().Before(sched.next) {
+		if attempt.hadToEnd == w.mustEnd(o) && time.Now().Before(attempt.next) {
 			continue
 		}
 		switch {
-		case w.isDue(o) || o.State == Undoing:
+		case w.mustEnd(o) || o.State == Undoing:
 			ending = cmp.Or(ending, o)
 		case o.State == Active:
 			routine = cmp.Or(routine, o)
@@ -130,12 +130,12 @@ func (w *worker) mostUrgent() *Order {
 func (w *worker) serve(ctx context.Context, o *Order) error {
 	switch {
 	// The order expired before the device carried it out.
-	case w.isDue(o) && o.State == Ordered && o.Lifted == nil:
+	case w.mustEnd(o) && o.State == Ordered && o.Lifted == nil:
 		return w.fail(ctx, o, errors.New(cmp.Or(o.LastError, "its time was over before it could be carried out")))
 	// The order was lifted or lapsed before the device changed, so there is nothing to undo.
-	case w.isDue(o) && (o.State == Waiting || o.State == Ordered):
+	case w.mustEnd(o) && (o.State == Waiting || o.State == Ordered):
 		return w.save(ctx, o, func(o *Order) { o.end(Declined) })
-	case w.isDue(o) || o.State == Undoing:
+	case w.mustEnd(o) || o.State == Undoing:
 		return w.undo(ctx, o)
 	case o.State == Active:
 		return w.maintain(ctx, o)
@@ -147,7 +147,7 @@ func (w *worker) serve(ctx context.Context, o *Order) error {
 
 // begin inspects the device, and stores the data needed for undoing before it changes anything.
 func (w *worker) begin(ctx context.Context, o *Order) error {
-	job, equivalentOrder := w.job(o)
+	job, equivalentOrder := w.jobFor(o)
 	preexisting, warning := false, ""
 	// Check that the customer has authorised the action. This is done here as well as when a user requests it, for two
 	// reasons: the emergency plan also gives orders automatically, and an authorisation may end while an order waits.
@@ -207,7 +207,7 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 // resume continues an action that was interrupted when a node stopped. It undoes the partial action first, because the
 // device may refuse a repeated step.
 func (w *worker) resume(ctx context.Context, o *Order) error {
-	job, _ := w.job(o)
+	job, _ := w.jobFor(o)
 	inForce, err := w.isInForce(ctx, job)
 	if err != nil {
 		return err
@@ -223,16 +223,16 @@ func (w *worker) resume(ctx context.Context, o *Order) error {
 // confirm checks the action over a second connection. If the action has locked us out, the first connection is still
 // open to undo it. err is the result of performing the action. If the action or the check has failed, confirm undoes
 // the action.
-func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err error) error {
-	if err == nil {
+func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, stepErr error) error {
+	if stepErr == nil {
 		var second *driver.Session
-		second, err = w.driver.Open(ctx, w.recordExchange)
-		if err == nil {
-			err = second.Await(ctx, job, wantInForce)
+		second, stepErr = w.driver.Open(ctx, w.recordExchange)
+		if stepErr == nil {
+			stepErr = second.Await(ctx, job, wantInForce)
 			second.Close(ctx)
 		}
 	}
-	if err == nil {
+	if stepErr == nil {
 		w.Done.Add(1)
 		return w.save(ctx, o, func(o *Order) {
 			o.State = Active
@@ -241,15 +241,15 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err erro
 		})
 	}
 	// the order stays in the state Doing, so resume continues it at the next attempt
-	if errors.Is(err, driver.ErrBusy) {
+	if errors.Is(stepErr, driver.ErrBusy) {
+		return stepErr
+	}
+	if err := w.save(ctx, o, func(o *Order) { o.State, o.LastError = Undoing, stepErr.Error() }); err != nil {
 		return err
 	}
-	if err := w.save(ctx, o, func(o *Order) { o.State, o.LastError = Undoing, err.Error() }); err != nil {
-		return err
-	}
-	o, err = w.orders.Get(o.ID)
-	if err != nil {
-		return err
+	o, stepErr = w.orders.Get(o.ID)
+	if stepErr != nil {
+		return stepErr
 	}
 	return w.undo(ctx, o)
 }
@@ -257,7 +257,7 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err erro
 // maintain checks an active order. It renews the action's lease, and repeats the action if the device has lost it. For
 // an isolation, Session.Verify also checks that the quarantine security group still lets no traffic pass.
 func (w *worker) maintain(ctx context.Context, o *Order) error {
-	job, _ := w.job(o)
+	job, _ := w.jobFor(o)
 	inForce, err := w.isInForce(ctx, job)
 	if err != nil {
 		return err
@@ -299,7 +299,7 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 
 // undo reverts an action and ends its order. An order that never came into force ends as Failed.
 func (w *worker) undo(ctx context.Context, o *Order) error {
-	job, equivalentOrder := w.job(o)
+	job, equivalentOrder := w.jobFor(o)
 	// Leave the device alone if the rule is somebody else's, or if an equivalent order still needs our change. The last
 	// of those orders undoes it.
 	stillNeeded := equivalentOrder != nil && !equivalentOrder.Preexisting
@@ -324,9 +324,9 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 	})
 }
 
-// job returns the driver job for an order, and another order with the same effect on the device, if any. The job lasts
+// jobFor returns the driver job for an order, and another order with the same effect on the device, if any. The job lasts
 // as long as the longest of these orders.
-func (w *worker) job(o *Order) (job driver.Job, equivalentOrder *Order) {
+func (w *worker) jobFor(o *Order) (job driver.Job, equivalentOrder *Order) {
 	job = driver.Job{Act: o.Action, Target: parsePrefix(o.Target).Addr(), Until: o.Until, SavedValues: o.SavedValues}
 	equivalent, _ := w.openOrders(func(order *Order) bool {
 		sameEffect := order.Device == o.Device && order.Action == o.Action && order.Target == o.Target
@@ -359,7 +359,7 @@ func (w *worker) connect(ctx context.Context) (err error) {
 	case w.session != nil:
 		return nil
 	case w.device == nil:
-		return fmt.Errorf("%w: there is no device %s any more", driver.ErrRefused, w.name)
+		return fmt.Errorf("%w: there is no device %s any more", driver.ErrRefused, w.deviceName)
 	case time.Now().Before(w.loginBackoff.next):
 		return w.loginErr
 	}
@@ -403,7 +403,7 @@ func (w *worker) recordFailure(ctx context.Context, id string, cause error) {
 		return
 	}
 	state := o.State
-	if w.isDue(o) && (state == Doing || state == Active) {
+	if w.mustEnd(o) && (state == Doing || state == Active) {
 		state = Undoing
 	}
 	if o.LastError != "" && state == o.State {
@@ -446,7 +446,7 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 	if o.LastError != "" && !o.DryRun && (isFirstError || beganUndoing) {
 		rule := "not-done"
 		title := notify.Text{ZH: "联动未生效：" + o.stringZH(), EN: "Not carried out: " + o.String()}
-		if o.State == Undoing && w.isDue(o) {
+		if o.State == Undoing && w.mustEnd(o) {
 			rule = "not-undone"
 			title = notify.Text{ZH: "联动撤销失败：" + o.stringZH(), EN: "Not undone: " + o.String()}
 		}

@@ -37,7 +37,7 @@ func profilesCommand() command.Command {
 						return []any{
 							p.Name,
 							p.Via,
-							actsText(e, p.Acts),
+							actsText(e, p.Actions),
 							strings.Join(slices.Sorted(maps.Keys(p.Settings)), ","),
 							p.Title.In(e.Lang()),
 						}
@@ -93,7 +93,7 @@ fingerprint to compare.
 					"fingerprint": &d.Fingerprint,
 					"networks":    &d.Networks,
 					"spare":       &d.Exempt,
-					"dry":         &d.Dry,
+					"dry":         &d.DryRun,
 				})
 				d.ID = f.Args[0]
 				if d.Settings == nil {
@@ -123,7 +123,7 @@ fingerprint to compare.
 				d, err = SetDevice.Call(ctx, c, api.BodyOf(d))
 				return command.Present(f, d, err, func(d response.Device) string {
 					return f.Sprintf("%s is set; try it with: fengsui response %s ADDRESS --on %[1]s --dry\n", d.ID,
-						d.Acts[0])
+						d.Actions[0])
 				})
 			}
 		})
@@ -147,9 +147,9 @@ func devicesCommand() command.Command {
 							d.ID,
 							cmp.Or(d.Profile, f.T("(own)")),
 							d.Address,
-							actsText(f.Env, d.Acts),
+							actsText(f.Env, d.Actions),
 							command.Word(strconv.FormatBool(d.Leased)),
-							command.Word(strconv.FormatBool(d.Dry)),
+							command.Word(strconv.FormatBool(d.DryRun)),
 						}
 					})
 			}
