@@ -19,8 +19,9 @@ var (
 // operator is the account name of calls over the node's local socket. Such calls never need two-person approval.
 const operator = "(operator)"
 
-// manualRule returns the emergency plan's rule that limits manual orders with o's action on o's device, or nil. The
-// plan's Linkage lists its response rules. A rule's Do and an order's Action both name the action: block or isolate.
+// manualRule returns the rule of the emergency plan that limits manual orders with o's action on o's device, or nil.
+// Linkage is the plan's list of response rules. A rule's field Do and an order's field Action both name the action:
+// block or isolate.
 func (s *Service) manualRule(o *Order) *plan.Act {
 	rules := s.cfg.Plan().Linkage
 	for i := range rules {
@@ -62,17 +63,17 @@ func (s *Service) requireSecondApprover(o *Order) error {
 	return nil
 }
 
-// applyRestrictions adds approvals and duration limits to new orders. trigger is the rule of the emergency plan that created
-// them. Their cause is either an alert that matched that rule, or a completed step of an incident's procedure. A step
-// is completed by a person, so its orders get the same restrictions as manual orders.
+// applyRestrictions adds approvals and duration limits to new orders. trigger is the rule of the emergency plan that
+// created them. Their cause c is either an alert that matched that rule, or a completed step of an incident's
+// procedure. A step is completed by a person, so its orders get the same restrictions as manual orders.
 func (f *planFollower) applyRestrictions(ctx context.Context, trigger plan.Act, c cause, orders []*Order) error {
 	unconfirmed := f.needsConfirmation(ctx, trigger, c)
 	for _, o := range orders {
 		if unconfirmed {
 			o.requireApproval(logConfirmer)
 		}
-		// Only a step belongs to a case (an incident), so this cause is an alert. The remaining restrictions apply only
-		// to steps.
+		// The remaining restrictions apply only to steps. c.Case names the incident of a step, and is empty for an
+		// alert.
 		if c.Case == "" {
 			continue
 		}
@@ -94,9 +95,9 @@ func (f *planFollower) applyRestrictions(ctx context.Context, trigger plan.Act, 
 // needsConfirmation reports whether a person must confirm an alert before the rule acts on it. Alerts from logs are not
 // trusted, because anyone who can send a log line can put any address in it.
 //
-// By default, such an alert needs confirmation only if its target is one of the site's own addresses. The rule's Logs
-// setting can require confirmation always (ConfirmLogs) or never (TrustLogs). A rule that has approvers of its own
-// needs none, and neither does a step, whose cause has no alert group.
+// By default, such an alert needs confirmation only if the address to act on is inside the site's own networks. The
+// rule's Logs setting can require confirmation always (ConfirmLogs) or never (TrustLogs). A rule with approvers of its
+// own needs no confirmation. Neither does a procedure step, for which c.group, the alert group, is nil.
 func (f *planFollower) needsConfirmation(ctx context.Context, rule plan.Act, c cause) bool {
 	if c.group == nil || len(rule.Approve) > 0 || rule.Logs == plan.TrustLogs {
 		return false
@@ -114,8 +115,8 @@ func (o *Order) isUnconfirmed() bool {
 
 // hasCoveringOrder reports whether one of the existing orders makes a new order for the cause unnecessary.
 //
-// An unconfirmed order does not suffice for an alert from captured packets. Such an order blocks nothing and can wait
-// for a day, so an attacker could otherwise avoid being blocked by forging a log line with their own address.
+// An unconfirmed order does not suffice for an alert from captured packets, because it blocks nothing and can wait for
+// a day. If it did suffice, an attacker could avoid being blocked by forging a log line with their own address.
 func (f *planFollower) hasCoveringOrder(ctx context.Context, rule plan.Act, c cause, existing []*Order) bool {
 	if slices.ContainsFunc(existing, func(o *Order) bool { return c.isCoveredBy(o) && !o.isUnconfirmed() }) {
 		return true
@@ -124,7 +125,7 @@ func (f *planFollower) hasCoveringOrder(ctx context.Context, rule plan.Act, c ca
 	return slices.ContainsFunc(existing, c.isCoveredBy) && f.needsConfirmation(ctx, rule, c)
 }
 
-// countExtraApprovals adds to the counter s.Held the new orders that wait for one of the two built-in roles.
+// countExtraApprovals adds to the counter s.HeldOrders the new orders that wait for one of the two built-in roles.
 func (s *Service) countExtraApprovals(orders []*Order) {
 	for _, o := range orders {
 		if next := o.nextApproval(); next != nil && (next.Role == logConfirmer || next.Role == secondApprover) {

@@ -17,26 +17,32 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Device is a firewall, switch or cloud that carries out orders, which are requests to block or isolate an address. Its
-// ID is its name.
+// Device is a firewall, switch or cloud that carries out orders. An order is a request to block or isolate an address.
+// A device's ID is its name.
+//
+// A device is controlled according to a profile, a YAML text that lists the steps for each action on that kind of
+// device. The Profile field names a built-in profile, or is empty if Text holds a custom one. If Networks is set, the
+// device isolates only hosts within those networks.
 type Device struct {
 	docstore.Head
 	driver.Access
 	Profile string `json:"profile,omitempty" maxLength:"64" doc:"one of those that are shipped; without it, text describes the device"`
-	// Text is the device's profile: the YAML that describes how to block or isolate on this kind of device.
+	// Text is the YAML of the device's profile. A built-in profile is copied here, so that an upgrade cannot change how
+	// an earlier action is undone.
 	Text     string   `json:"text,omitempty" maxLength:"32768" doc:"the profile as YAML. A shipped one is copied, so that no upgrade changes how an act is undone"`
 	Networks []string `json:"networks,omitempty" maxItems:"200" doc:"it isolates hosts of these networks only; default: any"`
 	// Exempt lists the addresses and networks that the device never blocks or isolates.
 	Exempt []string `json:"spare,omitempty" maxItems:"500" doc:"addresses and networks that it is never turned against"`
-	// DryRun makes every new order a dry run.
+	// DryRun makes every new order a dry run, which only shows the commands that it would send.
 	DryRun bool `json:"dry,omitempty" doc:"on trial: new orders show what they would send"`
 	// Actions lists the actions that the profile supports: block, isolate or both.
 	Actions []string `json:"acts,omitempty" readOnly:"true"`
-	// Leased reports whether the device undoes its actions by itself when this site stops renewing them.
+	// Leased is set if the device's actions expire unless this site keeps renewing them. The device thus undoes them by
+	// itself when it loses contact with the site.
 	Leased bool `json:"leased,omitempty" readOnly:"true" doc:"it ends acts by itself when the line is lost"`
-	// Since is when the device was added, or when DryRun last changed. The emergency plan orders actions automatically in
-	// response to alerts and completed procedure steps. Those that happened before Since cause no orders on this
-	// device.
+	// Since is when the device was added, or when DryRun last changed. The site's emergency plan creates orders
+	// automatically, in response to alerts and to completed steps of a procedure. Alerts and steps from before Since
+	// cause no orders on this device.
 	Since time.Time `json:"since,omitzero" readOnly:"true" doc:"the plan orders nothing for what happened before"`
 }
 
@@ -45,7 +51,8 @@ func (d Device) withoutSecret() Device {
 	return d
 }
 
-// Profile describes a supported kind of device.
+// Profile describes a built-in profile. Via names the way in which the device is reached, such as over HTTP, by a
+// script or through host agents. Settings maps each of the profile's parameters to its default. Text is the YAML.
 type Profile struct {
 	Name     string            `json:"name"`
 	Title    notify.Text       `json:"title"`
@@ -63,6 +70,7 @@ func Profiles() (list []Profile, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("the profile %s: %w", name, err)
 		}
+		// A profile's title has the form "Chinese | English".
 		zh, en, _ := strings.Cut(p.Title, " | ")
 		list = append(list, Profile{
 			Name:     name,
@@ -88,7 +96,8 @@ func (s *Service) driverOf(device *Device) (*driver.Device, error) {
 // deviceNamePattern is compiled lazily, because it takes a megabyte, which a host agent must not spend.
 var deviceNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) })
 
-// SetDevice adds or changes a device. isMachineOwner is true if the caller owns the node's machine.
+// SetDevice adds or changes a device, and returns it without its secret. isMachineOwner is true if the caller owns the
+// node's machine, as a user of the node's command line does.
 func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner bool) (Device, error) {
 	if !deviceNamePattern().MatchString(device.ID) {
 		return Device{}, docstore.Invalidf("a device's name has up to 32 letters, digits and _.-")
@@ -110,8 +119,8 @@ func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner b
 		return Device{}, fmt.Errorf("%w: scripts and plain HTTP are set up at the node's command line", ErrNotAllowed)
 	}
 	// A device may act through the agents on hosts. Only the machine's owner may give such a device a custom profile.
-	// Otherwise a user could run any command on those hosts, because even a dry run, which needs no approval, sends
-	// them the profile's check step.
+	// The reason is that even a dry run, which needs no approval, runs the profile's check step on those hosts. Any
+	// user could otherwise run arbitrary commands there.
 	if deviceDriver.UsesAgents() && device.Profile == "" && !isMachineOwner {
 		return Device{}, fmt.Errorf(
 			"%w: use the profile agent; other agent profiles are set up at the node's command line",
@@ -125,6 +134,7 @@ func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner b
 	device.Leased = !slices.ContainsFunc(device.Actions, func(act string) bool {
 		return deviceDriver.Profile.Acts[act].Lease == 0
 	})
+	// The two strings are the object and the action that the audit trail records.
 	if err := s.cfg.Docs.Commit(ctx, "device "+device.ID, strings.TrimSpace("set "+device.Profile+" "+device.Address),
 		s.devices.Put(&device)); err != nil {
 		return Device{}, err
@@ -136,7 +146,8 @@ func (s *Service) SetDevice(ctx context.Context, device Device, isMachineOwner b
 	return stored.withoutSecret(), nil
 }
 
-// fillDefaults completes a device from its profile and from its stored version.
+// fillDefaults completes a device from its profile and from its stored version. It refuses a change that needs the
+// secret to be entered again, and a change of the profile or settings while the device has open orders.
 func (s *Service) fillDefaults(device *Device) error {
 	all, err := s.devices.All()
 	if err != nil {
@@ -193,7 +204,8 @@ func hasUnknownSetting(device *Device) bool {
 	return false
 }
 
-// checkNoOpenOrders fails if a device has open orders, which must remain possible to undo.
+// checkNoOpenOrders returns an error if a device has open orders. Changing or removing such a device could make it
+// impossible to undo them.
 func (s *Service) checkNoOpenOrders(device string) error {
 	open, err := s.openOrders(func(o *Order) bool { return o.Device == device })
 	if len(open) > 0 {

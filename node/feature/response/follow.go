@@ -20,13 +20,15 @@ const (
 	groupsMax   = 10_000
 )
 
-// planFollower gives the orders (to block or isolate an address on a device) that the site's emergency plan requires.
-// It reads its earlier orders from the ledger, so any leader can take over.
+// planFollower applies the response rules of the site's emergency plan. A response rule (plan.Act) is triggered by an
+// alert or by a completed step of an incident's procedure. It results in orders, each of which tells a device to block
+// or isolate an address (Order.Target). The planFollower reads its earlier orders from the ledger, so any leader can
+// take over.
 type planFollower struct {
 	*Service
 	lastAlert       string
 	nextListAt      time.Time            // alerts are not listed again before this time
-	incidentChanged map[string]time.Time // last change of each open incident when it was last followed
+	incidentChanged map[string]time.Time // for each open incident, the time of its last change that has been processed
 	lastLimitAlert  map[string]time.Time // time of the last limit alert, by rule
 }
 
@@ -43,8 +45,9 @@ type cause struct {
 // followAlerts applies the plan's alert rules to this site's recent alert groups. The scope suffix "!" excludes the
 // sites below.
 func (f *planFollower) followAlerts(ctx context.Context) error {
-	// Linkage holds the plan's response rules. In a rule, Do is the action (block or isolate), Whom selects the
-	// attacker or the target, For is the duration, and Most is the maximum number of addresses per hour.
+	// Linkage holds the plan's response rules. In a rule, Do is the action (block or isolate), and For is its duration.
+	// Whom selects the attacker or the attacked host (plan.Target). Most is the maximum number of addresses per hour.
+	// Keep only the rules that alerts trigger.
 	rules := slices.DeleteFunc(slices.Clone(f.cfg.Plan().Linkage), func(rule plan.Act) bool {
 		return rule.Alert == nil
 	})
@@ -82,12 +85,12 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 	return err
 }
 
-// addressForGroup returns the address that a rule applies to, or "" if there is none.
+// addressForGroup returns the address that a rule acts on for an alert group, or "" if there is none.
 //
 // The usual rules, "block the attacker" and "isolate the target", select the attacker and the victim. The other two
-// combinations go by the direction of the packets, regardless of who attacks: "isolate the attacker" selects their
-// source (g.Source), and "block the target" their destination (g.Target). That destination is not blocked if it is a
-// victim inside the site's own networks.
+// combinations go by the direction of the packets, regardless of who attacks. "Isolate the attacker" selects their
+// source (g.Source), and "block the target" selects their destination (g.Target). That destination is not blocked if it
+// is a victim inside the site's own networks.
 func addressForGroup(rule plan.Act, g *triage.Group) string {
 	attacker, victim := g.Parties()
 	switch {
@@ -103,8 +106,8 @@ func addressForGroup(rule plan.Act, g *triage.Group) string {
 	return g.Target
 }
 
-// mayActOn reports whether a rule may act on an address. An isolation applies only to the site's own addresses.
-// A block applies to all outside addresses, and to the site's own only if the rule sets Inside.
+// mayActOn reports whether a rule may act on an address. An isolation applies only to the site's own addresses. A block
+// applies to all outside addresses, and to the site's own only if the rule sets Inside.
 func (f *planFollower) mayActOn(rule plan.Act, address string) bool {
 	inside := f.cfg.Inside(parsePrefix(address).Addr())
 	if rule.Do == plan.Isolate {
@@ -113,7 +116,8 @@ func (f *planFollower) mayActOn(rule plan.Act, address string) bool {
 	return !inside || rule.Inside
 }
 
-// followIncidents lifts the orders of incidents that have closed, and follows each open incident that has changed.
+// followIncidents lifts the orders of incidents that have closed, and calls followIncident for each open incident that
+// has changed.
 func (f *planFollower) followIncidents(ctx context.Context) error {
 	open := map[string]time.Time{}
 	if err := f.cfg.Incidents.Each(ctx, systemCaller(), cases.Filter{
@@ -145,8 +149,8 @@ func (f *planFollower) followIncidents(ctx context.Context) error {
 	return err
 }
 
-// followIncident acts on the completed steps of an incident. The case has already checked who may complete which step,
-// and when.
+// followIncident applies the response rules of an incident's completed steps. It checks no permissions, because package
+// cases has already checked who may complete which step, and when.
 func (f *planFollower) followIncident(ctx context.Context, number string) error {
 	incident, err := f.cfg.Incidents.View(ctx, systemCaller(), number)
 	for _, step := range incident.Tasks {
@@ -161,7 +165,7 @@ func (f *planFollower) followIncident(ctx context.Context, number string) error 
 			endingStep := incident.Tasks[rule.Until-1]
 			fromThisAction := func(o *Order) bool { return o.Case == number && o.Rule == rule.ID }
 			err = errors.Join(err, f.liftAll(ctx, endingStep.Description.ZH, fromThisAction))
-		// The action's duration, counted from the completion of the step, has not passed yet.
+		// The rule's duration, counted from the completion of the step, has not passed yet.
 		case time.Since(step.Done) < rule.For:
 			var causes []cause
 			for _, address := range f.addressesForStep(*rule, &incident) {
@@ -176,8 +180,8 @@ func (f *planFollower) followIncident(ctx context.Context, number string) error 
 	return err
 }
 
-// addressesForStep returns the addresses that a step acts on: the incident's own address, or else the sources on its attack
-// path.
+// addressesForStep returns the addresses that a step's rule acts on. If the rule selects the attacked host, that is the
+// incident's own address. Otherwise they are the sources on the incident's attack path.
 func (f *planFollower) addressesForStep(rule plan.Act, incident *cases.View) (list []string) {
 	if rule.Whom == plan.Target {
 		return []string{incident.Address}
@@ -190,7 +194,7 @@ func (f *planFollower) addressesForStep(rule plan.Act, incident *cases.View) (li
 	return list
 }
 
-// liftAll ends the matching open orders early, except those that are already ending.
+// liftAll ends the matching open orders early. It skips those that have expired or were already lifted (mustEnd).
 func (f *planFollower) liftAll(ctx context.Context, reason string, matches func(*Order) bool) error {
 	open, err := f.openOrders(func(o *Order) bool { return !f.mustEnd(o) && matches(o) })
 	for _, o := range open {
@@ -200,9 +204,9 @@ func (f *planFollower) liftAll(ctx context.Context, reason string, matches func(
 	return err
 }
 
-// issueOrders issues a rule's orders for the given causes. A step acts only once per address. An alert acts again only
-// after the full duration of the last order, so that an order that a person lifted or declined does not return with the
-// next packet.
+// issueOrders issues a rule's orders for the given causes. A step causes only one set of orders per address. An alert
+// causes new orders for an address only after the full duration of the last order. This keeps an order that a person
+// lifted or declined from returning with the next packet.
 func (f *planFollower) issueOrders(ctx context.Context, rule plan.Act, causes []cause) error {
 	all, err := f.orders.All()
 	if err != nil {
@@ -235,6 +239,8 @@ func (f *planFollower) issueOrders(ctx context.Context, rule plan.Act, causes []
 				err = f.commitOrders(ctx, orders)
 			}
 		}
+		// ErrFull means that the rule's hourly limit, or the limit on stored orders, is reached. Raise an alert, and
+		// skip the remaining causes.
 		if errors.Is(err, docstore.ErrFull) {
 			f.alertLimitReached(rule, err)
 			return nil

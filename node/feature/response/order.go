@@ -22,7 +22,9 @@ import (
 // State is the progress of an order.
 type State string
 
-// These are the states of an order. The last four are final; Tried is the end of a dry run.
+// These are the states of an order. It normally passes through the first six in turn. Ordered means approved but not
+// yet sent to the device, and Active means in force on the device. The last four states are final. Tried is the end of
+// a dry run.
 const (
 	Waiting  State = "waiting" // for an approval
 	Ordered  State = "ordered"
@@ -35,9 +37,12 @@ const (
 	Tried    State = "tried"
 )
 
-// Order is one action on one device, such as a firewall: to block or isolate an address. An order comes from a person,
-// named in By, or from the site's emergency plan, its rules for handling incidents. In the latter case By is empty.
-// Rule names the plan's rule that applies to the order. The API and the audit trail call this feature "linkage".
+// Order is one action on one device, such as a firewall: to block or isolate an address. The API and the audit trail
+// call this feature "linkage".
+//
+// An order comes from the person named in By. If By is empty, it comes from the site's emergency plan, which holds the
+// site's rules for handling incidents. Rule names the plan's rule that applies to the order. Group and Case identify
+// the alert group or the case that caused the order, if any.
 type Order struct {
 	docstore.Head
 	Action   string        `json:"act" enum:"block,isolate"`
@@ -52,7 +57,8 @@ type Order struct {
 	Group     string       `json:"group,omitempty" doc:"of alerts"`
 	Case      string       `json:"case,omitempty"`
 	Approvals []Approval   `json:"approvals,omitempty"`
-	Lifted    *Lifting     `json:"lifted,omitempty"`
+	// Lifted is set once somebody has asked to end the order early, or has declined it.
+	Lifted *Lifting `json:"lifted,omitempty"`
 
 	State     State     `json:"state" enum:"waiting,ordered,doing,active,undoing,ended,failed,declined,tried"`
 	Requested time.Time `json:"asked"`
@@ -64,11 +70,14 @@ type Order struct {
 	Ended time.Time `json:"ended,omitzero"`
 
 	LastError string `json:"trouble,omitempty"`
-	Warning   string `json:"warning,omitempty" doc:"why the act may not do all that it should"`
+	// Warning explains why the action may not be fully effective.
+	Warning string `json:"warning,omitempty" doc:"why the act may not do all that it should"`
 	// Preexisting means that the device already had an equivalent rule from somebody else, which is never undone.
-	Preexisting bool              `json:"theirs,omitempty" doc:"the device did it already, for somebody else: it is left as it is"`
-	SavedValues driver.Values     `json:"kept,omitempty" doc:"what undoing needs to know"`
-	Exchanges   []driver.Exchange `json:"said,omitempty"`
+	Preexisting bool `json:"theirs,omitempty" doc:"the device did it already, for somebody else: it is left as it is"`
+	// SavedValues holds the values that the device's driver needs to undo the action.
+	SavedValues driver.Values `json:"kept,omitempty" doc:"what undoing needs to know"`
+	// Exchanges records the requests to the device and its responses.
+	Exchanges []driver.Exchange `json:"said,omitempty"`
 }
 
 // Approval is the approval of one role, given or pending.
@@ -137,8 +146,9 @@ func (o *Order) updateApprovalState() {
 
 // Request is a person's request to block or isolate an address.
 type Request struct {
-	Action   string        `json:"act" enum:"block,isolate"`
-	Target   string        `json:"target" maxLength:"64" doc:"one address"`
+	Action string `json:"act" enum:"block,isolate"`
+	Target string `json:"target" maxLength:"64" doc:"one address"`
+	// Devices names the devices to use. The default is every device that can carry out the action.
 	Devices  []string      `json:"devices,omitempty" maxItems:"64" doc:"default: all that can"`
 	Duration time.Duration `json:"for_ns"`
 	Reason   string        `json:"reason" minLength:"1" maxLength:"500"`
@@ -167,8 +177,8 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 				return nil, docstore.Invalidf("the plan's rule %s allows %v at most", o.Rule, rule.For)
 			}
 		}
-		// Refuse the order as invalid if a customer's authorisation is missing, and require a second person where the
-		// site demands one.
+		// checkAuthorised fails, with ErrInvalid, if the order affects a customer who has not authorised such actions.
+		// requireSecondApprover adds an approval by a second person where the site demands one.
 		if err := cmp.Or(s.checkAuthorised(ctx, o, docstore.ErrInvalid), s.requireSecondApprover(o)); err != nil {
 			return nil, err
 		}
@@ -188,8 +198,9 @@ func (o *Order) applyRule(rule plan.Act) {
 	o.updateApprovalState()
 }
 
-// draftOrders returns an order for each device that can carry it out and already existed at causedAt. The rule gives
-// the action (Do), its duration (For) and the devices (On).
+// draftOrders returns a copy of template for each device that can carry out the rule's action. The rule gives the
+// action (Do), its duration (For) and the devices (On). causedAt is the time of the request or event that caused the
+// orders. Devices that were added after that time get no order.
 func (s *Service) draftOrders(
 	ctx context.Context, rule plan.Act, template Order, causedAt time.Time,
 ) (orders []*Order, err error) {
@@ -294,7 +305,8 @@ func (s *Service) Order(id string) (*Order, error) { return s.orders.Get(id) }
 // errOrderEnded refuses any change to an order that has ended.
 var errOrderEnded = docstore.Invalidf("the order is over")
 
-// amend changes the newest version of an open order.
+// amend applies change to a copy of the newest version of an open order, and stores the result. If change returns an
+// error, nothing is stored.
 func (s *Service) amend(ctx context.Context, id, auditAction string, change func(*Order) error) (*Order, error) {
 	var o Order
 	err := docstore.Retry(func() error {
@@ -353,7 +365,7 @@ func (s *Service) Approve(ctx context.Context, who cases.Caller, id string) (*Or
 	return o, err
 }
 
-// Decline refuses an order that is waiting for approval.
+// Decline refuses an order that is waiting for approval. If the caller may not do so, amend discards the changes.
 func (s *Service) Decline(ctx context.Context, who cases.Caller, id, reason string) (*Order, error) {
 	return s.amend(ctx, id, "declined", func(o *Order) error {
 		err := s.checkApprover(who, o)
@@ -378,6 +390,7 @@ func (s *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error
 			o.end(Failed)
 		case o.State == Waiting:
 			o.end(Declined)
+		// Make the order due now. The worker then undoes it on the device.
 		case time.Now().Before(o.Until):
 			o.Until = time.Now()
 		}

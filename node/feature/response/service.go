@@ -33,7 +33,8 @@ const (
 	defaultListLimit = 200  // orders in an Overview if the filter sets no limit
 )
 
-// Incidents gives a Service access to the site's cases.
+// Incidents gives a Service access to the site's incident cases. Each lists cases, View reads one, and Enter records an
+// event in one.
 type Incidents interface {
 	Each(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
 	View(ctx context.Context, who cases.Caller, number string) (cases.View, error)
@@ -51,8 +52,10 @@ type Config struct {
 	Docs     *docstore.Store
 	IsLeader func() bool
 	Logger   *slog.Logger
-	Agents   driver.Agents
+	// Agents executes a command on the site's own hosts.
+	Agents driver.Agents
 
+	// Plan returns the site's emergency plan, which holds the rules for responding to alerts.
 	Plan      func() *plan.Plan
 	Incidents Incidents
 	Alerts    Alerts
@@ -102,7 +105,7 @@ func New(cfg Config) *Service {
 	}
 }
 
-// Filter selects orders.
+// Filter selects the orders that contain Text in their target address, device, rule, case or reason.
 type Filter struct {
 	Text  string `query:"q" maxLength:"200" doc:"in address, device, rule, case or reason"`
 	Limit int    `query:"limit" minimum:"0" maximum:"5000" doc:"default 200"`
@@ -111,9 +114,11 @@ type Filter struct {
 // Overview lists the devices, rules and orders.
 type Overview struct {
 	Devices []Device `json:"devices"`
-	Rules   []Rule   `json:"rules" doc:"of the plan in force"`
-	// Orders omits the exchanges with the devices.
-	Orders []Order       `json:"orders" doc:"open ones first, then the newest; without what was said"`
+	// Rules lists the response rules of the current emergency plan.
+	Rules []Rule `json:"rules" doc:"of the plan in force"`
+	// Orders lists the open orders and then the ended ones, each newest first. It omits the exchanges with the devices.
+	Orders []Order `json:"orders" doc:"open ones first, then the newest; without what was said"`
+	// States counts all orders by state, regardless of the filter.
 	States map[State]int `json:"states" doc:"of all orders"`
 	// Failing counts the open orders whose last attempt failed.
 	Failing int `json:"troubled" doc:"open orders that a device does not follow"`
@@ -150,6 +155,7 @@ func (s *Service) Overview(f Filter) (Overview, error) {
 	return overview, errors.Join(errDevices, err)
 }
 
+// sortedByAge returns the orders, the oldest first.
 func sortedByAge(orders map[string]*Order) []*Order {
 	return slices.SortedFunc(maps.Values(orders), func(a, b *Order) int {
 		return cmp.Or(a.Requested.Compare(b.Requested), cmp.Compare(a.ID, b.ID))

@@ -24,12 +24,13 @@ const (
 	minRetryDelay = time.Second
 	maxRetryDelay = time.Minute
 	checkInterval = 5 * time.Minute // how often to check that an action is still in force
-	// exchanges (a request to the device and its answer) stored per order: the first and the last ones; the audit trail
-	// has the rest
+	// exchangesMax limits the exchanges that are stored with an order. An exchange is a request to the device and its
+	// answer. The earliest and the latest ones are kept, and the audit trail has the rest.
 	exchangesMax = 24
 )
 
-// worker reconciles one device with its orders (requests to block or isolate an address), one order at a time.
+// worker reconciles one device with its orders (requests to block or isolate an address), one order at a time. An order
+// must end once it has expired or a user has lifted (cancelled) it.
 type worker struct {
 	*Service
 	deviceName string
@@ -48,7 +49,7 @@ type worker struct {
 type schedule struct {
 	next     time.Time
 	retry    task.Backoff
-	hadToEnd bool // at the last attempt, the order was due: it had expired or been lifted
+	hadToEnd bool // the result of mustEnd for the order at the last attempt
 }
 
 func (s schedule) afterFailure() schedule {
@@ -86,8 +87,11 @@ func (w *worker) work(ctx context.Context) {
 			w.schedules[o.ID] = attempt.afterFailure()
 			w.recordFailure(ctx, o.ID, err)
 		case w.driver != nil:
-			// The step succeeded. Some devices keep an action only for a limited time, its lease. Check the order again
-			// after a third of the lease, and at least every checkInterval.
+			// The step succeeded. w.driver is nil only if the worker has never connected, as when the order ended
+			// without reaching the device.
+			//
+			// Some devices keep an action only for a limited time, its lease. Check the order again after a third of
+			// the lease, and at least every checkInterval.
 			wait := checkInterval
 			if thirdOfLease := w.actionSpec(o).Lease / 3; thirdOfLease != 0 {
 				wait = min(wait, thirdOfLease)
@@ -125,14 +129,14 @@ func (w *worker) mostUrgent() *Order {
 }
 
 // serve takes the next step for an order. An order normally passes through the states Waiting (for approval), Ordered,
-// Doing, Active, Undoing and Ended. From Doing on, the device may have changed. An order is due when it has expired or
-// a user has lifted it, and must then be ended.
+// Doing, Active, Undoing and Ended. From Doing on, the device may have changed.
 func (w *worker) serve(ctx context.Context, o *Order) error {
 	switch {
 	// The order expired before the device carried it out.
 	case w.mustEnd(o) && o.State == Ordered && o.Lifted == nil:
 		return w.fail(ctx, o, errors.New(cmp.Or(o.LastError, "its time was over before it could be carried out")))
-	// The order was lifted or lapsed before the device changed, so there is nothing to undo.
+	// The order was lifted, or its approval did not come in time. The device has not changed, so there is nothing to
+	// undo.
 	case w.mustEnd(o) && (o.State == Waiting || o.State == Ordered):
 		return w.save(ctx, o, func(o *Order) { o.end(Declined) })
 	case w.mustEnd(o) || o.State == Undoing:
@@ -159,15 +163,15 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 	case err != nil:
 		// The error is handled below.
 	case equivalentOrder != nil && !o.DryRun:
-		// Another order has the same effect. Reuse the values that it saved, because the device would now show that
-		// order's change as a rule that existed before (preexisting).
+		// Another order has the same effect, so reuse the values that it saved. Reading the device again would mistake
+		// that order's change for a preexisting rule, one that someone else has made.
 		job.SavedValues = equivalentOrder.SavedValues
 		preexisting = equivalentOrder.Preexisting
 	default:
 		job.SavedValues, err = w.session.Find(ctx, job)
 		if err == nil {
-			// Find has read the values that doing and undoing need. If the action is already in force, the rule is
-			// somebody else's (preexisting), and is neither made nor undone here.
+			// Find has read the values needed to apply and undo the action. If the action is already in force, the rule
+			// is preexisting, and is neither made nor undone here.
 			preexisting, err = w.session.IsInForce(ctx, job)
 		}
 	}
@@ -221,8 +225,8 @@ func (w *worker) resume(ctx context.Context, o *Order) error {
 }
 
 // confirm checks the action over a second connection. If the action has locked us out, the first connection is still
-// open to undo it. err is the result of performing the action. If the action or the check has failed, confirm undoes
-// the action.
+// open to undo it. The error argument is the result of performing the action. If the action or the check has failed,
+// confirm undoes the action.
 func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, stepErr error) error {
 	if stepErr == nil {
 		var second *driver.Session
@@ -233,6 +237,7 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, stepErr 
 		}
 	}
 	if stepErr == nil {
+		// Done counts the actions that have been carried out.
 		w.Done.Add(1)
 		return w.save(ctx, o, func(o *Order) {
 			o.State = Active
@@ -324,8 +329,8 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 	})
 }
 
-// jobFor returns the driver job for an order, and another order with the same effect on the device, if any. The job lasts
-// as long as the longest of these orders.
+// jobFor returns the driver job for an order, and another order with the same effect on the device, if any. The job
+// lasts as long as the longest of these orders.
 func (w *worker) jobFor(o *Order) (job driver.Job, equivalentOrder *Order) {
 	job = driver.Job{Act: o.Action, Target: parsePrefix(o.Target).Addr(), Until: o.Until, SavedValues: o.SavedValues}
 	equivalent, _ := w.openOrders(func(order *Order) bool {
@@ -395,7 +400,7 @@ func (w *worker) fail(ctx context.Context, o *Order, cause error) error {
 	return w.save(ctx, o, func(o *Order) { o.LastError = cause.Error(); o.end(Failed) })
 }
 
-// recordFailure records that an order is stuck. It saves only the first failure, and one more if the order becomes due
+// recordFailure records that an order is stuck. It saves only the first failure, and one more if the order must end
 // while it is stuck. In that case it also moves the order to Undoing.
 func (w *worker) recordFailure(ctx context.Context, id string, cause error) {
 	o, err := w.orders.Get(id)
