@@ -96,9 +96,9 @@ func (a alibabaRule) rule() rule {
 	// peer is the remote side of the rule, and own is the machine's side. They are the source and the destination of an
 	// inbound rule, and the reverse for an outbound rule.
 	peer := cmp.Or(a.Source, a.Source6, a.SourceGroup, a.SourceList)
-	own := cmp.Or(a.Dest, a.Dest6, a.DestGroup, a.DestList)
+	machineSide := cmp.Or(a.Dest, a.Dest6, a.DestGroup, a.DestList)
 	if r.outbound {
-		peer, own = own, peer
+		peer, machineSide = machineSide, peer
 	}
 	// A rule with empty ports counts as applying to all traffic with its peer. So set ports if the rule has any further
 	// restriction: on the destination ports, the source ports or the machine's own address. "-1/-1" means all ports.
@@ -106,7 +106,7 @@ func (a alibabaRule) rule() rule {
 	const allPorts = "-1/-1"
 	destinationPorts := cmp.Or(emptyIfAny(a.PortRange, allPorts), a.PortList)
 	sourcePorts := emptyIfAny(a.SourcePortRange, allPorts)
-	machineAddresses := emptyIfAny(own, allIPv4, allIPv6)
+	machineAddresses := emptyIfAny(machineSide, allIPv4, allIPv6)
 	// An empty r.ports means that the rule applies to all traffic with its peer. So r.ports must hold any further
 	// restriction, even one on the machine's addresses.
 	r.ports = cmp.Or(destinationPorts, sourcePorts, machineAddresses)

@@ -43,7 +43,7 @@ type Profile struct {
 	Close   []Step            `yaml:"close"` // steps that log out
 	Acts    map[string]Act    `yaml:"acts"`
 
-	prompt, refusal, busy *regexp.Regexp
+	prompt, refusalRegexp, busyRegexp *regexp.Regexp
 }
 
 // Act describes one action that a device can take on an address.
@@ -149,30 +149,30 @@ func (p *Profile) check() (err error) {
 	if err != nil {
 		return fmt.Errorf("prompt: %w", err)
 	}
-	p.refusal, err = regexp.Compile("(?m)" + p.Error)
+	p.refusalRegexp, err = regexp.Compile("(?m)" + p.Error)
 	if err != nil {
 		return fmt.Errorf("error: %w", err)
 	}
-	p.busy, err = regexp.Compile("(?m)" + p.BusyPattern)
+	p.busyRegexp, err = regexp.Compile("(?m)" + p.BusyPattern)
 	if err != nil {
 		return fmt.Errorf("busy: %w", err)
 	}
 	// known holds the placeholders that every step may use: the user, the secret and the profile's settings.
-	known := (&Device{Profile: p}).values()
+	placeholders := (&Device{Profile: p}).values()
 	// The profile's headers are validated as a pseudo-step. They may use the values that the Open steps keep.
 	steps := slices.Concat(p.Open, []Step{{Send: "headers", Headers: p.Headers}}, p.Close)
-	if err := validateSteps(known, steps, len(p.Open)); err != nil {
+	if err := validateSteps(placeholders, steps, len(p.Open)); err != nil {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Acts)) {
-		if err := p.Acts[name].check(name, known); err != nil {
+		if err := p.Acts[name].check(name, placeholders); err != nil {
 			return fmt.Errorf("acts.%s: %w", name, err)
 		}
 	}
 	return nil
 }
 
-func (a Act) check(name string, known Values) error {
+func (a Act) check(name string, placeholders Values) error {
 	switch {
 	case name != "block" && name != "isolate":
 		return errors.New("the acts are block and isolate")
@@ -185,35 +185,35 @@ func (a Act) check(name string, known Values) error {
 	}
 	// Validate the steps with a dummy job without a lease. The job defines ${address}, ${seconds} and the other
 	// placeholders that depend on the action.
-	known = known.withJob(Job{Target: netip.IPv4Unspecified()}, 0)
-	err := validateSteps(known, slices.Concat(a.Find, a.Do, a.Undo, []Step{a.Check.Step}), len(a.Find))
+	placeholders = placeholders.withJob(Job{Target: netip.IPv4Unspecified()}, 0)
+	err := validateSteps(placeholders, slices.Concat(a.Find, a.Do, a.Undo, []Step{a.Check.Step}), len(a.Find))
 	for _, pattern := range []string{a.Check.Present, a.Check.Absent} {
-		_, patternErr := known.pattern(pattern)
+		_, patternErr := placeholders.pattern(pattern)
 		err = errors.Join(err, patternErr)
 	}
 	if err == nil && a.Check.Selector != "" {
-		_, err = known.extract(a.Check.Selector, "{}")
+		_, err = placeholders.extract(a.Check.Selector, "{}")
 	}
 	return err
 }
 
 // validateSteps checks that the steps' placeholders can be filled from known. Only the first stepsAllowedToKeep steps
 // may extract values with Keep. The names of those values are added to known, for the later steps.
-func validateSteps(known Values, steps []Step, stepsAllowedToKeep int) error {
+func validateSteps(placeholders Values, steps []Step, stepsAllowedToKeep int) error {
 	for i, step := range steps {
 		misplacedKeep := i >= stepsAllowedToKeep && len(step.Keep) > 0
 		if strings.TrimSpace(step.Send) == "" || misplacedKeep {
 			return errors.New("each step requires send, and only steps of open and find may use keep")
 		}
-		if _, err := known.fillStep(step); err != nil {
+		if _, err := placeholders.fillStep(step); err != nil {
 			return err
 		}
 		for name, selector := range step.Keep {
 			// Extracting from an empty JSON object checks only the syntax of the selector.
-			if _, err := known.extract(selector, "{}"); err != nil {
+			if _, err := placeholders.extract(selector, "{}"); err != nil {
 				return fmt.Errorf("keep %s: %w", name, err)
 			}
-			known[name] = []string{name}
+			placeholders[name] = []string{name}
 		}
 	}
 	return nil

@@ -37,8 +37,8 @@ func (p *Profile) cloud() string {
 // Profiles have no dedicated YAML key for this, for two reasons. Existing devices keep the copy of the profile that
 // they were set up with, which would lack the key. Nodes of earlier releases also refuse unknown keys.
 func (p *Profile) Quarantines(act string) bool {
-	_, has := p.Settings["quarantine"]
-	return has && p.cloud() != "" && p.Acts[act].Check.Selector == securityGroupPaths[p.cloud()]
+	_, hasGroupSetting := p.Settings["quarantine"]
+	return hasGroupSetting && p.cloud() != "" && p.Acts[act].Check.Selector == securityGroupPaths[p.cloud()]
 }
 
 // Verify reads the rules of the quarantine group, and returns ErrNotIsolating if they let traffic pass. It changes
@@ -50,29 +50,29 @@ func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error)
 	if !s.profile.Quarantines(j.Act) {
 		return "", nil
 	}
-	_, v := s.actAndValues(j)
-	read := map[string]func(context.Context, Values) (securityGroup, error){
+	_, values := s.actAndValues(j)
+	groupReaders := map[string]func(context.Context, Values) (securityGroup, error){
 		"alibaba": s.alibabaGroup,
 		"huawei":  s.huaweiGroup,
 		"tencent": s.tencentGroup,
 	}
-	g, err := read[s.profile.cloud()](ctx, v)
+	group, err := groupReaders[s.profile.cloud()](ctx, values)
 	switch {
 	case errors.Is(err, ErrNotIsolating), ctx.Err() != nil:
 		return "", cmp.Or(err, ctx.Err())
 	case err != nil:
-		return fmt.Sprintf("the rules of %s cannot be read, so it may let traffic pass: %v", v.scalar("quarantine"),
+		return fmt.Sprintf("the rules of %s cannot be read, so it may let traffic pass: %v", values.scalar("quarantine"),
 			err), nil
 	}
-	if leak := g.findLeak(); leak != "" {
-		return "", fmt.Errorf("%w: %s %s", ErrNotIsolating, v.scalar("quarantine"), leak)
+	if leak := group.findLeak(); leak != "" {
+		return "", fmt.Errorf("%w: %s %s", ErrNotIsolating, values.scalar("quarantine"), leak)
 	}
 	// Open outbound IPv6 is only a warning, because the VPC may have no IPv6.
-	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, allIPv6) {
-		g.warning = v.scalar("quarantine") +
+	if group.openOutbound && !group.denies(rule{outbound: true, priority: defaultPriority}, allIPv6) {
+		group.warning = values.scalar("quarantine") +
 			" allows outbound IPv6, if the VPC has it: add a rule that drops all traffic to ::/0"
 	}
-	return g.warning, nil
+	return group.warning, nil
 }
 
 // queryJSON sends a read-only step, and decodes its response.
@@ -135,9 +135,9 @@ func (g securityGroup) findLeak() string {
 
 // denies reports whether a rule that takes precedence over r drops all traffic of an address family in r's direction.
 func (g securityGroup) denies(r rule, wholeFamily string) bool {
-	return slices.ContainsFunc(g.rules, func(d rule) bool {
-		dropsEverything := !d.allow && d.protocol == "" && d.ports == "" && d.peer == wholeFamily
-		return dropsEverything && d.outbound == r.outbound && d.priority <= r.priority
+	return slices.ContainsFunc(g.rules, func(denial rule) bool {
+		dropsEverything := !denial.allow && denial.protocol == "" && denial.ports == "" && denial.peer == wholeFamily
+		return dropsEverything && denial.outbound == r.outbound && denial.priority <= r.priority
 	})
 }
 

@@ -28,10 +28,10 @@ type restTransport struct {
 }
 
 func newREST(d *Device) restTransport {
-	trust := &tls.Config{MinVersion: tls.VersionTLS12}
+	tlsConfig := &tls.Config{MinVersion: tls.VersionTLS12}
 	if d.Fingerprint != "" { // appliances use self-signed certificates, so pin the fingerprint instead
-		trust.InsecureSkipVerify = true
-		trust.VerifyConnection = func(s tls.ConnectionState) error {
+		tlsConfig.InsecureSkipVerify = true
+		tlsConfig.VerifyConnection = func(s tls.ConnectionState) error {
 			return d.checkFingerprint(fingerprint(s.PeerCertificates[0]))
 		}
 	}
@@ -41,7 +41,7 @@ func newREST(d *Device) restTransport {
 		d,
 		egress.NewClient(egress.Options{
 			Guard:            egress.Service,
-			TLS:              trust,
+			TLS:              tlsConfig,
 			Jar:              jar,
 			HandshakeTimeout: stepTimeout,
 			KeepAlive:        true,
@@ -100,11 +100,11 @@ func (r restTransport) baseURL(s Step) string {
 // sanitizeError removes the URL from an error. For an untrusted certificate, it returns an error that shows the
 // certificate's fingerprint, so that the user can add it to the device's settings.
 func (r restTransport) sanitizeError(err error) error {
-	if unknown, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		return r.device.checkFingerprint(fingerprint(unknown.UnverifiedCertificates[0]))
+	if verifyErr, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
+		return r.device.checkFingerprint(fingerprint(verifyErr.UnverifiedCertificates[0]))
 	}
-	if failed, ok := errors.AsType[*url.Error](err); ok { // its URL may hold a secret
-		return failed.Err
+	if urlErr, ok := errors.AsType[*url.Error](err); ok { // its URL may hold a secret
+		return urlErr.Err
 	}
 	return err
 }

@@ -54,9 +54,9 @@ type Session struct {
 
 // Open connects and logs in. record is called with every exchange after the login.
 func (d *Device) Open(ctx context.Context, record func(Exchange)) (*Session, error) {
-	dialing, cancel := context.WithTimeout(ctx, stepTimeout)
+	dialCtx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	conn, err := d.dial(dialing)
+	conn, err := d.dial(dialCtx)
 	if err != nil {
 		return nil, fmt.Errorf("reach %s: %w", d.Address, err)
 	}
@@ -263,9 +263,9 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 		err = fmt.Errorf("the answer is longer than %d bytes", answerBytesMax)
 	case err != nil && ctx.Err() != nil:
 		err = fmt.Errorf("no answer: %w", ctx.Err())
-	case s.profile.BusyPattern != "" && s.profile.busy.MatchString(answer):
+	case s.profile.BusyPattern != "" && s.profile.busyRegexp.MatchString(answer):
 		err = ErrBusy
-	case err == nil && s.profile.Error != "" && s.profile.refusal.MatchString(answer):
+	case err == nil && s.profile.Error != "" && s.profile.refusalRegexp.MatchString(answer):
 		err = ErrRefused
 	}
 	e.Answer = s.redact(answer)

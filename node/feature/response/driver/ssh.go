@@ -142,10 +142,10 @@ func (s *shellTransport) send(ctx context.Context, step Step) (string, error) {
 // a line that starts before the offset minPromptOffset.
 func (s *shellTransport) read(minPromptOffset int) (string, error) {
 	var text []byte
-	piece := make([]byte, 4096)
+	chunk := make([]byte, 4096)
 	for len(text) <= answerBytesMax {
-		n, err := s.stdout.Read(piece)
-		text = append(text, piece[:n]...)
+		n, err := s.stdout.Read(chunk)
+		text = append(text, chunk[:n]...)
 		lastLineStart := bytes.LastIndexByte(text, '\n') + 1
 		// The prompt is the unfinished last line, which must be shorter than the terminal's width.
 		lastLine := text[lastLineStart:]

@@ -119,12 +119,12 @@ func (v Values) pattern(text string) (*regexp.Regexp, error) {
 
 // maskLongerIPv6 replaces the IPv6 addresses in a response that contain the job's address as a substring. A pattern
 // would match them, because each colon is a word boundary.
-func (v Values) maskLongerIPv6(answer string) string {
+func (v Values) maskLongerIPv6(response string) string {
 	address := v.scalar("address")
 	if !strings.Contains(address, ":") {
-		return answer
+		return response
 	}
-	return ipv6Candidate.ReplaceAllStringFunc(answer, func(word string) string {
+	return ipv6Candidate.ReplaceAllStringFunc(response, func(word string) string {
 		if _, err := netip.ParseAddr(word); err == nil && word != address && strings.Contains(word, address) {
 			return "another"
 		}
@@ -133,10 +133,10 @@ func (v Values) maskLongerIPv6(answer string) string {
 }
 
 // extract returns the values at a path of a JSON response, or the matches of a pattern's group.
-func (v Values) extract(selector, answer string) (found []string, err error) {
+func (v Values) extract(selector, response string) (found []string, err error) {
 	if path, ok := strings.CutPrefix(selector, "$."); ok {
 		var root any
-		decoder := json.NewDecoder(strings.NewReader(answer))
+		decoder := json.NewDecoder(strings.NewReader(response))
 		decoder.UseNumber()
 		if err := decoder.Decode(&root); err != nil {
 			return nil, fmt.Errorf("the response is not JSON: %w", err)
@@ -150,7 +150,7 @@ func (v Values) extract(selector, answer string) (found []string, err error) {
 	if pattern.NumSubexp() != 1 {
 		return nil, fmt.Errorf("%q is neither a path that begins with $. nor a pattern with one group", selector)
 	}
-	for _, m := range pattern.FindAllStringSubmatch(v.maskLongerIPv6(answer), -1) {
+	for _, m := range pattern.FindAllStringSubmatch(v.maskLongerIPv6(response), -1) {
 		found = append(found, m[1])
 	}
 	return found, nil
