@@ -14,11 +14,13 @@ import (
 
 // Access holds the address, credentials and settings of one device.
 type Access struct {
-	Address     string            `json:"address,omitempty" maxLength:"300" doc:"host:port for SSH, a URL for HTTP, the path of a script"`
-	User        string            `json:"user,omitempty" maxLength:"200" doc:"an account, or the ID of an access key"`
-	Secret      string            `json:"secret,omitempty" maxLength:"8192" doc:"password, private key or token; never given back"`
-	Fingerprint string            `json:"fingerprint,omitempty" maxLength:"100" doc:"SHA256:… of the SSH host key, or of a certificate that the system does not trust"`
-	Settings    map[string]string `json:"settings,omitempty" maxProperties:"32" doc:"those that the profile names"`
+	Address string `json:"address,omitempty" maxLength:"300" doc:"host:port for SSH, a URL for HTTP, the path of a script"`
+	User    string `json:"user,omitempty" maxLength:"200" doc:"an account, or the ID of an access key"`
+	// Secret is a password, private key or token. The API never returns it.
+	Secret      string `json:"secret,omitempty" maxLength:"8192" doc:"password, private key or token; never given back"`
+	Fingerprint string `json:"fingerprint,omitempty" maxLength:"100" doc:"SHA256:… of the SSH host key, or of a certificate that the system does not trust"`
+	// Settings overrides the default values of the settings that the device's Profile declares.
+	Settings map[string]string `json:"settings,omitempty" maxProperties:"32" doc:"those that the profile names"`
 }
 
 // Device is a device that carries out response actions, such as a firewall. Its Profile describes that kind of device:
@@ -26,7 +28,8 @@ type Access struct {
 type Device struct {
 	Access
 	Profile *Profile
-	Agents  Agents
+	// Agents is used only if the profile's Via is ViaAgent.
+	Agents Agents
 
 	lastCloudCall time.Time // for rate limiting
 }
@@ -50,6 +53,7 @@ func (d *Device) Check() error {
 		if _, _, err := net.SplitHostPort(d.Address); err != nil || d.User == "" || d.Secret == "" {
 			return errors.New("SSH wants an address such as 10.0.0.1:22, a user, and a password or private key")
 		}
+		// Check that the secret can be used to log in, for example that a private key can be parsed.
 		_, err := d.credentials()
 		return err
 	case ViaHTTP:
@@ -72,7 +76,8 @@ func (d *Device) Privileged() bool {
 	return d.Profile.Via == ViaScript || isPlainHTTP
 }
 
-// UsesAgents reports whether the device represents the agents on the site's own hosts.
+// UsesAgents reports whether the device stands for the Fengsui agents on the site's own hosts, rather than for a
+// separate appliance.
 func (d *Device) UsesAgents() bool { return d.Profile.Via == ViaAgent }
 
 // Host returns the name or address of the device itself.
@@ -80,7 +85,7 @@ func (a *Access) Host() string {
 	if u, err := url.Parse(a.Address); err == nil && u.Host != "" {
 		return u.Hostname()
 	}
-	host, _, _ := net.SplitHostPort(a.Address) // a script has none
+	host, _, _ := net.SplitHostPort(a.Address) // a script has no host, so the result is ""
 	return host
 }
 

@@ -38,7 +38,7 @@ func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGr
 		return g, fmt.Errorf("%w: there is no group %s in %s", ErrNotIsolating, values.scalar("quarantine"),
 			values.scalar("vpc"))
 	}
-	g.openOutbound = found[0].Type != "enterprise" // a basic group allows outbound traffic by default
+	g.openOutbound = found[0].Type != "enterprise" // Alibaba has two types of group; the basic type allows outbound traffic by default
 
 	step = Step{
 		Send:    "POST /?RegionId=${region}&SecurityGroupId=${quarantine}&MaxResults=500",
@@ -86,6 +86,8 @@ type alibabaRule struct {
 	DestList                                      string `json:"DestPrefixListId"`
 }
 
+// rule converts the rule to the form that is common to all clouds, in which an empty protocol or port list means "any".
+// emptyIfAny converts the cloud's own spellings of "any" to the empty string.
 func (a alibabaRule) rule() rule {
 	r := rule{
 		outbound: a.Direction == "egress",
@@ -93,15 +95,14 @@ func (a alibabaRule) rule() rule {
 		protocol: emptyIfAny(a.Protocol, "all"),
 	}
 	r.priority, _ = strconv.Atoi(a.Priority.String()) // a missing priority counts as the highest
-	// peer is the remote side of the rule, and own is the machine's side. They are the source and the destination of an
-	// inbound rule, and the reverse for an outbound rule.
+	// peer is the remote side of the rule, and machineSide is the side of the isolated machine. They are the source and
+	// the destination of an inbound rule, and the reverse for an outbound rule.
 	peer := cmp.Or(a.Source, a.Source6, a.SourceGroup, a.SourceList)
 	machineSide := cmp.Or(a.Dest, a.Dest6, a.DestGroup, a.DestList)
 	if r.outbound {
 		peer, machineSide = machineSide, peer
 	}
-	// A rule with empty ports counts as applying to all traffic with its peer. So set ports if the rule has any further
-	// restriction: on the destination ports, the source ports or the machine's own address. "-1/-1" means all ports.
+	// The peer is a network, or the ID of a group or of a list of networks.
 	r.peer = peer
 	const allPorts = "-1/-1"
 	destinationPorts := cmp.Or(emptyIfAny(a.PortRange, allPorts), a.PortList)
@@ -113,6 +114,7 @@ func (a alibabaRule) rule() rule {
 	return r
 }
 
+// tencentGroup reads the quarantine group from Tencent Cloud, which calls the rules policies.
 func (s *Session) tencentGroup(ctx context.Context, values Values) (g securityGroup, err error) {
 	type policy struct {
 		PolicyIndex                                      int
@@ -152,6 +154,7 @@ func (s *Session) tencentGroup(ctx context.Context, values Values) (g securityGr
 
 // huaweiGroup reads the quarantine group through version 3 of the API, whose rules have an action and a priority.
 func (s *Session) huaweiGroup(ctx context.Context, values Values) (g securityGroup, err error) {
+	// First check that security groups apply to the machine's network interface, which Huawei calls a port.
 	g.warning, err = s.checkHuaweiPort(ctx, values)
 	if err != nil {
 		return g, err

@@ -54,7 +54,8 @@ type Act struct {
 	Do    []Step `yaml:"do"`
 	Check Check  `yaml:"check"`
 	Undo  []Step `yaml:"undo"`
-	// upper bound of ${seconds}, the duration given to the device; Do is repeated before it ends
+	// Lease, if set, is the longest duration that the device is given in ${seconds}. For an action that lasts longer,
+	// the Do steps are repeated before that duration ends.
 	Lease      time.Duration `yaml:"lease"`
 	SettleTime time.Duration `yaml:"settle"` // how long a change may take to become visible
 }
@@ -84,10 +85,11 @@ type Step struct {
 // Present means that the action is not in force.
 type Check struct {
 	Step `yaml:",inline"`
-	// optional; Present is matched only against the values that it selects, joined by commas
+	// Selector is optional, and is written like a value of Step.Keep. If it is set, Present is matched against the
+	// selected values, joined by commas, instead of the whole response.
 	Selector string `yaml:"at"`
 	Present  string `yaml:"present"`
-	Absent   string `yaml:"absent"` // may also match a refusal; if empty, every response that does not match Present
+	Absent   string `yaml:"absent"` // optional; see above
 }
 
 const (
@@ -157,7 +159,7 @@ func (p *Profile) check() (err error) {
 	if err != nil {
 		return fmt.Errorf("busy: %w", err)
 	}
-	// known holds the placeholders that every step may use: the user, the secret and the profile's settings.
+	// placeholders holds the values that every step may use: the user, the secret and the profile's settings.
 	placeholders := (&Device{Profile: p}).values()
 	// The profile's headers are validated as a pseudo-step. They may use the values that the Open steps keep.
 	steps := slices.Concat(p.Open, []Step{{Send: "headers", Headers: p.Headers}}, p.Close)
@@ -183,8 +185,8 @@ func (a Act) check(name string, placeholders Values) error {
 	case a.Lease != 0 && a.Lease < minLease, a.SettleTime > maxSettle:
 		return fmt.Errorf("lease is at least %v, settle at most %v", minLease, maxSettle)
 	}
-	// Validate the steps with a dummy job without a lease. The job defines ${address}, ${seconds} and the other
-	// placeholders that depend on the action.
+	// Validate the steps with a dummy job, and with 0 for no lease. A job is one request to apply an action to an
+	// address. It defines ${address}, ${seconds} and the other placeholders that depend on the request.
 	placeholders = placeholders.withJob(Job{Target: netip.IPv4Unspecified()}, 0)
 	err := validateSteps(placeholders, slices.Concat(a.Find, a.Do, a.Undo, []Step{a.Check.Step}), len(a.Find))
 	for _, pattern := range []string{a.Check.Present, a.Check.Absent} {
@@ -197,8 +199,8 @@ func (a Act) check(name string, placeholders Values) error {
 	return err
 }
 
-// validateSteps checks that the steps' placeholders can be filled from known. Only the first stepsAllowedToKeep steps
-// may extract values with Keep. The names of those values are added to known, for the later steps.
+// validateSteps checks that every ${name} in the steps is defined in placeholders. Only the first stepsAllowedToKeep
+// steps may extract values with Keep. The names of those values are added to placeholders, for the later steps.
 func validateSteps(placeholders Values, steps []Step, stepsAllowedToKeep int) error {
 	for i, step := range steps {
 		misplacedKeep := i >= stepsAllowedToKeep && len(step.Keep) > 0
@@ -213,6 +215,7 @@ func validateSteps(placeholders Values, steps []Step, stepsAllowedToKeep int) er
 			if _, err := placeholders.extract(selector, "{}"); err != nil {
 				return fmt.Errorf("keep %s: %w", name, err)
 			}
+			// Only the presence of the name matters here, so its value is a dummy.
 			placeholders[name] = []string{name}
 		}
 	}

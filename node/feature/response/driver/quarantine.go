@@ -42,7 +42,8 @@ func (p *Profile) Quarantines(act string) bool {
 }
 
 // Verify reads the rules of the quarantine group, and returns ErrNotIsolating if they let traffic pass. It changes
-// nothing, and does nothing for a job that does not quarantine.
+// nothing, and does nothing for a job that does not quarantine. A Job is one action of the profile, to be applied to a
+// device.
 //
 // A failure to read the rules is only a warning, because an access key that lacks the permission to read them must
 // still be able to isolate a machine.
@@ -50,6 +51,7 @@ func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error)
 	if !s.profile.Quarantines(j.Act) {
 		return "", nil
 	}
+	// The values fill the placeholders in the profile's requests. values.scalar("quarantine") is the group's name.
 	_, values := s.actAndValues(j)
 	groupReaders := map[string]func(context.Context, Values) (securityGroup, error){
 		"alibaba": s.alibabaGroup,
@@ -67,7 +69,8 @@ func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error)
 	if leak := group.findLeak(); leak != "" {
 		return "", fmt.Errorf("%w: %s %s", ErrNotIsolating, values.scalar("quarantine"), leak)
 	}
-	// Open outbound IPv6 is only a warning, because the VPC may have no IPv6.
+	// Check whether a denial overrides the default, which is written as a rule of the lowest priority. Open outbound
+	// IPv6 is only a warning, because the VPC may have no IPv6.
 	if group.openOutbound && !group.denies(rule{outbound: true, priority: defaultPriority}, allIPv6) {
 		group.warning = values.scalar("quarantine") +
 			" allows outbound IPv6, if the VPC has it: add a rule that drops all traffic to ::/0"
@@ -75,7 +78,8 @@ func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error)
 	return group.warning, nil
 }
 
-// queryJSON sends a read-only step, and decodes its response.
+// queryJSON sends a read-only request (a step), and decodes its response. The exchange is recorded under the phase
+// "find".
 func (s *Session) queryJSON(ctx context.Context, step Step, v Values, into any) error {
 	answer, err := s.send(ctx, "find", step, v)
 	if err != nil {
@@ -90,7 +94,8 @@ func (s *Session) queryJSON(ctx context.Context, step Step, v Values, into any) 
 const (
 	allIPv4, allIPv6 = "0.0.0.0/0", "::/0"
 	defaultPriority  = 1 << 30 // priority of a group's behaviour when no rule matches
-	pagesMax         = 20
+	// pagesMax limits the pages of one listing, such as a group's rules, that are requested from a cloud's API.
+	pagesMax = 20
 )
 
 // securityGroup is the common form of the three clouds' security groups.
@@ -111,6 +116,7 @@ type rule struct {
 // if a denial overrides it for every address family that its peer can have.
 func (g securityGroup) findLeak() string {
 	for _, r := range g.rules {
+		// The name of a group or list may stand for addresses of both families. A network belongs to one.
 		families := []string{allIPv4, allIPv6}
 		if strings.Contains(r.peer, ":") {
 			families = []string{allIPv6}
@@ -134,6 +140,7 @@ func (g securityGroup) findLeak() string {
 }
 
 // denies reports whether a rule that takes precedence over r drops all traffic of an address family in r's direction.
+// wholeFamily is allIPv4 or allIPv6.
 func (g securityGroup) denies(r rule, wholeFamily string) bool {
 	return slices.ContainsFunc(g.rules, func(denial rule) bool {
 		dropsEverything := !denial.allow && denial.protocol == "" && denial.ports == "" && denial.peer == wholeFamily

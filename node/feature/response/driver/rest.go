@@ -21,7 +21,9 @@ import (
 	"fengsui/node/infra/egress"
 )
 
-// restTransport makes an HTTP request for each step. It follows no redirects, so that secrets go only to the device.
+// restTransport controls a device, such as a firewall, through its HTTP API. The device's profile describes each
+// operation as a series of steps, and each step is one HTTP request. Redirects are not followed, so that secrets go
+// only to the device.
 type restTransport struct {
 	device *Device
 	client *http.Client
@@ -56,6 +58,7 @@ func fingerprint(c *x509.Certificate) string {
 
 func (r restTransport) close() { r.client.CloseIdleConnections() }
 
+// send performs the request of one step, and returns the response body. s.Send has the form "METHOD /path".
 func (r restTransport) send(ctx context.Context, s Step) (string, error) {
 	// Leave at least minCloudCallInterval between two calls to a cloud's API.
 	if r.device.Profile.cloud() != "" {
@@ -82,6 +85,7 @@ func (r restTransport) send(ctx context.Context, s Step) (string, error) {
 		return "", r.sanitizeError(err)
 	}
 	defer func() { _ = response.Body.Close() }()
+	// Read one byte more than the limit, so that the caller can detect an oversized response.
 	body, err := io.ReadAll(io.LimitReader(response.Body, answerBytesMax+1))
 	return string(body), cmp.Or(r.device.Profile.statusError(response.StatusCode, body), err)
 }
@@ -101,6 +105,7 @@ func (r restTransport) baseURL(s Step) string {
 // certificate's fingerprint, so that the user can add it to the device's settings.
 func (r restTransport) sanitizeError(err error) error {
 	if verifyErr, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
+		// Certificates are verified only if no fingerprint is pinned, so checkFingerprint always fails here.
 		return r.device.checkFingerprint(fingerprint(verifyErr.UnverifiedCertificates[0]))
 	}
 	if urlErr, ok := errors.AsType[*url.Error](err); ok { // its URL may hold a secret

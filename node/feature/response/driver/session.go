@@ -25,6 +25,9 @@ const (
 
 // Job is one action, such as a block, applied to one address. Act names the action in the device's profile. The profile
 // describes a kind of device, and lists the steps (commands or requests) that each action sends.
+//
+// An action has four phases. Find looks up values, Do performs the action, Check tests whether it is in force, and Undo
+// reverts it.
 type Job struct {
 	Act         string
 	Target      netip.Addr
@@ -32,7 +35,8 @@ type Job struct {
 	SavedValues Values // the result of Find
 }
 
-// Exchange is a step and its response, truncated and without secrets.
+// Exchange is a step and its response, truncated and without secrets. Shows is set only for a check, and says whether
+// the action is present on the device or absent. Dry marks a step of a dry run, which was not sent.
 type Exchange struct {
 	At     time.Time `json:"at"`
 	Phase  string    `json:"phase" enum:"open,find,do,check,undo"`
@@ -174,12 +178,12 @@ func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
 	if err := errors.Join(errPresent, errAbsent); err != nil {
 		return false, err
 	}
-	// A refusal may also show that the action is absent.
+	// The device may refuse the check because the entry does not exist, so c.Absent is matched against a refusal too.
 	deviceAnswered := err == nil || errors.Is(err, ErrRefused)
 	if deviceAnswered && c.Absent != "" && absent.MatchString(answer) {
 		return false, nil
 	}
-	// At selects the part of the response that Present is matched against.
+	// If there is a selector, c.Present is matched only against the parts of the response that it selects.
 	if err == nil && c.Selector != "" {
 		var found []string
 		found, err = v.extract(c.Selector, answer)
@@ -191,8 +195,8 @@ func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
 	return err == nil && present.MatchString(answer), err
 }
 
-// Await polls until the device shows the wanted state. It gives up after the action's SettleTime time, which is how
-// long a change may take to become visible.
+// Await polls until the device shows the wanted state. It gives up after the action's SettleTime, which is how long a
+// change may take to become visible.
 func (s *Session) Await(ctx context.Context, j Job, wantInForce bool) error {
 	deadline := time.Now().Add(s.profile.Acts[j.Act].SettleTime)
 	for {
@@ -226,6 +230,7 @@ func (s *Session) runSteps(ctx context.Context, phase string, steps []Step, v Va
 				return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 			case all == "":
 				return nil, fmt.Errorf("%w: the answer names no %s", ErrRefused, name)
+			// The device's response is untrusted, and the extracted values are inserted into later commands.
 			case len(all) > maxExtractedBytes || !safeWord.MatchString(all):
 				return nil, fmt.Errorf("%w: the %s in the response is not safe to use in a command", ErrRefused, name)
 			}
@@ -236,6 +241,7 @@ func (s *Session) runSteps(ctx context.Context, phase string, steps []Step, v Va
 	return extracted, nil
 }
 
+// send sends a step and records the exchange. s.exchange calls exchangeOnce, and repeats it while the device is busy.
 func (s *Session) send(ctx context.Context, phase string, step Step, v Values) (string, error) {
 	e := Exchange{Phase: phase}
 	answer, err := s.exchange(ctx, &e, step, v)
@@ -243,6 +249,8 @@ func (s *Session) send(ctx context.Context, phase string, step Step, v Values) (
 	return answer, err
 }
 
+// exchangeOnce fills the placeholders of a step, sends it, and describes the attempt in e. It returns ErrBusy if the
+// response matches the profile's BusyPattern, and ErrRefused if it matches the profile's Error pattern.
 func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Values) (string, error) {
 	step, err := v.fillStep(step)
 	e.At, e.Sent = time.Now(), s.redact(step.String())
@@ -250,7 +258,8 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 		e.Error = err.Error()
 		return "", err
 	}
-	// ignore the error: during login, the token for these headers is not known yet
+	// Add the headers that the profile defines for all steps; the step's own headers take precedence. The error is
+	// ignored, because during login the token for the profile's headers is not known yet.
 	profileStep, _ := v.fillStep(Step{Headers: s.profile.Headers})
 	maps.Copy(profileStep.Headers, step.Headers)
 	step.Headers = profileStep.Headers
@@ -281,7 +290,8 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 // redact removes secrets from a text and truncates it for an Exchange.
 func (s *Session) redact(text string) string {
 	for _, secret := range s.secrets {
-		// A secret may appear literally, escaped for a URL, or quoted as JSON.
+		// A secret may appear literally, escaped for a URL, or quoted as JSON. inJSON is the quoted form, with its
+		// quotation marks.
 		inJSON, _ := format([]string{secret}, "json", "")
 		if secret != "" {
 			text = strings.NewReplacer(secret, "***", url.QueryEscape(secret), "***", inJSON, `"***"`).Replace(text)

@@ -118,9 +118,11 @@ func (s *shellTransport) start() error {
 	if err != nil {
 		return err
 	}
+	// The terminal's height is 0, which means unspecified.
 	if err := errors.Join(session.RequestPty("vt100", 0, terminalColumns, nil), session.Shell()); err != nil {
 		return err
 	}
+	// Wait for the first prompt, which may be on the very first line.
 	if greeting, err := s.read(0); err != nil {
 		return fmt.Errorf("no prompt after %q: %w", greeting[max(0, len(greeting)-100):], err)
 	}

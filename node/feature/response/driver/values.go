@@ -13,7 +13,8 @@ import (
 	"time"
 )
 
-// Values holds the substitutions for ${name} in a profile.
+// Values holds the substitutions for the placeholders ${name} in a profile. A profile describes how to control one kind
+// of device, such as a firewall. It lists the steps (commands or requests) that each action sends.
 type Values map[string][]string
 
 var (
@@ -23,7 +24,10 @@ var (
 	safeWord      = regexp.MustCompile(`^[\w.:/+=@-]+$`)
 )
 
-// withJob returns a copy of v that also has the job's values.
+// withJob returns a copy of v that also has the values of a job, which is one action applied to one address.
+//
+// The value "seconds" is the time until the job ends, rounded up. If lease is positive, it is an upper bound for that
+// value; the action is then repeated before the lease ends.
 func (v Values) withJob(j Job, lease time.Duration) Values {
 	remaining := max(time.Until(j.Until), 0) + time.Second
 	family := "6"
@@ -106,7 +110,7 @@ func (v Values) fillStep(s Step) (_ Step, err error) {
 // 10.0.0.12.
 func (v Values) pattern(text string) (*regexp.Regexp, error) {
 	text, err := v.fill(text, func(value string) string {
-		if strings.HasSuffix(value, ":") { // as in 2001:db8::
+		if strings.HasSuffix(value, ":") { // as in 2001:db8::; \b would require a word character after the colon, and \B forbids one
 			return `\b` + regexp.QuoteMeta(value) + `\B`
 		}
 		return `\b` + regexp.QuoteMeta(value) + `\b`
@@ -117,8 +121,9 @@ func (v Values) pattern(text string) (*regexp.Regexp, error) {
 	return regexp.Compile("(?m)" + text)
 }
 
-// maskLongerIPv6 replaces the IPv6 addresses in a response that contain the job's address as a substring. A pattern
-// would match them, because each colon is a word boundary.
+// maskLongerIPv6 hides the IPv6 addresses in a response that contain the job's address as a substring. It replaces each
+// with a filler word. A pattern for the job's address would otherwise match inside them, because each colon is a word
+// boundary.
 func (v Values) maskLongerIPv6(response string) string {
 	address := v.scalar("address")
 	if !strings.Contains(address, ":") {
@@ -132,7 +137,9 @@ func (v Values) maskLongerIPv6(response string) string {
 	})
 }
 
-// extract returns the values at a path of a JSON response, or the matches of a pattern's group.
+// extract returns the values that selector picks from a response. A selector that begins with "$." is a dotted path
+// into a JSON response. Any other selector is a pattern with one group, and yields the text of that group for every
+// match.
 func (v Values) extract(selector, response string) (found []string, err error) {
 	if path, ok := strings.CutPrefix(selector, "$."); ok {
 		var root any
