@@ -91,7 +91,7 @@ func (m *Module) open(h *module.Host) error {
 		Records:   m.cases.Engine.KeyedRecords,
 		UnitAt:    func(address string) string { return m.dispatch.Service.Asset(m.Site, address).Unit },
 		HasHolder: m.dispatch.Service.HasHolder,
-		Audit:     m.auditAct,
+		Audit:     m.auditAction,
 		Raise:     m.Alerts.Raise,
 		Notify:    m.dispatch.Service.Notifier.Send,
 	})
@@ -141,9 +141,9 @@ func commands() []command.Command {
 		listCommand(), showCommand(), approveCommand(), liftCommand())
 }
 
-// auditAct writes an audit entry directly to the ledger, bypassing the recorder, which aggregates bursts of entries. It
+// auditAction writes an audit entry directly to the ledger, bypassing the recorder, which aggregates bursts of entries. It
 // falls back to the recorder if the ledger refuses the entry.
-func (m *Module) auditAct(ctx context.Context, object, action string) {
+func (m *Module) auditAction(ctx context.Context, object, action string) {
 	body, err := audit.Event{Object: object, Action: action}.Encode()
 	if err == nil {
 		_, err = m.Table(schema.TableAudit).Propose(ctx, ledger.Command{Kind: audit.KindEvent, Body: body})

@@ -29,14 +29,14 @@ const (
 // emergency plan. It converts response.ErrNotAllowed into the API error CodeNotAllowed.
 func handleAsMember[I, O any, D api.Declaration[I, O]](
 	router *api.Router,
-	engine casesmod.CasesPort,
+	casesPort casesmod.CasesPort,
 	tag string,
-	declared D,
-	f func(context.Context, cases.Caller, *I) (O, error),
+	endpoint D,
+	handler func(context.Context, cases.Caller, *I) (O, error),
 ) {
-	casesmod.HandleAsMember(router, engine, tag, declared,
+	casesmod.HandleAsMember(router, casesPort, tag, endpoint,
 		func(ctx context.Context, caller cases.Caller, in *I) (O, error) {
-			out, err := f(ctx, caller, in)
+			out, err := handler(ctx, caller, in)
 			if errors.Is(err, response.ErrNotAllowed) {
 				err = api.Problemf(api.CodeNotAllowed, "", "%v", err)
 			}
@@ -44,9 +44,9 @@ func handleAsMember[I, O any, D api.Declaration[I, O]](
 		})
 }
 
-func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response.Service) {
+func registerRoutes(router *api.Router, casesPort casesmod.CasesPort, svc *response.Service) {
 	const tag = "linkage"
-	handleAsMember(router, engine, tag, GetOverview,
+	handleAsMember(router, casesPort, tag, GetOverview,
 		func(_ context.Context, _ cases.Caller, in *response.Filter) (response.Overview, error) {
 			return svc.Overview(*in)
 		})
@@ -58,18 +58,18 @@ func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response
 		Summary: "Kinds of devices that the program knows",
 	},
 		func(context.Context, *api.NoInput) ([]response.Profile, error) { return response.Profiles() })
-	handleAsMember(router, engine, tag, SetDevice,
+	handleAsMember(router, casesPort, tag, SetDevice,
 		func(ctx context.Context, _ cases.Caller, in *api.Body[response.Device]) (response.Device, error) {
 			// A caller without a session uses the local socket, and so owns the node's machine. Only that owner may
 			// set up privileged devices, such as those that run scripts.
 			isMachineOwner := api.CallerOf(ctx).Session == nil
 			return svc.SetDevice(ctx, in.Body, isMachineOwner)
 		})
-	handleAsMember(router, engine, tag, RemoveDevice,
+	handleAsMember(router, casesPort, tag, RemoveDevice,
 		func(ctx context.Context, _ cases.Caller, in *api.PathName) (struct{}, error) {
 			return struct{}{}, svc.RemoveDevice(ctx, in.ID)
 		})
-	handleAsMember(router, engine, tag, api.Operation{
+	handleAsMember(router, casesPort, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteDevice + "/trials",
 		ID:      "try-linkage-device",
@@ -81,19 +81,19 @@ func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response
 			in.Body.Devices = []string{in.ID}
 			return svc.Submit(ctx, caller, in.Body)
 		})
-	handleAsMember(router, engine, tag, SubmitOrders,
+	handleAsMember(router, casesPort, tag, SubmitOrders,
 		func(ctx context.Context, caller cases.Caller, in *api.Body[response.Request]) ([]*response.Order, error) {
 			return svc.Submit(ctx, caller, in.Body)
 		})
-	handleAsMember(router, engine, tag, GetOrder,
+	handleAsMember(router, casesPort, tag, GetOrder,
 		func(_ context.Context, _ cases.Caller, in *api.PathName) (*response.Order, error) {
 			return svc.Order(in.ID)
 		})
-	handleAsMember(router, engine, tag, ApproveOrder,
+	handleAsMember(router, casesPort, tag, ApproveOrder,
 		func(ctx context.Context, caller cases.Caller, in *api.PathName) (*response.Order, error) {
 			return svc.Approve(ctx, caller, in.ID)
 		})
-	handleAsMember(router, engine, tag, api.Operation{
+	handleAsMember(router, casesPort, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteOrder + "/decline",
 		ID:      "decline-linkage-order",
@@ -104,7 +104,7 @@ func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response
 			return svc.Decline(ctx, caller, in.ID, in.Body.Reason)
 		})
 	// Lifting an order ends it now, which undoes its effect.
-	handleAsMember(router, engine, tag, LiftOrder,
+	handleAsMember(router, casesPort, tag, LiftOrder,
 		func(ctx context.Context, caller cases.Caller, in *LiftInput) (*response.Order, error) {
 			in.Body.Who = caller.Person
 			return svc.Lift(ctx, in.ID, in.Body)
