@@ -15,7 +15,8 @@ import (
 )
 
 // profilesCommand lists the built-in profiles. A profile describes how one kind of device blocks or isolates an
-// address.
+// address. Its Via is the way in which the device is controlled, and its Acts are the actions that it supports: block,
+// isolate or both.
 func profilesCommand() command.Command {
 	return command.Command{
 		Name: "response profiles", Args: "[NAME] [--json]", Summary: "list the supported kinds of response devices",
@@ -53,6 +54,9 @@ func profilesCommand() command.Command {
 }
 
 // setCommand returns the command that adds or changes a response device, such as a firewall.
+//
+// Here and below, the two numbers passed to command.ForNode are the minimum and maximum number of arguments. A maximum
+// of -1 means no limit.
 func setCommand() command.Command {
 	return command.ForNode("response set",
 		"NAME [SETTING=VALUE…] [--profile NAME | --described FILE] [--at ADDRESS] [--login USER] [--secret "+
@@ -75,6 +79,7 @@ fingerprint to compare.
 			profileFile := f.String("described", "", "a profile of your own")
 			secretFile := f.String("secret", "", "a file")
 			return func(ctx context.Context, c *api.Client) error {
+				// The overview lists devices and orders. Only the devices are needed, so the orders are limited to one.
 				deviceOverview, err := GetOverview.Call(ctx, c, response.Filter{Limit: 1})
 				if err != nil {
 					return err
@@ -99,6 +104,7 @@ fingerprint to compare.
 				if d.Settings == nil {
 					d.Settings = map[string]string{}
 				}
+				// Apply the SETTING=VALUE arguments. An empty value deletes the setting.
 				for _, pair := range f.Args[1:] {
 					name, value, _ := strings.Cut(pair, "=")
 					d.Settings[name] = value
@@ -130,7 +136,8 @@ fingerprint to compare.
 }
 
 // devicesCommand returns the command that lists the devices. It needs only the devices of the overview, so it limits
-// the overview's orders to one.
+// the overview's orders to one. The column "lease" says whether the device undoes its actions by itself when this site
+// stops renewing them.
 func devicesCommand() command.Command {
 	return command.ForNode("response devices", "[--json]", 0, 0, "list this site's response devices",
 		`A device with a lease undoes its actions by itself when the connection to it is lost.
@@ -276,8 +283,9 @@ func orderText(f *command.Flags, o *response.Order) string {
 		s += command.Labelled(f.T("approval"),
 			api.Wording{ZH: a.Role.ZH, EN: a.Role.EN}.In(f.Env.Lang())+": "+cmp.Or(a.Who.Name, f.T("awaited")))
 	}
-	// Print each request to the device and its response. For a request that checks the device, Shows says whether the
-	// response shows the action as present or absent.
+	// Print each request to the device and its response. Phase is the purpose of the request, such as "do", "check" or
+	// "undo". For a check, Shows is "present" if the response shows that the action is in force, and "absent" if it
+	// shows that it is not.
 	for _, e := range o.Exchanges {
 		if e.Dry {
 			e.Phase = "would " + e.Phase
@@ -310,6 +318,7 @@ func listCommand() command.Command {
 							o.Target,
 							o.Device,
 							command.Word(o.State),
+							// The actual end of the order or, while it is open, the planned end.
 							command.FormatTime(cmp.Or(o.Ended, o.Until)),
 							cmp.Or(o.By.Name, o.Rule),
 							cmp.Or(f.Env.Message(o.LastError), o.Reason),
@@ -337,6 +346,7 @@ func approveCommand() command.Command {
 
     fengsui response approve k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
+				// Fetch the order only if the user will be asked to confirm, so that the prompt can describe it.
 				if f.WillPrompt() {
 					o, err := GetOrder.Call(ctx, c, api.PathName{ID: f.Args[0]})
 					if err == nil {

@@ -72,16 +72,19 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = response.New(response.Config{
-		Site:            m.Site,
-		Docs:            m.Documents(),
-		IsLeader:        m.Cluster.IsLeader,
-		Logger:          m.Log.With("part", "linkage"),
-		Agents:          response.Agents(m.hosts.Service),
-		Plan:            func() *plan.Plan { return m.cases.Engine.Plans.InForce().Plan },
-		Incidents:       m.cases.Engine,
-		Alerts:          m.triage.Service.Service,
-		LastAlert:       m.records.Reader.End,
-		Inside:          func(a netip.Addr) bool { _, inside := m.dispatch.LookupAddress(a); return inside },
+		Site:      m.Site,
+		Docs:      m.Documents(),
+		IsLeader:  m.Cluster.IsLeader,
+		Logger:    m.Log.With("part", "linkage"),
+		Agents:    response.Agents(m.hosts.Service),
+		Plan:      func() *plan.Plan { return m.cases.Engine.Plans.InForce().Plan },
+		Incidents: m.cases.Engine,
+		Alerts:    m.triage.Service.Service,
+		// End returns the position after the newest alert, so it changes with every alert.
+		LastAlert: m.records.Reader.End,
+		Inside:    func(a netip.Addr) bool { _, inside := m.dispatch.LookupAddress(a); return inside },
+		// Protected lists the addresses whose blocking would disconnect this site, such as those of its nodes and its
+		// parent.
 		Blockable:       func(a netip.Addr) error { return policy.CheckBlockable(a.String(), m.tree.Protected()) },
 		NeedsTwoPersons: func() bool { return m.Users.Rules().NeedsApproval(user.ApprovePolicies) },
 		FromLogs:        m.fromLogs,
@@ -95,15 +98,17 @@ func (m *Module) open(h *module.Host) error {
 		Raise:     m.Alerts.Raise,
 		Notify:    m.dispatch.Service.Notifier.Send,
 	})
-	// In metric and log names, "linkage" is this module, and an "act" is an action on a device.
+	// In metric and log names, "linkage" is this module, and an "act" is an action on a device. An order is the request
+	// for one such action.
 	m.Counter("fengsui_linkage_acts_total", "Acts that a device has shown to be in force.", m.svc.Done.Load)
 	m.Counter("fengsui_linkage_troubles_total", "Acts that failed, could not be undone, or were held back.",
 		m.svc.Failures.Load)
 	m.Counter("fengsui_linkage_orders_held_total",
 		"Orders that had to wait because their alert came from logs, or for two-person approval.",
 		m.svc.HeldOrders.Load)
-	// Services start in ascending Order and stop in reverse, and Why gives the reason for the position. This service
-	// proposes ledger commands and writes to cases. Budget is its shutdown timeout.
+	// Services start in ascending Order and stop in reverse. Why gives the reason for the position: this service
+	// depends on the ledger, to which it proposes commands, and on the incident cases, to which it writes. Budget is
+	// its shutdown timeout.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "linkage",
 		Order:   240,
@@ -116,7 +121,7 @@ func (m *Module) open(h *module.Host) error {
 }
 
 // fromLogs reports whether the newest alert of a group may come from a log line rather than from packets. Orders for
-// such an alert are held back.
+// such an alert wait until a staff member confirms them.
 //
 // Only the detectors that read events can raise an alert from a log line. An alert of theirs that comes from packets
 // has a flow ID. If the alert cannot be read, fromLogs assumes that it comes from a log line.
@@ -141,8 +146,8 @@ func commands() []command.Command {
 		listCommand(), showCommand(), approveCommand(), liftCommand())
 }
 
-// auditAction writes an audit entry directly to the ledger, bypassing the recorder, which aggregates bursts of entries. It
-// falls back to the recorder if the ledger refuses the entry.
+// auditAction writes an audit entry directly to the ledger. It bypasses m.Recorder, the usual way to write entries,
+// because that merges bursts of entries into one. It falls back to the recorder if the ledger refuses the entry.
 func (m *Module) auditAction(ctx context.Context, object, action string) {
 	body, err := audit.Event{Object: object, Action: action}.Encode()
 	if err == nil {

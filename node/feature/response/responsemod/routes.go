@@ -51,7 +51,8 @@ func registerRoutes(router *api.Router, casesPort casesmod.CasesPort, svc *respo
 			return svc.Overview(*in)
 		})
 	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
+		Method: "GET",
+		// A profile describes one supported kind of device.
 		Path:    RouteProfiles,
 		ID:      "linkage-profiles",
 		Need:    user.RightAlerts,
@@ -70,7 +71,8 @@ func registerRoutes(router *api.Router, casesPort casesmod.CasesPort, svc *respo
 			return struct{}{}, svc.RemoveDevice(ctx, in.ID)
 		})
 	handleAsMember(router, casesPort, tag, api.Operation{
-		Method:  "POST",
+		Method: "POST",
+		// This route tests one device with a dry run, which shows the commands that would be sent and changes nothing.
 		Path:    RouteDevice + "/trials",
 		ID:      "try-linkage-device",
 		Need:    user.RightIssue,
@@ -101,11 +103,13 @@ func registerRoutes(router *api.Router, casesPort casesmod.CasesPort, svc *respo
 		Summary: "Refuse an order",
 	},
 		func(ctx context.Context, caller cases.Caller, in *LiftInput) (*response.Order, error) {
+			// Declining shares its input type with lifting, but uses only the reason.
 			return svc.Decline(ctx, caller, in.ID, in.Body.Reason)
 		})
 	// Lifting an order ends it now, which undoes its effect.
 	handleAsMember(router, casesPort, tag, LiftOrder,
 		func(ctx context.Context, caller cases.Caller, in *LiftInput) (*response.Order, error) {
+			// Who records the person who lifts the order. It comes from the caller, never from the request.
 			in.Body.Who = caller.Person
 			return svc.Lift(ctx, in.ID, in.Body)
 		})
@@ -113,6 +117,7 @@ func registerRoutes(router *api.Router, casesPort casesmod.CasesPort, svc *respo
 
 // TargetCoverage lists the site's own assets and networks that an order against the target address would cut off.
 type TargetCoverage struct {
+	// Covers is nil if the address is not known to belong to the site.
 	Covers *api.Coverage `json:"covers,omitempty" doc:"absent: the address is not known as the site's own"`
 }
 
@@ -120,6 +125,7 @@ func registerCoverageRoute(router *api.Router, loadIndex func() (*coverage.Index
 	api.Handle(router, "linkage", GetCoverage,
 		func(_ context.Context, in *GetCoverageInput) (out TargetCoverage, err error) {
 			a, err := netip.ParseAddr(in.Target)
+			// An IPv6 zone, as in fe80::1%eth0, is not accepted.
 			if err != nil || a.Zone() != "" {
 				return out, api.Problemf(api.CodeBadRequest, "", "%.64q is not the address of one host", in.Target)
 			}
