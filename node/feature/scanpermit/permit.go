@@ -66,7 +66,7 @@ func (p *Permit) normalize(now time.Time) (err error) {
 	case p.Rate < 1 || p.Rate > rateMax:
 		return docstore.Invalidf("want a rate of 1 to %d probes a second", rateMax)
 	}
-	if _, _, ok := p.window(); !ok {
+	if _, _, ok := p.dailyWindow(); !ok {
 		return docstore.Invalidf("hours %.20q: write such as 22:00-06:00", p.Hours)
 	}
 	p.Purposes = slices.Compact(slices.Sorted(slices.Values(p.Purposes)))
@@ -94,8 +94,8 @@ func normalizeTargets(list []string, rejectTooWide bool) (out []string, err erro
 	return out, nil
 }
 
-// window returns Hours as minutes of the day. Equal values mean the whole day.
-func (p *Permit) window() (from, to int, ok bool) {
+// dailyWindow returns Hours as minutes of the day. Equal values mean the whole day.
+func (p *Permit) dailyWindow() (from, to int, ok bool) {
 	if p.Hours == "" {
 		return 0, 0, true
 	}
@@ -108,7 +108,7 @@ func (p *Permit) window() (from, to int, ok bool) {
 func minuteOfDay(t time.Time) int { return t.Hour()*60 + t.Minute() }
 
 func (p *Permit) inHours(at time.Time) bool {
-	from, to, _ := p.window()
+	from, to, _ := p.dailyWindow()
 	now := minuteOfDay(at.In(chinatime.Zone()))
 	if from < to {
 		return from <= now && now < to

@@ -29,9 +29,9 @@ type Service struct {
 	store   *docstore.Store
 	permits *docstore.Collection[*Permit]
 
-	mu         sync.Mutex
-	grants     []parsedPermit
-	lastChange uint64
+	mu            sync.Mutex
+	parsedPermits []parsedPermit
+	lastChange    uint64
 }
 
 // parsedPermit is an authorisation with its targets parsed.
@@ -70,31 +70,31 @@ func (s *Service) Withdraw(ctx context.Context, id string) error {
 
 // List returns all authorisations, ordered by latest end first.
 func (s *Service) List() ([]*Permit, error) {
-	grants, err := s.loadGrants()
-	list := make([]*Permit, len(grants))
-	for i, g := range grants {
+	parsed, err := s.loadParsedPermits()
+	list := make([]*Permit, len(parsed))
+	for i, g := range parsed {
 		list[i] = g.Permit
 	}
 	return list, err
 }
 
-// loadGrants returns the parsed authorisations, latest end first. It parses them again only if the store has changed.
-func (s *Service) loadGrants() ([]parsedPermit, error) {
+// loadParsedPermits returns the parsed authorisations, latest end first. It parses them again only if the store has changed.
+func (s *Service) loadParsedPermits() ([]parsedPermit, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	docs, change, err := s.permits.Read()
 	if err != nil || change == s.lastChange {
-		return s.grants, err
+		return s.parsedPermits, err
 	}
-	s.grants = nil
+	s.parsedPermits = nil
 	s.lastChange = change
 	for _, p := range docs {
-		s.grants = append(s.grants, parsedPermit{p, parseTargets(p.Targets), parseTargets(p.Exclude)})
+		s.parsedPermits = append(s.parsedPermits, parsedPermit{p, parseTargets(p.Targets), parseTargets(p.Exclude)})
 	}
-	slices.SortFunc(s.grants, func(a, b parsedPermit) int {
+	slices.SortFunc(s.parsedPermits, func(a, b parsedPermit) int {
 		return cmp.Or(b.Until.Compare(a.Until), cmp.Compare(a.ID, b.ID))
 	})
-	return s.grants, nil
+	return s.parsedPermits, nil
 }
 
 func parseTargets(list []string) []target {
@@ -114,36 +114,36 @@ func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, err
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	grants, err := s.loadGrants()
+	parsed, err := s.loadParsedPermits()
 	if err != nil {
 		return nil, err
 	}
-	covers := func(outer target) bool { return outer.covers(t) }
-	var allowed, notYetValid, ended *Permit
-	for _, g := range grants {
+	coversTarget := func(outer target) bool { return outer.covers(t) }
+	var allowed, allowedLater, ended *Permit
+	for _, permit := range parsed {
 		switch {
-		case slices.ContainsFunc(g.exclude, covers):
+		case slices.ContainsFunc(permit.exclude, coversTarget):
 			// An exclusion applies even after its authorisation has ended, because a fragile device stays fragile.
-			return nil, fmt.Errorf("%w: %s, by %s", ErrExcluded, t, g.Reference)
-		case !slices.Contains(g.Purposes, purpose) || !slices.ContainsFunc(g.targets, covers):
+			return nil, fmt.Errorf("%w: %s, by %s", ErrExcluded, t, permit.Reference)
+		case !slices.Contains(permit.Purposes, purpose) || !slices.ContainsFunc(permit.targets, coversTarget):
 			continue // this authorisation is for another purpose or for other targets
-		case !at.Before(g.Until):
-			ended = cmp.Or(ended, g.Permit)
+		case !at.Before(permit.Until):
+			ended = cmp.Or(ended, permit.Permit)
 		// The authorisation has not begun yet, or the time is outside its daily hours.
-		case at.Before(g.From) || !g.inHours(at):
-			notYetValid = g.Permit
-		case allowed == nil || g.Rate < allowed.Rate:
-			allowed = g.Permit
+		case at.Before(permit.From) || !permit.inHours(at):
+			allowedLater = permit.Permit
+		case allowed == nil || permit.Rate < allowed.Rate:
+			allowed = permit.Permit
 		}
 	}
 	switch {
 	case allowed != nil:
 		return allowed, nil
-	case notYetValid != nil && at.Before(notYetValid.From):
-		return nil, fmt.Errorf("%w: %s allows %s from %s", ErrNotNow, notYetValid.Reference, t,
-			beijing.Format(notYetValid.From, time.DateOnly))
-	case notYetValid != nil:
-		return nil, fmt.Errorf("%w: %s allows %s during %s", ErrNotNow, notYetValid.Reference, t, notYetValid.Hours)
+	case allowedLater != nil && at.Before(allowedLater.From):
+		return nil, fmt.Errorf("%w: %s allows %s from %s", ErrNotNow, allowedLater.Reference, t,
+			beijing.Format(allowedLater.From, time.DateOnly))
+	case allowedLater != nil:
+		return nil, fmt.Errorf("%w: %s allows %s during %s", ErrNotNow, allowedLater.Reference, t, allowedLater.Hours)
 	case ended != nil:
 		return nil, fmt.Errorf("%w: %s for %s ended on %s: have it renewed", ErrRefused, ended.Reference, t,
 			beijing.Format(ended.Until, time.DateOnly))
