@@ -35,15 +35,18 @@ const (
 // Permit is one authorisation: the owner's written consent to probing the listed targets.
 type Permit struct {
 	docstore.Head
-	Reference string    `json:"reference" maxLength:"128" doc:"number or title of the written authorisation"`
-	GrantedBy string    `json:"granted_by" maxLength:"128" doc:"who has signed it for the owner of the targets"`
-	Targets   []string  `json:"targets" doc:"networks, addresses and host names; *.example.gov.cn stands for all names below"`
-	Exclude   []string  `json:"exclude,omitempty" doc:"of the same forms: never probed, whatever another authorisation says"`
-	Purposes  []string  `json:"purposes" enum:"inventory,weaknesses,data"`
-	From      time.Time `json:"from,omitzero"`
-	Until     time.Time `json:"until"`
-	Hours     string    `json:"hours,omitempty" maxLength:"11" doc:"of the day in Beijing time, such as 22:00-06:00; none: any"`
-	Rate      int       `json:"rate,omitempty" doc:"probes a second at most; 50 without it"`
+	Reference string   `json:"reference" maxLength:"128" doc:"number or title of the written authorisation"`
+	GrantedBy string   `json:"granted_by" maxLength:"128" doc:"who has signed it for the owner of the targets"`
+	Targets   []string `json:"targets" doc:"networks, addresses and host names; *.example.gov.cn stands for all names below"`
+	// Exclude lists targets, written like Targets, that must never be probed, even if another permit allows them.
+	Exclude  []string  `json:"exclude,omitempty" doc:"of the same forms: never probed, whatever another authorisation says"`
+	Purposes []string  `json:"purposes" enum:"inventory,weaknesses,data"`
+	From     time.Time `json:"from,omitzero"`
+	Until    time.Time `json:"until"`
+	// Hours limits probing to a time of day in Beijing time, such as 22:00-06:00. If it is empty, any time is allowed.
+	Hours string `json:"hours,omitempty" maxLength:"11" doc:"of the day in Beijing time, such as 22:00-06:00; none: any"`
+	// Rate is the maximum number of probes per second. It defaults to rateDefault.
+	Rate int `json:"rate,omitempty" doc:"probes a second at most; 50 without it"`
 }
 
 // normalize validates the permit and converts its values to their stored form.
@@ -94,7 +97,8 @@ func normalizeTargets(list []string, rejectTooWide bool) (out []string, err erro
 	return out, nil
 }
 
-// dailyWindow returns Hours as minutes of the day. Equal values mean the whole day.
+// dailyWindow returns the start and end of Hours as minutes of the day. It returns equal values for the whole day,
+// which is written as an empty Hours or as 00:00-24:00. ok is false if Hours is malformed, or repeats the same time.
 func (p *Permit) dailyWindow() (from, to int, ok bool) {
 	if p.Hours == "" {
 		return 0, 0, true

@@ -68,7 +68,7 @@ func (s *Service) Withdraw(ctx context.Context, id string) error {
 	return s.store.Commit(ctx, "authorisation "+id, "withdrawn", s.permits.Remove(p))
 }
 
-// List returns all authorisations, ordered by latest end first.
+// List returns all authorisations, the one that ends last first.
 func (s *Service) List() ([]*Permit, error) {
 	parsed, err := s.loadParsedPermits()
 	list := make([]*Permit, len(parsed))
@@ -78,7 +78,8 @@ func (s *Service) List() ([]*Permit, error) {
 	return list, err
 }
 
-// loadParsedPermits returns the parsed authorisations, latest end first. It parses them again only if the store has changed.
+// loadParsedPermits returns the parsed authorisations, the one that ends last first. It parses them again only if the
+// store has changed.
 func (s *Service) loadParsedPermits() ([]parsedPermit, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -105,10 +106,12 @@ func parseTargets(list []string) []target {
 	return out
 }
 
-// Allows returns the authorisation under which an address, a whole network or a host name (without a port) may be
-// probed at the given time. If several apply, it returns the one with the lowest rate. A network is allowed even if
-// parts of it are excluded, so callers must also check each address. A caller that resolves a name must check the
-// address too, and stop at ErrExcluded.
+// Allows returns the authorisation under which a target may be probed for a purpose at the given time. The target is an
+// address, a whole network, or a host name without a port. If several authorisations apply, Allows returns the one with
+// the lowest limit on the rate of probes.
+//
+// A network is allowed even if parts of it are excluded, so callers must also check each address. A caller that
+// resolves a name must check the address too, and stop at ErrExcluded.
 func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, error) {
 	t, err := parseTarget(targetText)
 	if err != nil {
