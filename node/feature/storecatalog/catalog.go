@@ -85,17 +85,17 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 		class.Nodes = []NodeCount{{c.Config.Node, uint64(n)}}
 		return class.withError(err)
 	}
-	s := c.Config.Store
+	storeConfig := c.Config.Store
 	return []StoredClass{
-		c.countEvents(ctx, StoredClass{Class: "traffic", Store: "events", Days: s.EventDays, Query: "*"}),
+		c.countEvents(ctx, StoredClass{Class: "traffic", Store: "events", Days: storeConfig.EventDays, Query: "*"}),
 		c.countEvents(ctx, StoredClass{
 			Class: "logs",
 			Store: "logs",
-			Days:  s.LogDays,
+			Days:  storeConfig.LogDays,
 			Query: "NOT " + telemetry + " NOT " + deviceAlerts,
 		}),
-		c.countEvents(ctx, StoredClass{Class: "telemetry", Store: "logs", Days: s.LogDays, Query: telemetry}),
-		c.countEvents(ctx, StoredClass{Class: "device_alerts", Store: "logs", Days: s.LogDays, Query: deviceAlerts}),
+		c.countEvents(ctx, StoredClass{Class: "telemetry", Store: "logs", Days: storeConfig.LogDays, Query: telemetry}),
+		c.countEvents(ctx, StoredClass{Class: "device_alerts", Store: "logs", Days: storeConfig.LogDays, Query: deviceAlerts}),
 		packets,
 		replicated(StoredClass{
 			Class:   "alerts",
@@ -118,16 +118,16 @@ func (c *Catalog) countEvents(ctx context.Context, class StoredClass) StoredClas
 	if c.Config.Store.IsExternal() {
 		class.Placement = "cluster"
 	}
-	r, err := c.Events(ctx, class.Store, class.Query, time.Now().Add(-countWindow))
-	for _, v := range r.Top {
+	result, err := c.Events(ctx, class.Store, class.Query, time.Now().Add(-countWindow))
+	for _, v := range result.Top {
 		// v.Value has the form "site/node".
 		class.Nodes = append(class.Nodes, NodeCount{path.Base(v.Value), v.Count})
 		class.Count = class.Count + v.Count
 	}
 	sortNodes(class.Nodes)
-	class.Partial = !r.Complete
-	if class.Partial && len(r.Sites) > 0 {
-		class.Error = r.Sites[0].Reason
+	class.Partial = !result.Complete
+	if class.Partial && len(result.Sites) > 0 {
+		class.Error = result.Sites[0].Reason
 	}
 	return class.withError(err)
 }
