@@ -22,15 +22,19 @@ var errNodeNotAnswering = errors.New("a node of the site does not answer")
 
 // StoredClass is one class of data at a site.
 type StoredClass struct {
-	Class     string `json:"class" enum:"traffic,logs,telemetry,device_alerts,packets,alerts,incidents,knowledge,intel,assets,vulnerabilities"`
-	Store     string `json:"store" enum:"events,logs,files,ledger,observations"`
+	Class string `json:"class" enum:"traffic,logs,telemetry,device_alerts,packets,alerts,incidents,knowledge,intel,assets,vulnerabilities"`
+	Store string `json:"store" enum:"events,logs,files,ledger,observations"`
+	// Placement says where the records are kept. With "sharded", each node keeps the records that it received. With
+	// "cluster", they are in an external event store. With "replicated", every node has all of them.
 	Placement string `json:"placement" enum:"sharded,cluster,replicated" doc:"sharded: each node keeps what it took. cluster: in an external event store. replicated: every node has all"`
 	// Days is the retention. It is zero for a class that is not deleted by age.
 	Days  int    `json:"days,omitempty" doc:"it is kept; absent: not by age"`
 	Count uint64 `json:"count"`
-	// Counted says which records Count includes.
-	Counted string      `json:"counted" enum:"day,open,all" doc:"day: the last 24 hours. open: those that are not closed"`
-	Nodes   []NodeCount `json:"nodes" doc:"unless it is replicated, they add up to the count"`
+	// Counted says which records Count includes: those of the last 24 hours ("day"), those that are not closed
+	// ("open"), or "all".
+	Counted string `json:"counted" enum:"day,open,all" doc:"day: the last 24 hours. open: those that are not closed"`
+	// Nodes holds the count of each node, and these add up to Count. For a replicated class, it lists only this node.
+	Nodes []NodeCount `json:"nodes" doc:"unless it is replicated, they add up to the count"`
 	// Query is the search expression that selects the class in its store.
 	Query   string `json:"query,omitempty" doc:"finds it in that store"`
 	Partial bool   `json:"partial,omitempty" doc:"a node or a store did not answer"`
@@ -52,7 +56,7 @@ type Counter func(context.Context) (int, error)
 type Catalog struct {
 	Config *config.Config
 	Nodes  func(context.Context) (answered []api.Vitals, all bool)
-	// counts matching events; the result's Top has one count for each node
+	// Events counts the events that match expr. The Top field of its result has one count for each node.
 	Events func(ctx context.Context, store, expr string, since time.Time) (api.QueryResult, error)
 
 	Alerts, Incidents, Knowledge, Intel, Assets, Vulnerabilities Counter
