@@ -1,4 +1,5 @@
-// Package storecatalogmod lists the site's stores by class of data and by node.
+// Package storecatalogmod serves an overview of the data that the site stores. For each class of data, such as alerts
+// or assets, the overview shows the store that holds it and the number of items, also by node.
 package storecatalogmod
 
 import (
@@ -40,9 +41,11 @@ func New(
 	return &Module{storecatalog.Catalog{
 		Nodes: doctor.Nodes, Events: search.CountByNode,
 		Alerts: func(ctx context.Context) (n int, err error) {
+			// Balance returns the record counts of every stream in the site's journal.
 			balance, err := records.Balance(ctx)
 			for _, l := range balance.Streams {
-				// The class "alarm" holds the alerts of the two most severe levels, and "alert" holds the others.
+				// l.Class is the priority class of a journal stream, and not a class of data in the catalog. "alarm"
+				// streams hold the alerts of the two most severe levels, and "alert" streams hold the other alerts.
 				if l.Class == "alert" || l.Class == "alarm" {
 					n += int(l.Produced)
 				}
@@ -57,6 +60,7 @@ func New(
 			})
 			return l.Open, err
 		},
+		// The knowledge base consists of the lessons learned from closed incidents.
 		Knowledge: func(context.Context) (int, error) {
 			page, err := intel.Sharing.Lessons(sharing.CandidateFilter{Limit: 1})
 			return page.Total, err
@@ -71,6 +75,7 @@ func New(
 			return l.Total, err
 		},
 		Vulnerabilities: func(context.Context) (int, error) {
+			// Count the vulnerabilities that still need a fix, without restricting the scope to one site.
 			open, _, err := vulns.Findings("")
 			return open, err
 		},
