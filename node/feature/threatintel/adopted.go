@@ -65,9 +65,9 @@ type Candidate struct {
 	HoldReason string `json:"why,omitempty" doc:"a guard holds it"`
 	By         string `json:"by,omitempty" doc:"the person who has adopted or rejected it"`
 	// Rule is the automatic rule that adopted the candidate, if any.
-	Rule        string `json:"rule,omitempty" enum:"sites,trusted" doc:"that has adopted it"`
-	AlertOnly   bool   `json:"alert_only,omitempty" doc:"its alerts trigger no automatic response"`
-	Independent int    `json:"independent" doc:"how many of this site and its direct children have reported it"`
+	Rule                 string `json:"rule,omitempty" enum:"sites,trusted" doc:"that has adopted it"`
+	AlertOnly            bool   `json:"alert_only,omitempty" doc:"its alerts trigger no automatic response"`
+	IndependentReporters int    `json:"independent" doc:"how many of this site and its direct children have reported it"`
 	// Reports lists the reports, the earliest first.
 	Reports   []Report   `json:"reports" doc:"the first first"`
 	Sightings []Sighting `json:"sightings,omitempty"`
@@ -117,21 +117,21 @@ func (e *Entry) discountUnconfirmed(now time.Time) {
 	if !slices.ContainsFunc(e.WeightedClaims, isUnconfirmed) {
 		return
 	}
-	others := slices.DeleteFunc(slices.Clone(e.WeightedClaims), isUnconfirmed)
+	confirmedClaims := slices.DeleteFunc(slices.Clone(e.WeightedClaims), isUnconfirmed)
 	// Weigh combines the claims into one confidence and one state, such as Active. standing holds that state.
-	confidence, standing := claim.Weigh(others, now)
+	confidence, standing := claim.Weigh(confirmedClaims, now)
 	if standing.State != claim.Active {
 		e.AlertOnly = e.State == claim.Active
 		return
 	}
-	e.Profile = claim.Join(others)
+	e.Profile = claim.Join(confirmedClaims)
 	e.Standing = standing
 	e.Confidence = confidence
 	// Keep the unconfirmed claims, but move them to the end, because alerts name the source of the first claim.
 	unconfirmedClaims := slices.DeleteFunc(e.WeightedClaims, func(v claim.WeightedClaim) bool {
 		return !isUnconfirmed(v)
 	})
-	e.WeightedClaims = append(others, unconfirmedClaims...)
+	e.WeightedClaims = append(confirmedClaims, unconfirmedClaims...)
 }
 
 // GuardFunc returns a function that gives the reason why a value must not be shared or adopted, or "" if it may be.
@@ -139,10 +139,10 @@ func (svc *Service) GuardFunc() func(*claim.Claim) string {
 	v := svc.view.Load()
 	ownGuard := sync.OnceValue(svc.ownAssetsGuard)
 	return func(c *claim.Claim) string {
-		if e := v.byKey(c.Key(), svc.cfg.Docs.Clock.Now()); e != nil && e.State == claim.Dismissed {
+		if e := v.entryByKey(c.Key(), svc.cfg.Docs.Clock.Now()); e != nil && e.State == claim.Dismissed {
 			return "dismissed as harmless"
 		}
-		return cmp.Or(guardReason(&v.guard, c), guardReason(ownGuard(), c))
+		return cmp.Or(guardReason(&v.feedGuard, c), guardReason(ownGuard(), c))
 	}
 }
 

@@ -44,11 +44,11 @@ func parseNetwork(text string) netip.Prefix {
 // loadBlockLines returns the lines of all block lists, indexed by network. Of each list it reads Versions[0], the
 // preferred version among those that may be in force.
 func (svc *Service) loadBlockLines() (blockLines, error) {
-	svc.blocks.mu.Lock()
-	defer svc.blocks.mu.Unlock()
+	svc.blockListCache.mu.Lock()
+	defer svc.blockListCache.mu.Unlock()
 	lists, err := svc.policyStates(policy.KindBlocklist)
-	if err != nil || versionKeyOf(lists) == svc.blocks.version {
-		return svc.blocks.lines, err
+	if err != nil || versionKeyOf(lists) == svc.blockListCache.version {
+		return svc.blockListCache.lines, err
 	}
 	lines := blockLines{}
 	for _, list := range lists {
@@ -79,8 +79,8 @@ func (svc *Service) loadBlockLines() (blockLines, error) {
 			}
 		}
 	}
-	svc.blocks.version = versionKeyOf(lists)
-	svc.blocks.lines = lines
+	svc.blockListCache.version = versionKeyOf(lists)
+	svc.blockListCache.lines = lines
 	return lines, nil
 }
 

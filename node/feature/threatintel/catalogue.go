@@ -39,10 +39,10 @@ type catalogueSource struct {
 	// InlineClaims are the claims that are stored in the catalogue itself, such as manual entries, oldest first.
 	InlineClaims []datedClaim `json:"notes,omitempty"`
 
-	// AlertOnly replaces InlineClaims in the serialized form of SourceUnconfirmed, the source for indicators that only
+	// UnconfirmedClaims replaces InlineClaims in the serialized form of SourceUnconfirmed, the source for indicators that only
 	// one site has reported. Those claims must not trigger a block, but older releases would let them. Older releases
 	// do not read this field, so they never see the claims.
-	AlertOnly []datedClaim `json:"alert_only,omitempty"`
+	UnconfirmedClaims []datedClaim `json:"alert_only,omitempty"`
 
 	// A private source is left out of the catalogue.
 	private bool
@@ -120,8 +120,8 @@ func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSour
 	}
 	for i := range list {
 		if s := &list[i]; s.Name == SourceUnconfirmed {
-			s.InlineClaims = s.AlertOnly
-			s.AlertOnly = nil
+			s.InlineClaims = s.UnconfirmedClaims
+			s.UnconfirmedClaims = nil
 		}
 	}
 	return list, nil
@@ -143,7 +143,7 @@ func (svc *Service) Republish(ctx context.Context) error { return svc.signCatalo
 // signCatalogue builds the catalogue and issues it as a new version of the policy. Unless force is set, it does nothing
 // if the catalogue is unchanged.
 func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
-	signed, err := svc.cfg.Documents.DocumentInfo(issue.Key{
+	issued, err := svc.cfg.Documents.DocumentInfo(issue.Key{
 		Issuer: svc.cfg.Site,
 		Kind:   DocumentKind,
 		Name:   DocumentName,
@@ -152,11 +152,11 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 		return err
 	}
 	// With First and Replaces, Issue fails if another version has been issued in the meantime.
-	draft := issue.Draft{Kind: DocumentKind, Name: DocumentName, First: len(signed.Versions) == 0}
+	draft := issue.Draft{Kind: DocumentKind, Name: DocumentName, First: len(issued.Versions) == 0}
 	previousText := "[]"
 	if !draft.First {
-		draft.Replaces = signed.Newest().GetVersion()
-		previousText, _ = svc.policyText(signed.Versions[0]) // an unreadable catalogue is replaced
+		draft.Replaces = issued.Newest().GetVersion()
+		previousText, _ = svc.policyText(issued.Versions[0]) // an unreadable catalogue is replaced
 	}
 	// Read the sources after the signed catalogue. Otherwise stale sources could replace a newer catalogue.
 	sources, sourcesErr := svc.sources.All()
@@ -166,7 +166,7 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 	shared := []catalogueSource{}
 	for _, s := range append(ownCatalogueSources(sources, manualEntries), adoptedCatalogueSources(adopted)...) {
 		if s.Name == SourceUnconfirmed {
-			s.InlineClaims, s.AlertOnly = nil, s.InlineClaims
+			s.InlineClaims, s.UnconfirmedClaims = nil, s.InlineClaims
 		}
 		// Claims marked TLP:RED never leave the site.
 		s.InlineClaims = slices.DeleteFunc(s.InlineClaims, func(d datedClaim) bool {

@@ -30,14 +30,14 @@ func (d detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 }
 
 func (d detector) finder() finder {
-	return finder{view: d.svc.view.Load, toIndicator: (*Entry).indicator}
+	return finder{currentView: d.svc.view.Load, toIndicator: (*Entry).indicator}
 }
 
 // recordingSightings wraps emit. The wrapper records every match as a sighting of the indicator, but emits an alert
 // only if the entry is active. An entry that is merely watched is matched too, without raising alerts.
 func (d detector) recordingSightings(emit func(*alert.Alert)) func(*alert.Alert) {
 	return func(a *alert.Alert) {
-		if e := d.svc.view.Load().byKey(a.Indicator, d.svc.cfg.Docs.Clock.Now()); e != nil {
+		if e := d.svc.view.Load().entryByKey(a.Indicator, d.svc.cfg.Docs.Clock.Now()); e != nil {
 			d.svc.sightings.hit(e, a.Time)
 			if e.State == claim.Active {
 				emit(e.annotateAlert(a))

@@ -33,11 +33,11 @@ var ErrFeed = errors.New("the feed returned no data")
 // updated for a month (LD/T 04 §10). A feed is a source that is pulled from a URL, whereas a file source is imported by
 // a user.
 func (d *sourceDoc) isSilent(clock *clockguard.Guard) bool {
-	quiet := clock.Age(cmp.Or(d.LastUpdate, d.CreatedAt))
+	sinceUpdate := clock.Age(cmp.Or(d.LastUpdate, d.CreatedAt))
 	if d.isPulled() || slices.Contains([]string{KindURL, KindTAXII, KindMISP}, d.Kind) {
-		return quiet >= claim.Day
+		return sinceUpdate >= claim.Day
 	}
-	return d.Kind == KindFile && quiet >= month
+	return d.Kind == KindFile && sinceUpdate >= month
 }
 
 // pullDueFeeds pulls the feeds that are due, and raises alerts for silent sources: daily for a feed, and once for a
@@ -48,14 +48,14 @@ func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, e
 		return 0, errs
 	}
 	for name, doc := range sources {
-		interval := time.Duration(doc.Hours) * time.Hour
-		_, loaded := svc.view.Load().source(svc.cfg.Site, name)
+		interval := time.Duration(doc.PullHours) * time.Hour
+		_, loaded := svc.view.Load().findSource(svc.cfg.Site, name)
 		// A source's claims (its statements about addresses, domains and other values) are stored in files called
 		// parts. Missing parts count as lost after pullRetryDelay, because by then they would have arrived if another
 		// node had them.
 		partsLost := loaded.partsMissing && time.Since(doc.LastUpdate) >= pullRetryDelay
 		// Pull sooner if the last pull failed, if it stopped before the end of the feed (More), or if parts are lost.
-		if doc.Error != "" || doc.More || partsLost {
+		if doc.Error != "" || doc.HasMorePages || partsLost {
 			interval = pullRetryDelay
 		}
 		// With Abs, a timestamp from a clock that ran ahead does not delay the next attempt.
@@ -120,7 +120,7 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 	}
 	doc := *old
 	// If parts are missing, as after a restore, pull everything again.
-	if _, s := svc.view.Load().source(svc.cfg.Site, name); s.partsMissing {
+	if _, s := svc.view.Load().findSource(svc.cfg.Site, name); s.partsMissing {
 		doc.Cursor = ""
 	}
 	// A delivery collects the data of one pull. It replaces the source's claims if the feed is a plain list at a URL,
@@ -154,26 +154,26 @@ func (d *delivery) pull(ctx context.Context, doc *sourceDoc) (err error) {
 		d.warningList, _, err = client.Get(ctx, doc.URL, "")
 		return err
 	}
-	doc.More = false
-	return d.read(func(all *threat.Collection) (summary feed.Reading, err error) {
-		handle := func(body []byte) (enough bool, err error) {
+	doc.HasMorePages = false
+	return d.parse(func(all *threat.Collection) (summary feed.Reading, err error) {
+		handlePage := func(body []byte) (enough bool, err error) {
 			reading, err := feed.Read(bytes.NewReader(body), all)
 			d.losses.Merge(reading.Losses)
 			summary.Format = reading.Format
 			// A feed that can resume stops after enough objects, or once half of its byte or time budget is spent.
-			doc.More = doc.Kind != KindURL && (len(all.Objects) >= maxObjectsPerPull || client.HalfSpent(ctx))
-			return doc.More, err
+			doc.HasMorePages = doc.Kind != KindURL && (len(all.Objects) >= maxObjectsPerPull || client.HalfSpent(ctx))
+			return doc.HasMorePages, err
 		}
 		var body []byte
 		switch doc.Kind {
 		case KindTAXII:
-			doc.Cursor, err = taxii.Poll(ctx, client, doc.URL, doc.Cursor, handle)
+			doc.Cursor, err = taxii.Poll(ctx, client, doc.URL, doc.Cursor, handlePage)
 		case KindMISP:
-			err = d.pollMISP(ctx, client, doc, handle)
+			err = d.pollMISP(ctx, client, doc, handlePage)
 		default:
 			body, _, err = client.Get(ctx, doc.URL, "")
 			if err == nil {
-				_, err = handle(body)
+				_, err = handlePage(body)
 			}
 		}
 		summary.Format = cmp.Or(summary.Format, doc.Kind)

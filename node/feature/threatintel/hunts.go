@@ -93,8 +93,8 @@ func (svc *Service) newHuntTargets(v *view, manual bool, savedProgress huntProgr
 		if (s.Kind == claim.ManualSource) != manual {
 			continue
 		}
-		targets.progress[s.id()] = s.newest()
-		if err := svc.reader(v).eachClaimSince(i, savedProgress[s.id()], func(d datedClaim) bool {
+		targets.progress[s.id()] = s.lastAddedAt()
+		if err := svc.newValueReader(v).eachClaimSince(i, savedProgress[s.id()], func(d datedClaim) bool {
 			if !d.Revoked && !d.Benign && d.Confidence > 0 && hunt.IsSearchable(d.Kind) {
 				targets.claims = append(targets.claims, d.Claim)
 			}
@@ -138,12 +138,12 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 	}) {
 		sighting := found[e.Key]
 		onlyThisSite := svc.scopeFilter(svc.cfg.Site.String() + "!")
-		before := svc.sightings.bySite(e.Key, onlyThisSite)
+		earlier := svc.sightings.bySite(e.Key, onlyThisSite)
 		// The result is new unless this site had already recorded a sighting about as early.
-		isNew := len(before) == 0 || before[0].First.Sub(sighting.First) > time.Minute
+		isNew := len(earlier) == 0 || earlier[0].First.Sub(sighting.First) > time.Minute
 		// If the sighting is not new and the value already has live hits, the stored events were counted on arrival.
 		// Recording them would count them twice.
-		if isNew || before[0].Hits == 0 {
+		if isNew || earlier[0].Hits == 0 {
 			svc.sightings.record(e, sighting)
 		}
 		if isNew && e.State == claim.Active && raised < maxAlertsPerHunt {
@@ -165,14 +165,14 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 func (svc *Service) huntedSites(
 	v *view, c *claim.Claim, within func(identity.Site) bool,
 ) (sites []string, err error) {
-	places := v.places(c)
+	claimLocations := v.placesOf(c)
 	err = svc.hunts.Each("", "", func(it lwwstore.Item[huntProgress]) bool {
-		for _, at := range places {
+		for _, location := range claimLocations {
 			// The node has searched for the value if its progress in the source has reached the time when the claim was
 			// added.
-			s := v.sources[at.Source]
+			s := v.sources[location.Source]
 			searchedUpTo := it.Value[s.id()]
-			if within(it.Origin) && hunt.IsSearchable(c.Kind) && !searchedUpTo.Before(s.added(at)) {
+			if within(it.Origin) && hunt.IsSearchable(c.Kind) && !searchedUpTo.Before(s.addedAt(location)) {
 				sites = append(sites, it.Origin.String())
 			}
 		}
@@ -184,11 +184,11 @@ func (svc *Service) huntedSites(
 // scopeFilter returns a predicate for the sites in a scope. "CODE" selects a site and all sites below it, "CODE!" only
 // that site, and "" every site.
 func (svc *Service) scopeFilter(scope string) func(identity.Site) bool {
-	top, alone := strings.CutSuffix(scope, "!")
+	top, excludeSubtree := strings.CutSuffix(scope, "!")
 	return func(s identity.Site) bool {
 		if top == "" || s.String() == top {
 			return true
 		}
-		return !alone && svc.cfg.Tree.Contains(identity.Site(top), s)
+		return !excludeSubtree && svc.cfg.Tree.Contains(identity.Site(top), s)
 	}
 }

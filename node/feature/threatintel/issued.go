@@ -39,21 +39,21 @@ type IssuedPage struct {
 	Rows    []IssuedIndicator `json:"rows"`
 }
 
-// issuedLists caches the texts of the indicator policies until they change.
-type issuedLists struct {
-	mu      sync.Mutex
-	version string
-	lists   []issuedList
+// issuedListCache caches the texts of the indicator policies until they change.
+type issuedListCache struct {
+	mu         sync.Mutex
+	versionKey string
+	lists      []issuedList
 }
 
 type issuedList struct {
 	issuer, name, text string
-	total              int
+	indicatorCount     int
 }
 
-var indicatorName = regexp.MustCompile(`\sname=(?:"([^"]*)"|(\S+))`)
+var indicatorNamePattern = regexp.MustCompile(`\sname=(?:"([^"]*)"|(\S+))`)
 
-func isEntry(line string) bool {
+func isIndicatorLine(line string) bool {
 	line = strings.TrimSpace(line)
 	return line != "" && line[0] != '#'
 }
@@ -67,21 +67,21 @@ func (svc *Service) includeVersionsForBelow(state issue.Standing) (issue.Standin
 	// NotAfter is the policy's expiry, and Next is the next time at which its state changes, or zero if none is left.
 	expired := terms.NotAfter != 0 && state.Next.IsZero()
 	if !appliesHere && !terms.Withdrawn && !expired {
-		below, err := svc.cfg.Documents.DocumentInfo(state.Key)
+		stored, err := svc.cfg.Documents.DocumentInfo(state.Key)
 		if err != nil {
 			return state, err
 		}
-		state.Versions = below.Versions
+		state.Versions = stored.Versions
 	}
 	return state, nil
 }
 
-func (svc *Service) issuedLists() ([]issuedList, error) {
-	svc.issued.mu.Lock()
-	defer svc.issued.mu.Unlock()
+func (svc *Service) loadIssuedLists() ([]issuedList, error) {
+	svc.issuedListCache.mu.Lock()
+	defer svc.issuedListCache.mu.Unlock()
 	all, err := svc.policyStates(policy.KindIndicators)
-	if err != nil || versionKeyOf(all) == svc.issued.version {
-		return svc.issued.lists, err
+	if err != nil || versionKeyOf(all) == svc.issuedListCache.versionKey {
+		return svc.issuedListCache.lists, err
 	}
 	var lists []issuedList
 	for _, s := range all {
@@ -95,36 +95,36 @@ func (svc *Service) issuedLists() ([]issuedList, error) {
 		list := issuedList{issuer: s.Issuer.String(), name: s.Name}
 		list.text, _ = svc.policyText(s.Versions[0]) // an unreadable policy counts as empty
 		for line := range strings.Lines(list.text) {
-			if isEntry(line) {
-				list.total++
+			if isIndicatorLine(line) {
+				list.indicatorCount++
 			}
 		}
 		lists = append(lists, list)
 	}
-	svc.issued.version = versionKeyOf(all)
-	svc.issued.lists = lists
+	svc.issuedListCache.versionKey = versionKeyOf(all)
+	svc.issuedListCache.lists = lists
 	return lists, nil
 }
 
 // Issued lists the indicators that policies have put into force.
 func (svc *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, error) {
-	lists, err := svc.issuedLists()
+	lists, err := svc.loadIssuedLists()
 	if err != nil {
 		return IssuedPage{}, err
 	}
 	p := IssuedPage{Rows: []IssuedIndicator{}}
-	sought := strings.ToLower(strings.TrimSpace(f.Text))
+	searchText := strings.ToLower(strings.TrimSpace(f.Text))
 	limit := cmp.Or(f.Limit, paging.DefaultLimit)
 	for _, list := range lists {
-		p.Total += list.total
-		number := 0
+		p.Total += list.indicatorCount
+		lineNumber := 0
 		for line := range strings.Lines(list.text) {
 			// Without a search text every entry matches, so there is no need to count beyond the page.
-			if sought == "" && len(p.Rows) == limit {
+			if searchText == "" && len(p.Rows) == limit {
 				break
 			}
-			number++
-			if !isEntry(line) || !strings.Contains(strings.ToLower(line), sought) {
+			lineNumber++
+			if !isIndicatorLine(line) || !strings.Contains(strings.ToLower(line), searchText) {
 				continue
 			}
 			p.Matched++
@@ -134,11 +134,11 @@ func (svc *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, err
 				row := IssuedIndicator{
 					Issuer: list.issuer,
 					Policy: list.name,
-					Line:   number,
+					Line:   lineNumber,
 					Kind:   strings.ToLower(words[0]),
 					Value:  words[1],
 				}
-				if m := indicatorName.FindStringSubmatch(line); m != nil {
+				if m := indicatorNamePattern.FindStringSubmatch(line); m != nil {
 					// The name is either quoted or bare, so one of the two groups is empty.
 					row.Name = m[1] + m[2]
 				}
@@ -146,7 +146,7 @@ func (svc *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, err
 			}
 		}
 	}
-	if sought == "" {
+	if searchText == "" {
 		p.Matched = p.Total
 	}
 	return p, ctx.Err()

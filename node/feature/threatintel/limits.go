@@ -20,8 +20,8 @@ import (
 // indicators that are on it are held back from detection.
 const (
 	// a source's networks together may cover as many addresses as one prefix of this length
-	coverBits4, coverBits6 = 4, 16
-	wideBits4, wideBits6   = 20, 32 // a network with at most this many prefix bits is wide
+	coverageLimitBits4, coverageLimitBits6 = 4, 16
+	wideBits4, wideBits6                   = 20, 32 // a network with at most this many prefix bits is wide
 
 	maxPatternsChecked = 5 * match.PatternsMax // per update
 
@@ -36,35 +36,35 @@ const (
 // A claim is one source's statement about one indicator. latest maps each indicator's key to the claim of this update
 // that will be stored for it. Dropping a claim deletes it from latest.
 func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
-	var delivered []*claim.Claim
+	var updateNetworks []*claim.Claim
 	for i := range w.claims {
 		if c := &w.claims[i]; isMaliciousNetwork(c) && latest[c.Key()] == c {
-			delivered = append(delivered, c)
+			updateNetworks = append(updateNetworks, c)
 		}
 	}
-	if len(delivered) == 0 {
+	if len(updateNetworks) == 0 {
 		return
 	}
 	listed := w.listedNetworks(latest)
-	cover := map[bool]float64{} // share of the limit used; the key is true for IPv4
+	shareUsedByIs4 := map[bool]float64{} // share of the limit used; the key is true for IPv4
 	for p := range listed {
-		cover[p.Addr().Is4()] += coverageShare(p)
+		shareUsedByIs4[p.Addr().Is4()] += coverageShare(p)
 	}
-	added := map[*claim.Claim]netip.Prefix{}
-	for _, c := range delivered {
+	newNetworks := map[*claim.Claim]netip.Prefix{}
+	for _, c := range updateNetworks {
 		if p := parseNetwork(c.Value); !listed[p] {
-			added[c] = p
-			cover[p.Addr().Is4()] += coverageShare(p)
+			newNetworks[c] = p
+			shareUsedByIs4[p.Addr().Is4()] += coverageShare(p)
 		}
 	}
 	// The first pass drops only wide networks: those with at most wideBits4 or wideBits6 prefix bits.
 	for _, wideOnly := range []bool{true, false} {
-		overLimit := map[bool]bool{true: cover[true] > 1, false: cover[false] > 1}
-		for _, c := range delivered {
-			p, isAdded := added[c]
-			v4 := p.Addr().Is4()
+		overLimitByIs4 := map[bool]bool{true: shareUsedByIs4[true] > 1, false: shareUsedByIs4[false] > 1}
+		for _, c := range updateNetworks {
+			p, isNew := newNetworks[c]
+			is4 := p.Addr().Is4()
 			// Keep a network that is not new, or whose address family is within the limit.
-			if !isAdded || !overLimit[v4] {
+			if !isNew || !overLimitByIs4[is4] {
 				continue
 			}
 			if wideOnly && !isWide(p) {
@@ -72,9 +72,9 @@ func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 			}
 			w.losses.Add(c.Kind,
 				"held back: the source's networks would cover more than a sixteenth of IPv4, or a /16 of IPv6", c.Value)
-			cover[v4] -= coverageShare(p)
+			shareUsedByIs4[is4] -= coverageShare(p)
 			delete(latest, c.Key())
-			delete(added, c)
+			delete(newNetworks, c)
 		}
 	}
 }
@@ -94,9 +94,9 @@ func isMaliciousNetwork(c *claim.Claim) bool {
 // coverageShare returns the fraction of the coverage limit that a network uses.
 func coverageShare(p netip.Prefix) float64 {
 	if p.Addr().Is4() {
-		return math.Ldexp(1, coverBits4-p.Bits())
+		return math.Ldexp(1, coverageLimitBits4-p.Bits())
 	}
-	return math.Ldexp(1, coverBits6-p.Bits())
+	return math.Ldexp(1, coverageLimitBits6-p.Bits())
 }
 
 // listedNetworks returns the networks that the source listed before and still lists. The source's claims are stored in
@@ -107,16 +107,16 @@ func (w *writer) listedNetworks(latest map[string]*claim.Claim) map[netip.Prefix
 	if w.replacesAll {
 		return listed
 	}
-	for p, t := range w.old.tables {
-		for row := range t.Len() {
-			at := index.Place{Source: w.sourceIndex, Part: p, Row: row}
-			c := t.Claim(row)
+	for part, table := range w.old.tables {
+		for row := range table.Len() {
+			location := index.Place{Source: w.sourceIndex, Part: part, Row: row}
+			c := table.Claim(row)
 			// A claim is superseded if the source has a later one about the same value. An effective confidence of 0
 			// means that it is expired or revoked.
-			if !isMaliciousNetwork(&c) || w.index.Superseded(at) || w.effectiveConfidence(c) == 0 {
+			if !isMaliciousNetwork(&c) || w.index.Superseded(location) || w.effectiveConfidence(c) == 0 {
 				continue
 			}
-			c.Value = w.value(at)
+			c.Value = w.valueAt(location)
 			updated := latest[c.Key()]
 			stillListed := updated == nil || isMaliciousNetwork(updated)
 			if c.Value != "" && stillListed {
@@ -161,14 +161,14 @@ func (w *writer) checkWarningList(g *guard.Guard) error {
 		return docstore.Invalidf("%v", err)
 	}
 	for i, s := range w.sources {
-		sampled, held := w.sampleSource(i, g)
+		sampled, onWarningList := w.sampleSource(i, g)
 		if w.err != nil {
 			return w.err
 		}
-		if sampled >= minValuesForRatio && held > sampled/2 {
+		if sampled >= minValuesForRatio && onWarningList > sampled/2 {
 			return docstore.Invalidf(
 				"the warning list would exclude about %d%% of the source %s: if that source is wrong, remove it first",
-				100*held/sampled, s.id())
+				100*onWarningList/sampled, s.id())
 		}
 	}
 	return nil
@@ -181,17 +181,17 @@ func (w *writer) sampleSource(source int, g *guard.Guard) (sampled, onWarningLis
 	if s.Kind == claim.ManualSource { // warning lists do not apply to manual entries
 		return 0, 0
 	}
-	for _, t := range s.tables {
-		rows += t.Len()
+	for _, table := range s.tables {
+		rows += table.Len()
 	}
-	for p, t := range s.tables {
-		for row := 0; row < t.Len(); row += 1 + rows/sampleSize {
-			at := index.Place{Source: source, Part: p, Row: row}
-			c := t.Claim(row)
-			if c.Benign || w.index.Superseded(at) || w.effectiveConfidence(c) == 0 {
+	for part, table := range s.tables {
+		for row := 0; row < table.Len(); row += 1 + rows/sampleSize {
+			location := index.Place{Source: source, Part: part, Row: row}
+			c := table.Claim(row)
+			if c.Benign || w.index.Superseded(location) || w.effectiveConfidence(c) == 0 {
 				continue
 			}
-			c.Value = w.value(at)
+			c.Value = w.valueAt(location)
 			sampled++
 			if g.IsListed(c.Observable()) {
 				onWarningList++

@@ -45,16 +45,16 @@ type TypeCount struct {
 	Sources []string `json:"sources,omitempty"`
 }
 
-func isExpiring(s claim.Standing, now time.Time) bool {
-	return s.InForce() && !s.Expires.IsZero() && s.Expires.Sub(now) < expiringWindow
+func isExpiring(standing claim.Standing, now time.Time) bool {
+	return standing.InForce() && !standing.Expires.IsZero() && standing.Expires.Sub(now) < expiringWindow
 }
 
 // cachedCounts returns the counts of v, a snapshot of the store. For a large store it returns the most recently
 // computed counts, which may be those of an earlier snapshot.
-func (svc *Service) cachedCounts(v *view) *Census {
+func (svc *Service) cachedCounts(snapshot *view) *Census {
 	c := svc.census.Load()
-	if c == nil || v.claimCount < largeStoreClaims {
-		c = v.computeCounts()
+	if c == nil || snapshot.claimCount < largeStoreClaims {
+		c = snapshot.computeCounts()
 		svc.census.Store(c)
 	}
 	return c
@@ -62,9 +62,9 @@ func (svc *Service) cachedCounts(v *view) *Census {
 
 // recount is a background task that keeps the cached counts of a large store current, once they have been requested. It
 // returns the delay until its next run.
-func (svc *Service) recount(_ context.Context, v *view) (time.Duration, error) {
-	if v.claimCount >= largeStoreClaims && svc.census.Load() != nil {
-		svc.census.Store(v.computeCounts())
+func (svc *Service) recount(_ context.Context, snapshot *view) (time.Duration, error) {
+	if snapshot.claimCount >= largeStoreClaims && svc.census.Load() != nil {
+		svc.census.Store(snapshot.computeCounts())
 	}
 	return time.Hour, nil
 }
@@ -76,28 +76,28 @@ func (v *view) computeCounts() *Census {
 	if v.census != nil && now.Sub(v.census.at).Abs() < countsTTL {
 		return v.census
 	}
-	c, types := &Census{at: now, Unevaluated: v.skippedPatterns, bySource: map[string]int{}}, claim.Types()
+	counts, types := &Census{at: now, Unevaluated: v.skippedPatterns, bySource: map[string]int{}}, claim.Types()
 	unexpired := make([]int, len(v.sources))
 	for _, name := range types {
-		c.Types = append(c.Types, TypeCount{Type: name})
+		counts.Types = append(counts.Types, TypeCount{Type: name})
 	}
 	var weighted []claim.WeightedClaim
 	for locations := range v.index.All() {
 		// Each location holds one source's claim about the same value. A claim's freshness is 0 once it has expired or
 		// been revoked.
-		for _, at := range locations {
-			if stored := v.sources[at.Source].claim(at); stored.Freshness(c.at) > 0 {
-				unexpired[at.Source]++
+		for _, location := range locations {
+			if stored := v.sources[location.Source].claimAt(location); stored.Freshness(counts.at) > 0 {
+				unexpired[location.Source]++
 			}
 		}
 		weighted = v.appendWeighted(weighted[:0], locations)
 		// Weigh combines the claims into the value's standing: its state, its expiry and whether it is disputed.
-		_, standing := claim.Weigh(weighted, c.at)
+		_, standing := claim.Weigh(weighted, counts.at)
 		if standing.Disputed {
-			c.Disputed++
+			counts.Disputed++
 		}
-		if isExpiring(standing, c.at) {
-			c.Expiring++
+		if isExpiring(standing, counts.at) {
+			counts.Expiring++
 		}
 		if !standing.InForce() {
 			continue
@@ -106,20 +106,20 @@ func (v *view) computeCounts() *Census {
 		if typeIndex < 0 { // an unknown type counts as the last type
 			typeIndex = len(types) - 1
 		}
-		t := &c.Types[typeIndex]
-		c.InForce++
-		t.Count++
+		typeCount := &counts.Types[typeIndex]
+		counts.InForce++
+		typeCount.Count++
 		for i := range weighted {
-			if !slices.Contains(t.Sources, weighted[i].Source) {
-				t.Sources = append(t.Sources, weighted[i].Source)
+			if !slices.Contains(typeCount.Sources, weighted[i].Source) {
+				typeCount.Sources = append(typeCount.Sources, weighted[i].Source)
 			}
 		}
 	}
-	for i, s := range v.sources {
-		c.bySource[s.id()] = unexpired[i]
+	for i, standing := range v.sources {
+		counts.bySource[standing.id()] = unexpired[i]
 	}
-	v.census = c
-	return c
+	v.census = counts
+	return counts
 }
 
 // Filter selects entries.
@@ -161,12 +161,12 @@ type Page struct {
 }
 
 // sightedRows lists the entries that the sites of a scope have seen, highest confidence first.
-func (svc *Service) sightedRows(v *view, scope string) (rows []Row) {
+func (svc *Service) sightedRows(snapshot *view, scope string) (rows []Row) {
 	sums := svc.sightings.totals(svc.scopeFilter(scope))
 	now := svc.cfg.Docs.Clock.Now()
 	keys := slices.SortedFunc(maps.Keys(sums), func(a, b string) int { return sums[b].Last.Compare(sums[a].Last) })
 	for _, key := range keys[:min(len(keys), maxSightedRows)] {
-		if e := v.byKey(key, now); e != nil {
+		if e := snapshot.entryByKey(key, now); e != nil {
 			rows = append(rows, Row{Entry: *e, Seen: new(sums[key])})
 		}
 	}
@@ -180,81 +180,81 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	if err != nil {
 		return Page{}, err
 	}
-	v := svc.view.Load()
+	snapshot := svc.view.Load()
 	now := svc.cfg.Docs.Clock.Now()
 	// First list the entries whose keys are known without a scan: those that are sighted (seen at a site), blocked or
 	// equal to the search text.
-	p := Page{Census: *svc.cachedCounts(v), Rows: []Row{}}
-	known := svc.sightedRows(v, f.Scope)
-	listed := map[string]bool{}
-	p.Sighted = len(known)
-	for _, n := range slices.SortedFunc(maps.Keys(blocked), netip.Prefix.Compare) {
-		if e := cmp.Or(v.byKey("cidr:"+n.String(), now), v.byKey("ip:"+n.Addr().String(), now)); e != nil {
-			known = append(known, Row{Entry: *e})
+	page := Page{Census: *svc.cachedCounts(snapshot), Rows: []Row{}}
+	candidates := svc.sightedRows(snapshot, f.Scope)
+	handled := map[string]bool{}
+	page.Sighted = len(candidates)
+	for _, network := range slices.SortedFunc(maps.Keys(blocked), netip.Prefix.Compare) {
+		if e := cmp.Or(snapshot.entryByKey("cidr:"+network.String(), now), snapshot.entryByKey("ip:"+network.Addr().String(), now)); e != nil {
+			candidates = append(candidates, Row{Entry: *e})
 		}
 	}
 	lookupKeys := map[string]bool{} // entries that match f.Text as a value
 	for _, e := range svc.Lookup(f.Text) {
-		known = append(known, Row{Entry: e})
+		candidates = append(candidates, Row{Entry: e})
 		lookupKeys[e.Key] = true
 	}
 	f.Text = strings.ToLower(strings.TrimSpace(f.Text))
-	for _, r := range known {
-		if listed[r.Key] {
+	for _, row := range candidates {
+		if handled[row.Key] {
 			continue
 		}
-		listed[r.Key] = true
-		r.Blocked = blocked.matching(&r.Entry) != nil
-		today := r.Seen != nil && r.Seen.Today > 0
+		handled[row.Key] = true
+		row.Blocked = blocked.matching(&row.Entry) != nil
+		today := row.Seen != nil && row.Seen.Today > 0
 		if today {
-			p.Today++
+			page.Today++
 		}
-		if r.Blocked {
-			p.Blocked++
+		if row.Blocked {
+			page.Blocked++
 		}
 		inView := true
 		switch f.View {
 		case "today":
 			inView = today
 		case "met":
-			inView = r.Seen != nil
+			inView = row.Seen != nil
 		case "blocked":
-			inView = r.Blocked
+			inView = row.Blocked
 		}
-		if !inView || !f.matchesMetadata(r.WeightedClaims, now) {
+		if !inView || !f.matchesMetadata(row.WeightedClaims, now) {
 			continue
 		}
-		if lookupKeys[r.Key] || f.matchesText(r.Value, r.WeightedClaims) {
-			p.add(&f, r)
+		if lookupKeys[row.Key] || f.matchesText(row.Value, row.WeightedClaims) {
+			page.add(&f, row)
 		}
 	}
 	// These views, and a search text that matched as a value, need no scan.
 	if slices.Contains([]string{"today", "met", "blocked"}, f.View) || len(lookupKeys) > 0 {
-		return p, nil
+		return page, nil
 	}
 	// Then scan the rest of the store, which reads values from disk. A WeightedClaim is one source's claim about a
 	// value.
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
-	valueReader := svc.reader(v)
+	valueReader := svc.newValueReader(snapshot)
 	var weighted []claim.WeightedClaim
-	for locations := range v.index.All() {
-		p.Cut = ctx.Err() != nil
-		if p.Cut || p.More || valueReader.err != nil {
+	for locations := range snapshot.index.All() {
+		page.Cut = ctx.Err() != nil
+		if page.Cut || page.More || valueReader.err != nil {
 			break
 		}
-		weighted = v.appendWeighted(weighted[:0], locations)
+		weighted = snapshot.appendWeighted(weighted[:0], locations)
 		if !f.matchesMetadata(weighted, now) {
 			continue
 		}
 		// All locations hold the same value, so read only the first. The Claim is built to compute the entry's key.
-		c := claim.Claim{Value: valueReader.value(locations[0]), Profile: weighted[0].Profile}
-		if f.matchesText(c.Value, weighted) && !listed[c.Key()] {
-			e := v.entry(c.Key(), locations, now)
-			p.add(&f, Row{Entry: *e, Blocked: blocked.matching(e) != nil})
+		c := claim.Claim{Value: valueReader.valueAt(locations[0]), Profile: weighted[0].Profile}
+		if f.matchesText(c.Value, weighted) && !handled[c.Key()] {
+			e := snapshot.buildEntry(c.Key(), locations, now)
+			page.add(&f, Row{Entry: *e, Blocked: blocked.matching(e) != nil})
 		}
 	}
-	return p, valueReader.err
+	return page, valueReader.err
 }
 
 // add counts a matching row, and appends it if it falls on the requested page. A row beyond the page sets More.
@@ -270,23 +270,25 @@ func (p *Page) add(f *Filter, r Row) {
 // matchesMetadata applies the parts of the filter that do not need the entry's value.
 func (f *Filter) matchesMetadata(weighted []claim.WeightedClaim, now time.Time) bool {
 	// Weigh combines the sources' claims into the value's standing: its state, its expiry and whether it is disputed.
-	_, s := claim.Weigh(weighted, now)
+	_, standing := claim.Weigh(weighted, now)
 	switch {
-	case f.View == "expiring" && !isExpiring(s, now):
+	case f.View == "expiring" && !isExpiring(standing, now):
 		return false
-	case f.View == "disputed" && !s.Disputed:
+	case f.View == "disputed" && !standing.Disputed:
 		return false
 	case f.Type != "" && claim.TypeOf(weighted) != f.Type:
 		return false
 	}
-	matchesSource := func(v claim.WeightedClaim) bool { return f.Source == "" || v.Source == f.Source }
-	matchesTag := func(v claim.WeightedClaim) bool { return f.Tag == "" || slices.Contains(v.Tags, f.Tag) }
+	matchesSource := func(sourceClaim claim.WeightedClaim) bool { return f.Source == "" || sourceClaim.Source == f.Source }
+	matchesTag := func(sourceClaim claim.WeightedClaim) bool {
+		return f.Tag == "" || slices.Contains(sourceClaim.Tags, f.Tag)
+	}
 	return slices.ContainsFunc(weighted, matchesSource) && slices.ContainsFunc(weighted, matchesTag)
 }
 
 func (f *Filter) matchesText(value string, weighted []claim.WeightedClaim) bool {
 	has := func(text string) bool { return strings.Contains(strings.ToLower(text), f.Text) }
-	return has(value) || slices.ContainsFunc(weighted, func(v claim.WeightedClaim) bool {
-		return has(v.Name) || has(v.Family) || has(v.Actor) || has(v.Description) || slices.ContainsFunc(v.Tags, has)
+	return has(value) || slices.ContainsFunc(weighted, func(sourceClaim claim.WeightedClaim) bool {
+		return has(sourceClaim.Name) || has(sourceClaim.Family) || has(sourceClaim.Actor) || has(sourceClaim.Description) || slices.ContainsFunc(sourceClaim.Tags, has)
 	})
 }

@@ -52,7 +52,7 @@ func (svc *Service) refresh() error {
 	v.clock = svc.cfg.Docs.Clock
 	// Keep the old view if the inputs are unchanged and no waiting source has received all its parts.
 	becameComplete := func(s *source) bool {
-		return s.partsMissing && !slices.ContainsFunc(s.wanted, svc.parts.isMissing)
+		return s.partsMissing && !slices.ContainsFunc(s.wantedParts, svc.parts.isMissing)
 	}
 	if v.versionKey == old.versionKey && !slices.ContainsFunc(old.sources, becameComplete) {
 		return nil
@@ -106,7 +106,7 @@ func versionKeyOf(documents []issue.Standing) (key string) {
 // loadCatalogue adds the sources of a catalogue to v. It uses the first of the catalogue's candidate versions that can
 // be parsed. It returns the status report for the site that issued the catalogue.
 func (svc *Service) loadCatalogue(old, v *view, catalogue issue.Standing) issue.Report {
-	r := issue.Report{
+	report := issue.Report{
 		Key:     catalogue.Key,
 		Version: catalogue.Newest.GetVersion(),
 		State:   cmp.Or(catalogue.State, wire.StateApplied),
@@ -116,8 +116,8 @@ func (svc *Service) loadCatalogue(old, v *view, catalogue issue.Standing) issue.
 	for _, version := range catalogue.Versions {
 		list, err := svc.parseCatalogue(version)
 		if err != nil {
-			r.State = wire.StateRefused
-			r.Reason = cmp.Or(r.Reason, err.Error())
+			report.State = wire.StateRefused
+			report.Reason = cmp.Or(report.Reason, err.Error())
 			continue
 		}
 		for _, s := range list {
@@ -126,25 +126,25 @@ func (svc *Service) loadCatalogue(old, v *view, catalogue issue.Standing) issue.
 				v.add(svc.loadSource(old, v, catalogue.Issuer, s))
 			}
 		}
-		r.InForce = version.GetHeader().GetVersion()
+		report.InForce = version.GetHeader().GetVersion()
 		break
 	}
 	for _, s := range v.sources {
 		if s.site == catalogue.Issuer && s.loadError != "" {
-			r.State = wire.StateRefused
-			r.Reason = s.Name + ": " + s.loadError
+			report.State = wire.StateRefused
+			report.Reason = s.Name + ": " + s.loadError
 			if s.partsMissing {
-				r.State = wire.StateReceived
+				report.State = wire.StateReceived
 			}
 		}
 	}
-	return r
+	return report
 }
 
 // loadSource loads a source into memory. If that fails, the source keeps its previous content.
-func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueSource) *source {
-	s := &source{catalogueSource: next, site: site, wanted: next.Parts}
-	_, previous := old.source(site, next.Name)
+func (svc *Service) loadSource(old, v *view, site identity.Site, spec catalogueSource) *source {
+	s := &source{catalogueSource: spec, site: site, wantedParts: spec.Parts}
+	_, previous := old.findSource(site, spec.Name)
 	err := svc.loadTables(s, previous, svc.cfg.BytesMax-v.bytes)
 	if err == nil {
 		return s
@@ -154,7 +154,7 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueS
 		svc.overLimit.Add(1)
 	}
 	s.loadError = err.Error()
-	s.partsMissing = slices.ContainsFunc(s.wanted, svc.parts.isMissing)
+	s.partsMissing = slices.ContainsFunc(s.wantedParts, svc.parts.isMissing)
 	if s.partsMissing {
 		s.loadError = "its parts have not all come yet"
 	}
@@ -187,17 +187,17 @@ func (svc *Service) loadTables(s, previous *source, freeBytes int) error {
 	for i, t := range previous.tables {
 		loaded[previous.Parts[i].Ref] = t
 	}
-	get := svc.parts.get
+	readPart := svc.parts.get
 	// Manual entries have no file, so pack them into one part in memory.
 	if s.Kind == claim.ManualSource {
 		body, _ := packClaims(s.InlineClaims)
 		s.Parts = []part{{Ref: refOf(body)}}
-		get = func(blob.Ref) ([]byte, error) { return body, nil }
+		readPart = func(blob.Ref) ([]byte, error) { return body, nil }
 	}
 	for _, p := range s.Parts {
 		t := loaded[p.Ref]
 		if t == nil {
-			body, err := get(p.Ref)
+			body, err := readPart(p.Ref)
 			if err == nil {
 				t, err = index.Load(svc.seed, body)
 			}
@@ -239,11 +239,11 @@ func (v *view) add(s *source) {
 	for _, value := range s.ProtectedValues {
 		// Own lists names and networks that are never indicators. The errors are ignored, because the values were
 		// validated when they were entered.
-		_ = v.guard.Protect(value)
+		_ = v.feedGuard.Protect(value)
 		_ = v.manualGuard.Protect(value)
 	}
 	if s.warningList != nil {
-		v.guard.Join(s.warningList)
+		v.feedGuard.Join(s.warningList)
 	}
 }
 
@@ -259,7 +259,7 @@ func (v *view) patternsInForce() (texts []string) {
 			}
 			for _, t := range slices.Backward(s.tables) {
 				for _, text := range t.Patterns {
-					if !listed[text] && v.byKey(claim.KindPattern+":"+text, now).inForce() {
+					if !listed[text] && v.entryByKey(claim.KindPattern+":"+text, now).inForce() {
 						listed[text] = true
 						texts = append(texts, text)
 					}

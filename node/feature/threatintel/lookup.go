@@ -107,8 +107,8 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 	}
 	v := svc.view.Load()
 	now := svc.cfg.Docs.Clock.Now()
-	within := svc.scopeFilter(scope)
-	e := v.byKey(parsed.Key(), now)
+	inScope := svc.scopeFilter(scope)
+	e := v.entryByKey(parsed.Key(), now)
 	if e == nil {
 		return d, fmt.Errorf("%w: the intelligence store does not have %.200s", docstore.ErrUnknown, parsed.Key())
 	}
@@ -118,7 +118,7 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 	}
 	d = Details{
 		Entry:     *e,
-		Sightings: svc.sightings.bySite(e.Key, within),
+		Sightings: svc.sightings.bySite(e.Key, inScope),
 		Blocks:    blocked.matching(e),
 		Search:    hunt.Query(parsed),
 	}
@@ -133,7 +133,7 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 			d.Related = append(d.Related, other.Key)
 		}
 	}
-	d.SearchedSites, err = svc.huntedSites(v, &parsed, within)
+	d.SearchedSites, err = svc.huntedSites(v, &parsed, inScope)
 	return d, err
 }
 
@@ -169,13 +169,13 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 		return !sources[name].isCloud()
 	})
 	answers := make([]reputation.Answer, len(names))
-	var asking task.Group
+	var queries task.Group
 	for i, name := range names {
-		asking.Go(func() {
+		queries.Go(func() {
 			answers[i] = reputation.Ask(ctx, name, sources[name].Kind, sources[name].Endpoint, observable)
 		})
 	}
-	asking.Wait()
+	queries.Wait()
 	return answers, err
 }
 

@@ -54,8 +54,8 @@ func packClaims(dated []datedClaim) (body []byte, complete bool) {
 	for i := range dated {
 		claims[i] = dated[i].Claim
 	}
-	body, taken := index.Pack(claims)
-	return body, taken == len(dated)
+	body, packedCount := index.Pack(claims)
+	return body, packedCount == len(dated)
 }
 
 // Decide stores a decision, and returns the key of its entry.
@@ -126,15 +126,15 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 // applyDecision validates a decision, and returns the site's resulting claim. previous is the site's earlier claim
 // about the value, or the zero value. The result none is the zero claim that accompanies an error.
 func (svc *Service) applyDecision(d Decision, previous claim.Claim) (claim.Claim, error) {
-	v := svc.view.Load()
+	intel := svc.view.Load()
 	exists := previous.Value != "" && !previous.Revoked
-	_, manual := v.source(svc.cfg.Site, claim.ManualSource)
+	_, manualSource := intel.findSource(svc.cfg.Site, claim.ManualSource)
 	// All manual entries, including the new one, must fit into one part. An empty claim is added last, so that the
 	// check passes only if the part still has space after the new entry.
-	_, fits := packClaims(append(slices.Clip(manual.InlineClaims), datedClaim{Claim: d.Claim}, datedClaim{}))
+	_, fits := packClaims(append(slices.Clip(manualSource.InlineClaims), datedClaim{Claim: d.Claim}, datedClaim{}))
 	d.TLP = cmp.Or(d.TLP, previous.TLP)
 	// The guard lists values that must never become indicators. guardReason is empty unless this is such a value.
-	guardReason := v.manualGuard.Check(d.Observable())
+	guardReason := intel.manualGuard.Check(d.Observable())
 	isInvalidTag := func(tag string) bool { return strings.TrimSpace(tag) == "" || len(tag) > 100 }
 	switch {
 	// The tombstone keeps only the value, its kind, its time and the stricter TLP marking.
@@ -158,7 +158,7 @@ func (svc *Service) applyDecision(d Decision, previous claim.Claim) (claim.Claim
 	case d.Act == Tag && exists:
 		previous.Tags = d.Tags
 		return previous, nil
-	case d.Act == Tag && v.byKey(d.Key(), d.Seen) == nil:
+	case d.Act == Tag && intel.entryByKey(d.Key(), d.Seen) == nil:
 		return claim.Claim{}, fmt.Errorf("%w: the intelligence store does not have %.200s",
 			docstore.ErrUnknown, d.Key())
 	// The site has no entry of its own yet. The new one carries only the tags, so it adds no confidence.

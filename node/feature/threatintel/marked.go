@@ -60,15 +60,15 @@ func (e *manualEntry) updateSharing(d Decision) error {
 }
 
 // markShared marks a source with the given number of claims as shared, if that is allowed.
-func (d *sourceDoc) markShared(claims int) error {
+func (d *sourceDoc) markShared(claimCount int) error {
 	switch {
 	case d.Kind != KindFile:
 		return docstore.Invalidf("%s is a source of the kind %s: only imported indicators are shared", d.Name, d.Kind)
 	case d.Private:
 		return docstore.Invalidf("%s is a private source, and stays at this site", d.Name)
-	case claims > MarkedMax:
+	case claimCount > MarkedMax:
 		return fmt.Errorf("%w: a site shares %d manual and imported indicators, and %s has %d", docstore.ErrFull,
-			MarkedMax, d.Name, claims)
+			MarkedMax, d.Name, claimCount)
 	}
 	d.Shared = true
 	return nil
@@ -133,7 +133,7 @@ func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 	if err = errors.Join(err, entriesErr, sourcesErr); err != nil {
 		return nil, nil, err
 	}
-	v := svc.view.Load()
+	snapshot := svc.view.Load()
 	now := svc.cfg.Docs.Clock.Now()
 	listed := map[string]bool{}
 	// add lists m if it is new, shareable and not expired. It reports whether the list can take more.
@@ -147,35 +147,35 @@ func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 		}
 		return len(list) <= MarkedMax
 	}
-	marked := slices.DeleteFunc(slices.Collect(maps.Values(entries)), func(entry *manualEntry) bool {
+	markedEntries := slices.DeleteFunc(slices.Collect(maps.Values(entries)), func(entry *manualEntry) bool {
 		return entry.Shared.IsZero()
 	})
-	slices.SortFunc(marked, func(a, b *manualEntry) int {
+	slices.SortFunc(markedEntries, func(a, b *manualEntry) int {
 		return cmp.Or(a.Shared.Compare(b.Shared), cmp.Compare(a.ID, b.ID))
 	})
-	for _, n := range marked {
-		add(Marked{Claim: n.OwnClaim.Claim, Source: claim.ManualSource, Since: n.Shared})
+	for _, entry := range markedEntries {
+		add(Marked{Claim: entry.OwnClaim.Claim, Source: claim.ManualSource, Since: entry.Shared})
 	}
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		doc := sources[name]
 		if !doc.Shared || doc.Private {
 			continue
 		}
-		i, s := v.source(svc.cfg.Site, name)
+		sourceIndex, loadedSource := snapshot.findSource(svc.cfg.Site, name)
 		// Parts are the files that hold a source's claims. A source is unreadable if this node has not loaded the
 		// current files, or if reading them fails.
-		if !sameParts(s.Parts, doc.Parts) {
+		if !sameParts(loadedSource.Parts, doc.Parts) {
 			unreadable = append(unreadable, name)
 			continue
 		}
 		// The zero time selects all claims of the source.
-		readErr := svc.reader(v).eachClaimSince(i, time.Time{}, func(d datedClaim) bool {
-			if e := v.byKey(d.Key(), now); !e.inForce() || svc.isPrivateEntry(v, e) {
+		readErr := svc.newValueReader(snapshot).eachClaimSince(sourceIndex, time.Time{}, func(d datedClaim) bool {
+			if e := snapshot.entryByKey(d.Key(), now); !e.inForce() || svc.isPrivateEntry(snapshot, e) {
 				return true
 			}
-			d.Seen = cmp.Or(d.Seen, s.LastUpdate).Truncate(claim.Day)
+			d.Seen = cmp.Or(d.Seen, loadedSource.LastUpdate).Truncate(claim.Day)
 			// Trust is the source's reliability in percent.
-			d.Confidence = d.Confidence * s.Trust / 100
+			d.Confidence = d.Confidence * loadedSource.Trust / 100
 			return add(Marked{Claim: d.Claim, Source: name})
 		})
 		if readErr != nil {
@@ -188,17 +188,17 @@ func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 // IsPrivate reports whether a value must stay at this site, because it is TLP:RED here or is listed by a private
 // source.
 func (svc *Service) IsPrivate(key string) bool {
-	v := svc.view.Load()
-	return svc.isPrivateEntry(v, v.byKey(key, svc.cfg.Docs.Clock.Now()))
+	snapshot := svc.view.Load()
+	return svc.isPrivateEntry(snapshot, snapshot.entryByKey(key, svc.cfg.Docs.Clock.Now()))
 }
 
 // isPrivateEntry reports whether e is private itself, or has a claim from a private source of this site.
-func (svc *Service) isPrivateEntry(v *view, e *Entry) bool {
+func (svc *Service) isPrivateEntry(snapshot *view, e *Entry) bool {
 	if e == nil {
 		return false
 	}
 	fromPrivateSource := func(weighted claim.WeightedClaim) bool {
-		_, s := v.source(svc.cfg.Site, weighted.Source)
+		_, s := snapshot.findSource(svc.cfg.Site, weighted.Source)
 		return s.private && weighted.Site == svc.cfg.Site.String()
 	}
 	return e.isPrivate() || slices.ContainsFunc(e.WeightedClaims, fromPrivateSource)

@@ -56,8 +56,8 @@ func parseManifest(body []byte) ([]*mispEvent, error) {
 	return events, nil
 }
 
-// unread sets the read flag of each event, and returns the unread ones.
-func (m mispEvents) unread(events []*mispEvent) (list []*mispEvent) {
+// markReadAndListUnread sets the read flag of each event, and returns the unread ones.
+func (m mispEvents) markReadAndListUnread(events []*mispEvent) (list []*mispEvent) {
 	known := map[string]bool{}
 	for digest := range slices.Chunk(m.Digests, mispDigestBytes) {
 		known[string(digest)] = true
@@ -103,7 +103,7 @@ func (d *delivery) pollMISP(
 	if doc.Cursor == "" {
 		doc.Events = mispEvents{}
 	}
-	unread := doc.Events.unread(events)
+	unread := doc.Events.markReadAndListUnread(events)
 	cursor := doc.Cursor
 	// The "~" makes this key sort after that of every event up to the current second.
 	nowKey := fmt.Sprintf("%012d~", time.Now().Unix())

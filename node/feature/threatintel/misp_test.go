@@ -124,7 +124,7 @@ func TestWhatIsRememberedOfAMISPFeedIsBounded(t *testing.T) {
 	manifest := map[string]map[string]int{}
 	unread := func(m mispEvents) (all, list []*mispEvent) {
 		all = must(parseManifest(must(json.Marshal(manifest))))
-		return all, m.unread(all)
+		return all, m.markReadAndListUnread(all)
 	}
 	for i := range mispEventsMax + 500 {
 		manifest[fmt.Sprint("event-", i)] = map[string]int{"timestamp": 1e9 + i}
@@ -146,10 +146,10 @@ func FuzzManifest(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
 		events, _ := parseManifest(body)
-		for _, e := range (mispEvents{}).unread(events) {
+		for _, e := range (mispEvents{}).markReadAndListUnread(events) {
 			e.read = true
 		}
-		if left := (mispEvents{}).updated(events).unread(events); left != nil {
+		if left := (mispEvents{}).updated(events).markReadAndListUnread(events); left != nil {
 			t.Errorf("%d events would be fetched again", len(left))
 		}
 	})

@@ -67,13 +67,13 @@ func (s partStore) get(ref blob.Ref) ([]byte, error) {
 
 // sweep deletes the parts that are not wanted. It keeps files for their first hour, because an import writes its parts
 // before the stored source refers to them.
-func (s partStore) sweep(wanted []part) (err error) {
+func (s partStore) sweep(referenced []part) (err error) {
 	files, _ := os.ReadDir(s.dir) // the directory may not exist yet
 	for _, file := range files {
 		ref, _ := blob.ParseRef(file.Name())
 		info, infoErr := file.Info()
 		isOld := infoErr == nil && time.Since(info.ModTime()) > time.Hour
-		if isOld && !slices.ContainsFunc(wanted, func(p part) bool { return p.Ref == ref }) {
+		if isOld && !slices.ContainsFunc(referenced, func(p part) bool { return p.Ref == ref }) {
 			err = errors.Join(err, durable.Remove(filepath.Join(s.dir, file.Name())))
 		}
 	}
@@ -92,20 +92,20 @@ func (svc *Service) Part(ref blob.Ref) []byte {
 func (svc *Service) fetchMissingParts(ctx context.Context, v *view) (_ time.Duration, errs error) {
 	// Keep the parts that an undo would need, the parts that each source should have (wanted), and the parts that it
 	// has loaded now (Parts).
-	wanted := slices.Clone(v.undoParts)
+	referenced := slices.Clone(v.undoParts)
 	for _, s := range v.sources {
-		wanted = slices.Concat(wanted, s.wanted, s.Parts)
+		referenced = slices.Concat(referenced, s.wantedParts, s.Parts)
 		// A waiting source lacked parts when the snapshot was built. If they have arrived since, fetchAll only
 		// refreshes the snapshot.
-		if slices.ContainsFunc(s.wanted, svc.parts.isMissing) || s.partsMissing {
-			errs = errors.Join(errs, svc.fetchAll(ctx, s.wanted))
+		if slices.ContainsFunc(s.wantedParts, svc.parts.isMissing) || s.partsMissing {
+			errs = errors.Join(errs, svc.fetchAll(ctx, s.wantedParts))
 		}
 	}
 	// Delete nothing after a failure, or if a newer snapshot may refer to other parts.
 	if errs != nil || v != svc.view.Load() {
 		return 0, errs
 	}
-	return time.Hour, svc.parts.sweep(wanted)
+	return time.Hour, svc.parts.sweep(referenced)
 }
 
 // fetchAll fetches those of parts that are missing, and then refreshes the snapshot.

@@ -22,7 +22,7 @@ func TestAfterARestoreFeedsArePulledAndFilesAskedFor(t *testing.T) {
 	for name, card := range must(s.sources.All()) {
 		c, backup := *card, time.Now().Add(-time.Hour)
 		if c.LastUpdate, c.LastAttempt = backup, backup; name == "feed" {
-			c.Kind, c.URL, c.Local, c.Hours = KindURL, server.URL, true, 6
+			c.Kind, c.URL, c.Local, c.PullHours = KindURL, server.URL, true, 6
 		}
 		check(s.commit(t.Context(), name, "aged", s.sources.Put(&c)))
 	}

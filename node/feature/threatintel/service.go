@@ -59,15 +59,15 @@ type Config struct {
 // the stored events for new claims. The catalogue is the signed list of sources and manual entries that is sent to the
 // sites below.
 type Service struct {
-	cfg           Config
-	sources       *docstore.Collection[*sourceDoc]
-	manualEntries *docstore.Collection[*manualEntry]
-	parts         partStore
-	sightings     *sightings
-	hunts         *lwwstore.Collection[huntProgress]
-	blocks        blockCache
-	issued        issuedLists
-	seed          maphash.Seed
+	cfg             Config
+	sources         *docstore.Collection[*sourceDoc]
+	manualEntries   *docstore.Collection[*manualEntry]
+	parts           partStore
+	sightings       *sightings
+	hunts           *lwwstore.Collection[huntProgress]
+	blockListCache  blockCache
+	issuedListCache issuedListCache
+	seed            maphash.Seed
 
 	view atomic.Pointer[view]
 	// census holds the counts of entries, such as how many are in force.
@@ -125,15 +125,15 @@ func (svc *Service) Run(ctx context.Context) error {
 		workers.Go(func() { svc.sightings.run(ctx) })
 	})
 	for ctx.Err() == nil {
-		sources := svc.sources.Watch()
-		manualEntries := svc.manualEntries.Watch()
-		documents := svc.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
+		sourcesChanged := svc.sources.Watch()
+		manualEntriesChanged := svc.manualEntries.Watch()
+		documentsChanged := svc.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
 		treeChanged := svc.cfg.Tree.Changed()
-		adopted := svc.watchAdopted()
-		var later <-chan time.Time
+		adoptedChanged := svc.watchAdopted()
+		var retryTimer <-chan time.Time
 		if err := svc.refresh(); err != nil {
 			svc.cfg.Logger.Warn("the intelligence store could not be refreshed and is unchanged", "error", err)
-			later = time.After(maxRetryDelay)
+			retryTimer = time.After(maxRetryDelay)
 		}
 		// v.reports holds this node's status for the catalogues that it has, which a background task reports to their
 		// issuers.
@@ -142,12 +142,12 @@ func (svc *Service) Run(ctx context.Context) error {
 		}
 		select {
 		case <-ctx.Done():
-		case <-sources:
-		case <-manualEntries:
-		case <-adopted:
-		case <-documents:
+		case <-sourcesChanged:
+		case <-manualEntriesChanged:
+		case <-adoptedChanged:
+		case <-documentsChanged:
 		case <-treeChanged:
-		case <-later:
+		case <-retryTimer:
 		}
 	}
 	return nil
@@ -167,26 +167,26 @@ func (svc *Service) runTask(ctx context.Context, name string, work backgroundTas
 	for ctx.Err() == nil {
 		v := svc.view.Load()
 		leaderChanged := svc.cfg.LeaderChanged()
-		again, err := work(ctx, v)
+		rerunDelay, err := work(ctx, v)
 		if err != nil && !failing && ctx.Err() == nil {
 			svc.cfg.Logger.Warn("a threat intelligence background task failed and will be retried", "chore", name,
 				"error", err)
 		}
 		failing = err != nil
 		if failing {
-			again = retry.Next() - time.Second
+			rerunDelay = retry.Next() - time.Second
 		} else {
 			retry.Reset()
 		}
-		var later <-chan time.Time
-		if again > 0 {
-			later = time.After(again)
+		var rerunTimer <-chan time.Time
+		if rerunDelay > 0 {
+			rerunTimer = time.After(rerunDelay)
 		}
 		select {
 		case <-ctx.Done():
 		case <-v.replaced:
 		case <-leaderChanged:
-		case <-later:
+		case <-rerunTimer:
 		}
 	}
 }
@@ -212,7 +212,7 @@ func (svc *Service) Memory() (used int64, overLimit uint64) {
 func (svc *Service) Claims() uint64 { return uint64(svc.view.Load().claimCount) }
 
 // Unrecorded returns the number of sightings that could not be stored.
-func (svc *Service) Unrecorded() uint64 { return svc.sightings.lost.Load() }
+func (svc *Service) Unrecorded() uint64 { return svc.sightings.dropped.Load() }
 
 // Skipped returns how often an expensive pattern was skipped for an event.
 func (svc *Service) Skipped() uint64 { return svc.view.Load().patterns.Skipped() }

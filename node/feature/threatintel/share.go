@@ -43,9 +43,9 @@ func (svc *Service) Objects(
 	v := svc.view.Load()
 	now := svc.cfg.Docs.Clock.Now()
 	sourceIndex := slices.IndexFunc(v.sources, func(s *source) bool { return s.collectionID() == collection })
-	return cmp.Or(svc.reader(v).eachClaimSince(sourceIndex, after, func(d datedClaim) bool {
+	return cmp.Or(svc.newValueReader(v).eachClaimSince(sourceIndex, after, func(d datedClaim) bool {
 		// The entry is this site's combined view of the claimed value. It may be nil.
-		entry := v.byKey(d.Key(), now)
+		entry := v.entryByKey(d.Key(), now)
 		tlp := d.EffectiveTLP()
 		if entry != nil && !d.Revoked { // a stricter marking from a user or another source also applies
 			tlp = threat.Stricter(tlp, entry.TLP)

@@ -69,9 +69,9 @@ func (s nodeSighting) current() Sighting {
 	return s.Sighting
 }
 
-// sightingKey identifies a stored sighting. name is its key in the collection: the hash of the indicator's key, a slash
+// sightingID identifies a stored sighting. name is its key in the collection: the hash of the indicator's key, a slash
 // and the node.
-type sightingKey struct {
+type sightingID struct {
 	origin  identity.Site
 	name    string
 	private bool
@@ -82,27 +82,27 @@ type sightingKey struct {
 type sightings struct {
 	cfg         Config
 	collections map[bool]*lwwstore.Collection[nodeSighting] // by whether the sightings are private
-	lost        atomic.Uint64
+	dropped     atomic.Uint64
 	wake        chan struct{}
 	flushMu     sync.Mutex
 
 	pendingMu sync.Mutex // taken on the packet path, so readers never hold it
 	pending   map[string]nodeSighting
 
-	mu    sync.Mutex
-	byKey map[string]map[sightingKey]nodeSighting
-	// keys maps each stored sighting to its indicator's key, by which byKey is indexed.
-	keys map[sightingKey]string
+	mu          sync.Mutex
+	byIndicator map[string]map[sightingID]nodeSighting
+	// indicatorKeys maps each stored sighting to its indicator's key, by which byKey is indexed.
+	indicatorKeys map[sightingID]string
 }
 
 func openSightings(cfg Config) (s *sightings, err error) {
 	s = &sightings{
-		cfg:         cfg,
-		collections: map[bool]*lwwstore.Collection[nodeSighting]{},
-		wake:        make(chan struct{}, 1),
-		pending:     map[string]nodeSighting{},
-		byKey:       map[string]map[sightingKey]nodeSighting{},
-		keys:        map[sightingKey]string{},
+		cfg:           cfg,
+		collections:   map[bool]*lwwstore.Collection[nodeSighting]{},
+		wake:          make(chan struct{}, 1),
+		pending:       map[string]nodeSighting{},
+		byIndicator:   map[string]map[sightingID]nodeSighting{},
+		indicatorKeys: map[sightingID]string{},
 	}
 	for private, name := range map[bool]string{false: "intel-sightings", true: "intel-private-sightings"} {
 		s.collections[private] = lwwstore.NewCollection[nodeSighting](cfg.Observations, lwwstore.Options{
@@ -112,31 +112,31 @@ func openSightings(cfg Config) (s *sightings, err error) {
 			TTL:              180 * claim.Day,
 		})
 		err = errors.Join(err, s.collections[private].Watch(func(it lwwstore.Item[nodeSighting]) {
-			s.updateIndex(sightingKey{it.Origin, it.Key, private}, it.Value)
+			s.updateIndex(sightingID{it.Origin, it.Key, private}, it.Value)
 		}))
 	}
 	return s, err
 }
 
 // updateIndex applies a change from the observation store. An empty sighting means that the item was deleted.
-func (s *sightings) updateIndex(at sightingKey, sighting nodeSighting) {
+func (s *sightings) updateIndex(id sightingID, sighting nodeSighting) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.byKey[s.keys[at]], at)
-	if len(s.byKey[s.keys[at]]) == 0 {
-		delete(s.byKey, s.keys[at])
+	delete(s.byIndicator[s.indicatorKeys[id]], id)
+	if len(s.byIndicator[s.indicatorKeys[id]]) == 0 {
+		delete(s.byIndicator, s.indicatorKeys[id])
 	}
-	delete(s.keys, at)
+	delete(s.indicatorKeys, id)
 	const maxKeyBytes = 5000
 	if sighting.Key == "" || len(sighting.Key) > maxKeyBytes {
 		return
 	}
-	if s.byKey[sighting.Key] == nil {
-		s.byKey[sighting.Key] = map[sightingKey]nodeSighting{}
+	if s.byIndicator[sighting.Key] == nil {
+		s.byIndicator[sighting.Key] = map[sightingID]nodeSighting{}
 	}
-	sighting.Site = at.origin.String()
-	s.byKey[sighting.Key][at] = sighting
-	s.keys[at] = sighting.Key
+	sighting.Site = id.origin.String()
+	s.byIndicator[sighting.Key][id] = sighting
+	s.indicatorKeys[id] = sighting.Key
 }
 
 func (s *sightings) hit(e *Entry, at time.Time) {
@@ -148,7 +148,7 @@ func (s *sightings) record(e *Entry, seen Sighting) {
 	defer s.pendingMu.Unlock()
 	sighting, known := s.pending[e.Key]
 	if !known && len(s.pending) == sightingsMax {
-		s.lost.Add(1)
+		s.dropped.Add(1)
 		return
 	}
 	sighting.add(seen)
@@ -185,15 +185,15 @@ func (s *sightings) flush() {
 	s.pendingMu.Unlock()
 	batches := map[bool]map[string]nodeSighting{false: {}, true: {}}
 	s.mu.Lock()
-	for key, sighting := range pending {
-		name := hashKey(key) + "/" + s.cfg.Node
-		ownKey := sightingKey{origin: s.cfg.Site, name: name, private: sighting.private}
-		sum := s.byKey[key][ownKey].current()
+	for indicatorKey, sighting := range pending {
+		name := hashKey(indicatorKey) + "/" + s.cfg.Node
+		ownID := sightingID{origin: s.cfg.Site, name: name, private: sighting.private}
+		sum := s.byIndicator[indicatorKey][ownID].current()
 		// Take the maximum instead of the sum, because a repeated search of the event store finds the same events.
 		stored := max(sum.Stored, sighting.Stored)
 		sum.add(sighting.Sighting)
 		sum.Stored = stored
-		batches[sighting.private][name] = nodeSighting{Sighting: sum, Key: key, Day: today()}
+		batches[sighting.private][name] = nodeSighting{Sighting: sum, Key: indicatorKey, Day: today()}
 	}
 	s.mu.Unlock()
 	for private, batch := range batches {
@@ -211,7 +211,7 @@ func (s *sightings) flush() {
 		if err == nil {
 			continue
 		}
-		totalLost := s.lost.Add(uint64(len(batch)))
+		totalLost := s.dropped.Add(uint64(len(batch)))
 		if isFirstLoss := totalLost == uint64(len(batch)); isFirstLoss {
 			s.cfg.Logger.Warn("sightings are not recorded; further ones are only counted", "error", err)
 		}
@@ -223,26 +223,26 @@ func (s *sightings) flush() {
 func (s *sightings) oldest(private bool, limit int) (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	last := map[string]time.Time{}
-	for at, key := range s.keys {
-		if at.origin == s.cfg.Site && at.private == private {
-			last[at.name] = s.byKey[key][at].Last
+	lastSeen := map[string]time.Time{}
+	for id, indicatorKey := range s.indicatorKeys {
+		if id.origin == s.cfg.Site && id.private == private {
+			lastSeen[id.name] = s.byIndicator[indicatorKey][id].Last
 		}
 	}
-	names = slices.SortedFunc(maps.Keys(last), func(a, b string) int { return last[a].Compare(last[b]) })
+	names = slices.SortedFunc(maps.Keys(lastSeen), func(a, b string) int { return lastSeen[a].Compare(lastSeen[b]) })
 	return names[:min(limit, len(names))]
 }
 
 // bySite returns one sighting for each site that has seen the indicator with the given key, ordered by first sighting.
 // It includes only the sites for which within returns true.
-func (s *sightings) bySite(key string, within func(identity.Site) bool) []Sighting {
+func (s *sightings) bySite(indicatorKey string, within func(identity.Site) bool) []Sighting {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	sites := map[identity.Site]Sighting{}
-	for at, sighting := range s.byKey[key] {
-		if sum := sites[at.origin]; within(at.origin) {
+	for id, sighting := range s.byIndicator[indicatorKey] {
+		if sum := sites[id.origin]; within(id.origin) {
 			sum.add(sighting.current())
-			sites[at.origin] = sum
+			sites[id.origin] = sum
 		}
 	}
 	return slices.SortedFunc(maps.Values(sites), func(a, b Sighting) int {
@@ -255,10 +255,10 @@ func (s *sightings) totals(within func(identity.Site) bool) map[string]Sighting 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	sums := map[string]Sighting{}
-	for at, key := range s.keys {
-		if sum := sums[key]; within(at.origin) {
-			sum.add(s.byKey[key][at].current())
-			sums[key] = sum
+	for id, indicatorKey := range s.indicatorKeys {
+		if sum := sums[indicatorKey]; within(id.origin) {
+			sum.add(s.byIndicator[indicatorKey][id].current())
+			sums[indicatorKey] = sum
 		}
 	}
 	return sums

@@ -40,9 +40,9 @@ type Source struct {
 	// Trust is the source's reliability in percent. It defaults to 90.
 	Trust   int  `json:"trust,omitempty" minimum:"0" maximum:"100" doc:"how often it is right, of 100; none: 90"`
 	Private bool `json:"private,omitempty" doc:"neither sent down nor served by TAXII"`
-	// Hours is the interval between pulls. It defaults to 6.
-	Hours int      `json:"hours,omitempty" minimum:"0" maximum:"23" doc:"between two pulls; none: 6"`
-	Own   []string `json:"own,omitempty" maxItems:"2000"`
+	// PullHours is the interval between pulls. It defaults to 6.
+	PullHours int      `json:"hours,omitempty" minimum:"0" maximum:"23" doc:"between two pulls; none: 6"`
+	Own       []string `json:"own,omitempty" maxItems:"2000"`
 	client.Endpoint
 }
 
@@ -55,13 +55,13 @@ func (s *Source) isPulled() bool { return s.URL != "" && !s.isCloud() }
 type sourceDoc struct {
 	docstore.Head
 	Source
-	CreatedAt   time.Time `json:"since"` // when the source was created
-	LastUpdate  time.Time `json:"heard,omitzero"`
-	LastAttempt time.Time `json:"tried,omitzero"`
-	LastAlert   time.Time `json:"alarmed,omitzero"`
-	Error       string    `json:"error,omitempty"`
-	Cursor      string    `json:"cursor,omitempty"` // how far the feed was read
-	More        bool      `json:"more,omitempty"`   // the feed has more after Cursor
+	CreatedAt    time.Time `json:"since"` // when the source was created
+	LastUpdate   time.Time `json:"heard,omitzero"`
+	LastAttempt  time.Time `json:"tried,omitzero"`
+	LastAlert    time.Time `json:"alarmed,omitzero"`
+	Error        string    `json:"error,omitempty"`
+	Cursor       string    `json:"cursor,omitempty"` // how far the feed was read
+	HasMorePages bool      `json:"more,omitempty"`   // the feed has more after Cursor
 	// Events records which events of a MISP feed were read. It is ignored if Cursor is empty.
 	Events        mispEvents `json:"events,omitzero"`
 	Parts         []part     `json:"parts,omitempty"`
@@ -107,7 +107,7 @@ func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) erro
 		s := s
 		s.Kind = cmp.Or(s.Kind, doc.Kind)
 		s.Trust = cmp.Or(s.Trust, doc.Trust)
-		s.Hours = cmp.Or(s.Hours, doc.Hours, defaultPullHours)
+		s.PullHours = cmp.Or(s.PullHours, doc.PullHours, defaultPullHours)
 		if s.URL == "" && doc.URL != "" {
 			doc.Secret = cmp.Or(s.Secret, doc.Secret)
 			s.Endpoint = doc.Endpoint
@@ -187,8 +187,8 @@ type SourceState struct {
 // Sources lists the sources of this site, followed by those of the sites above.
 func (svc *Service) Sources() ([]SourceState, error) {
 	docs, err := svc.sources.All()
-	v, list := svc.view.Load(), []SourceState{}
-	for _, s := range v.sources {
+	view, list := svc.view.Load(), []SourceState{}
+	for _, s := range view.sources {
 		// Only this site's own sources have a stored document. Build a substitute for the others.
 		doc := &sourceDoc{
 			Source:     Source{Name: s.Name, Kind: s.Kind, Trust: s.Trust, Own: s.ProtectedValues},
@@ -202,9 +202,9 @@ func (svc *Service) Sources() ([]SourceState, error) {
 			Source:     doc.Source,
 			Site:       s.site.String(),
 			Mine:       s.site == svc.cfg.Site,
-			Claims:     svc.cachedCounts(v).bySource[s.id()],
-			Parts:      len(s.wanted), // all parts, whether or not they could be loaded
-			LastUpdate: cmp.Or(doc.LastUpdate, s.newest()),
+			Claims:     svc.cachedCounts(view).bySource[s.id()],
+			Parts:      len(s.wantedParts), // all parts, whether or not they could be loaded
+			LastUpdate: cmp.Or(doc.LastUpdate, s.lastAddedAt()),
 			Silent:     doc.isSilent(svc.cfg.Docs.Clock),
 			Error:      cmp.Or(s.loadError, doc.Error),
 			LastResult: doc.LastResult,
@@ -212,7 +212,7 @@ func (svc *Service) Sources() ([]SourceState, error) {
 		}
 		state.Endpoint = doc.Redacted()
 		// wanted lists all parts that the source should have, including those that could not be loaded.
-		for _, p := range s.wanted {
+		for _, p := range s.wantedParts {
 			state.Bytes += p.Ref.Size
 		}
 		list = append(list, state)

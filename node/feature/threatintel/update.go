@@ -92,29 +92,29 @@ func (svc *Service) Import(ctx context.Context, request Import) (Update, error) 
 	if err != nil {
 		return Update{}, err
 	}
-	d := &delivery{format: request.As, replacesAll: request.Replace, dryRun: request.DryRun}
+	content := &delivery{format: request.As, replacesAll: request.Replace, dryRun: request.DryRun}
 	kind := KindFile
 	switch request.As {
 	case KindWarnings:
-		d.warningList = request.Content
+		content.warningList = request.Content
 		kind = KindWarnings
 	case "":
-		err = d.read(func(all *threat.Collection) (feed.Reading, error) {
+		err = content.parse(func(all *threat.Collection) (feed.Reading, error) {
 			return feed.ReadFile(bytes.NewReader(request.Content), all, request.Columns)
 		})
-		if err == nil && request.Replace && d.incomplete && !request.Feed {
+		if err == nil && request.Replace && content.incomplete && !request.Feed {
 			err = fmt.Errorf(
 				"it was not read completely, so it replaces nothing: %s; correct it, or import it without --replace",
-				d.reading.FirstFault())
+				content.reading.FirstFault())
 		}
 	default:
 		// The file is a malware sample. Derive claims from its digests and from the values that it contains.
-		d.claims = claim.Extract(request.File, request.Content, &d.losses)
+		content.claims = claim.Extract(request.File, request.Content, &content.losses)
 	}
 	// a preview shows the columns, so that they can be mapped
-	if err != nil && request.DryRun && d.reading.Table != nil {
-		u := d.newUpdate()
-		u.Losses = d.losses.List()
+	if err != nil && request.DryRun && content.reading.Table != nil {
+		u := content.newUpdate()
+		u.Losses = content.losses.List()
 		u.Refusal = err.Error()
 		return u, nil
 	}
@@ -126,20 +126,20 @@ func (svc *Service) Import(ctx context.Context, request Import) (Update, error) 
 		return Update{}, docstore.Invalidf("%s is a source of the kind %s: choose another name", doc.Name, doc.Kind)
 	}
 	if request.Share {
-		if err := doc.markShared(len(d.claims)); err != nil {
+		if err := doc.markShared(len(content.claims)); err != nil {
 			return Update{}, err
 		}
 	}
-	for i := range d.claims {
+	for i := range content.claims {
 		// Discard the claim's own date, so that it ages from this import.
-		d.claims[i].Seen = time.Time{}
+		content.claims[i].Seen = time.Time{}
 	}
-	return svc.update(ctx, doc, d)
+	return svc.update(ctx, doc, content)
 }
 
-func (d *delivery) read(into func(*threat.Collection) (feed.Reading, error)) error {
+func (d *delivery) parse(readInto func(*threat.Collection) (feed.Reading, error)) error {
 	all := threat.NewCollection(time.Now())
-	reading, err := into(all)
+	reading, err := readInto(all)
 	d.losses.Merge(reading.Losses)
 	d.reading = reading
 	if err == nil {
@@ -162,20 +162,20 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 	if err := svc.refresh(); err != nil {
 		return Update{}, err
 	}
-	d.incomplete = d.incomplete || doc.More // a feed with more to deliver sends the rest in the next pull
+	d.incomplete = d.incomplete || doc.HasMorePages // a feed with more to deliver sends the rest in the next pull
 	w := &writer{
-		svc:      svc,
-		reader:   svc.reader(svc.view.Load()),
-		delivery: d,
-		update:   d.newUpdate(),
-		now:      time.Now().UTC().Truncate(time.Microsecond),
+		svc:         svc,
+		valueReader: svc.newValueReader(svc.view.Load()),
+		delivery:    d,
+		update:      d.newUpdate(),
+		now:         time.Now().UTC().Truncate(time.Microsecond),
 	}
-	w.sourceIndex, w.old = w.source(svc.cfg.Site, doc.Name)
+	w.sourceIndex, w.old = w.findSource(svc.cfg.Site, doc.Name)
 	// w.bytes is the memory that the intelligence store already uses.
 	w.freeBytes = svc.cfg.BytesMax - w.bytes
 	// New claims count as added now, or just after the source's newest claim if that is later.
 	w.nextAdded = w.now
-	if afterNewest := w.old.newest().Add(time.Microsecond); afterNewest.After(w.now) {
+	if afterNewest := w.old.lastAddedAt().Add(time.Microsecond); afterNewest.After(w.now) {
 		w.nextAdded = afterNewest
 	}
 	var err error
@@ -200,8 +200,8 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 	if err != nil || d.dryRun {
 		return u, err
 	}
-	if !sameParts(doc.Parts, w.written) {
-		doc.Parts, doc.PreviousParts = w.written, doc.Parts
+	if !sameParts(doc.Parts, w.newParts) {
+		doc.Parts, doc.PreviousParts = w.newParts, doc.Parts
 	}
 	storedResult := u
 	storedResult.Faults = nil
@@ -217,7 +217,7 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 
 // writer writes the next parts of one source.
 type writer struct {
-	*reader
+	*valueReader
 	*delivery
 	svc         *Service
 	old         *source
@@ -226,7 +226,7 @@ type writer struct {
 
 	nextAdded time.Time // the time at which the next claim counts as added
 	freeBytes int
-	written   []part
+	newParts  []part
 	update    Update
 
 	suppressed      int    // claims that warning lists have held back
@@ -245,23 +245,23 @@ func (w *writer) writeList(name string) error {
 	if err := w.checkWarningList(&g); err != nil {
 		return err
 	}
-	return w.put(w.warningList)
+	return w.storePart(w.warningList)
 }
 
 // writeClaims writes the difference between the delivery and the source's stored claims as new parts. With replacesAll,
 // it also revokes the claims that the delivery omits.
 func (w *writer) writeClaims() error {
-	latest := w.filterClaims()
+	accepted := w.filterClaims()
 	if w.err != nil {
 		return w.err
 	}
-	if w.replacesAll && len(latest) == 0 {
+	if w.replacesAll && len(accepted) == 0 {
 		return docstore.Invalidf("it has no indicator that could be used, and would empty the source")
 	}
-	difference := w.withdrawRed(latest)
+	difference := w.withdrawRed(accepted)
 	for i := range w.claims {
 		c := &w.claims[i]
-		if latest[c.Key()] != c {
+		if accepted[c.Key()] != c {
 			continue // it was dropped, or another claim about the same value was preferred
 		}
 		if mustWrite := w.recordChange(c); mustWrite {
@@ -269,23 +269,23 @@ func (w *writer) writeClaims() error {
 		}
 	}
 	if w.replacesAll {
-		if err := w.eachClaimSince(w.sourceIndex, time.Time{}, func(d datedClaim) bool {
+		if err := w.eachClaimSince(w.sourceIndex, time.Time{}, func(stored datedClaim) bool {
 			switch {
 			// The claim is already revoked, or the delivery still has it.
-			case d.Revoked || latest[d.Key()] != nil:
+			case stored.Revoked || accepted[stored.Key()] != nil:
 			case w.incomplete:
-				w.losses.Add("indicator", "is missing, and kept because the reading was incomplete", d.Value)
+				w.losses.Add("indicator", "is missing, and kept because the reading was incomplete", stored.Value)
 				// An undated claim ages from the source's last update. Give the missing claim a fixed time. Otherwise
 				// every incomplete reading would refresh it, and it would never expire while the feed has one bad line.
-				if d.Seen.IsZero() {
-					d.Seen = cmp.Or(w.old.LastUpdate, w.now)
-					difference = append(difference, d.Claim)
+				if stored.Seen.IsZero() {
+					stored.Seen = cmp.Or(w.old.LastUpdate, w.now)
+					difference = append(difference, stored.Claim)
 				}
 			default:
 				w.update.Removed++
 				difference = append(difference, claim.Claim{
-					Value:   d.Value,
-					Profile: claim.Profile{Kind: d.Kind, TLP: d.EffectiveTLP(), Revoked: true},
+					Value:   stored.Value,
+					Profile: claim.Profile{Kind: stored.Kind, TLP: stored.EffectiveTLP(), Revoked: true},
 				})
 			}
 			return true
@@ -293,7 +293,7 @@ func (w *writer) writeClaims() error {
 			return err
 		}
 	}
-	w.written = slices.Clone(w.old.Parts)
+	w.newParts = slices.Clone(w.old.Parts)
 	if len(difference) == 0 {
 		return nil
 	}
@@ -305,13 +305,13 @@ func (w *writer) writeClaims() error {
 
 // withdrawRed excludes the values that the delivery marks TLP:RED anywhere. It returns revocations for those that the
 // source had supplied earlier without the marking.
-func (w *writer) withdrawRed(latest map[string]*claim.Claim) (revoked []claim.Claim) {
+func (w *writer) withdrawRed(accepted map[string]*claim.Claim) (revoked []claim.Claim) {
 	for i := range w.withheld {
 		c := &w.withheld[i]
-		if other := latest[c.Key()]; other != nil && other.Revoked {
+		if other := accepted[c.Key()]; other != nil && other.Revoked {
 			continue
 		}
-		latest[c.Key()] = c
+		accepted[c.Key()] = c
 		if !w.previousClaim(c).Revoked {
 			w.update.Removed++
 			revoked = append(revoked, *c)
@@ -323,9 +323,9 @@ func (w *writer) withdrawRed(latest map[string]*claim.Claim) (revoked []claim.Cl
 // previousClaim returns the source's latest stored claim about the value of c, or a revoked claim if there is none.
 func (w *writer) previousClaim(c *claim.Claim) claim.Claim {
 	before := claim.Claim{Profile: claim.Profile{Revoked: true}}
-	for _, at := range w.places(c) {
-		if at.Source == w.sourceIndex {
-			before = w.old.tables[at.Part].Claim(at.Row)
+	for _, location := range w.placesOf(c) {
+		if location.Source == w.sourceIndex {
+			before = w.old.tables[location.Part].Claim(location.Row)
 		}
 	}
 	return before
@@ -336,28 +336,28 @@ func (w *writer) previousClaim(c *claim.Claim) claim.Claim {
 // the higher effective confidence is kept.
 func (w *writer) filterClaims() map[string]*claim.Claim {
 	own := w.svc.ownAssetsGuard()
-	latest := make(map[string]*claim.Claim, len(w.claims))
+	accepted := make(map[string]*claim.Claim, len(w.claims))
 	for i := range w.claims {
 		c := &w.claims[i]
-		if reason := cmp.Or(guardReason(own, c), guardReason(&w.guard, c)); reason != "" && !c.Benign && !c.Revoked {
+		if reason := cmp.Or(guardReason(own, c), guardReason(&w.feedGuard, c)); reason != "" && !c.Benign && !c.Revoked {
 			w.losses.Add(c.Kind, "held back: "+reason, c.Value)
-			if list, ok := w.guard.FindList(reason); ok {
+			if list, ok := w.feedGuard.FindList(reason); ok {
 				w.suppressed++
 				w.suppressingList = cmp.Or(w.suppressingList, list)
 			}
 			continue
 		}
-		other := latest[c.Key()]
+		other := accepted[c.Key()]
 		if other != nil {
 			w.losses.Add(c.Kind, "stands more than once; the surest is kept", c.Value)
 		}
 		if other == nil || w.effectiveConfidence(*c) > w.effectiveConfidence(*other) {
-			latest[c.Key()] = c
+			accepted[c.Key()] = c
 		}
 	}
-	w.dropExcessNetworks(latest)
-	w.dropBroadPatterns(latest)
-	return latest
+	w.dropExcessNetworks(accepted)
+	w.dropBroadPatterns(accepted)
+	return accepted
 }
 
 func guardReason(g *guard.Guard, c *claim.Claim) string {
@@ -420,8 +420,8 @@ func (w *writer) compact() error {
 			keptParts = p + 1
 		}
 		for row := range t.Len() {
-			at := index.Place{Source: w.sourceIndex, Part: p, Row: row}
-			if w.index.Superseded(at) || w.effectiveConfidence(t.Claim(row)) == 0 {
+			location := index.Place{Source: w.sourceIndex, Part: p, Row: row}
+			if w.index.Superseded(location) || w.effectiveConfidence(t.Claim(row)) == 0 {
 				obsolete++
 			}
 		}
@@ -430,21 +430,21 @@ func (w *writer) compact() error {
 	rewriteAll := obsolete > obsoleteThreshold && obsolete > rows/2
 	if rewriteAll {
 		keptParts = 0
-	} else if len(w.written)-keptParts < maxSmallParts {
+	} else if len(w.newParts)-keptParts < maxSmallParts {
 		return nil
 	}
 	for _, t := range w.old.tables[keptParts:] {
 		w.freeBytes += t.Bytes
 	}
-	w.written = w.written[:keptParts]
+	w.newParts = w.newParts[:keptParts]
 	var live []claim.Claim
 	var packErr error
 	// Read from the first claim of the first part that is not kept, and write the claims out one full part at a time.
 	beforeFirstClaim := w.old.Parts[keptParts].Added.Add(-time.Microsecond)
 	err := w.eachClaimSince(w.sourceIndex, beforeFirstClaim,
-		func(d datedClaim) bool {
-			if !rewriteAll || w.effectiveConfidence(d.Claim) > 0 {
-				live = append(live, d.Claim)
+		func(stored datedClaim) bool {
+			if !rewriteAll || w.effectiveConfidence(stored.Claim) > 0 {
+				live = append(live, stored.Claim)
 			}
 			if len(live) == index.PartClaims {
 				packErr = w.writeParts(live)
@@ -463,13 +463,13 @@ func (w *writer) writeParts(claims []claim.Claim) error {
 			return err
 		}
 		w.freeBytes -= t.Bytes
-		if w.freeBytes < 0 || len(w.written) == partsMax {
+		if w.freeBytes < 0 || len(w.newParts) == partsMax {
 			if w.freeBytes < 0 {
 				w.svc.overLimit.Add(1)
 			}
 			return w.svc.storeFullError()
 		}
-		if err := w.put(body); err != nil {
+		if err := w.storePart(body); err != nil {
 			return err
 		}
 		claims = claims[taken:]
@@ -478,12 +478,12 @@ func (w *writer) writeParts(claims []claim.Claim) error {
 	return nil
 }
 
-func (w *writer) put(body []byte) (err error) {
+func (w *writer) storePart(body []byte) (err error) {
 	p := part{Added: w.nextAdded}
 	if !w.dryRun {
 		p.Ref, err = w.parts.put(body)
 	}
-	w.written = append(w.written, p)
+	w.newParts = append(w.newParts, p)
 	w.update.Bytes = w.update.Bytes + int64(len(body))
 	return err
 }

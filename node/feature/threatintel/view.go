@@ -51,7 +51,7 @@ type view struct {
 	patterns          *match.Patterns
 	// skippedPatterns is the number of patterns that are not evaluated because they exceed match.PatternsMax.
 	skippedPatterns int
-	guard           guard.Guard
+	feedGuard       guard.Guard
 	manualGuard     guard.Guard // for manual entries, which may name a private address or a value on a warning list
 
 	// countMu guards census, the cached counts of the entries.
@@ -66,41 +66,41 @@ type source struct {
 	tables      []*index.Table // the in-memory form of each of Parts
 	warningList *guard.Guard
 
-	wanted       []part // the parts that the source should have; differs from Parts after a loadError
+	wantedParts  []part // the parts that the source should have; differs from Parts after a loadError
 	loadError    string
 	partsMissing bool // some wanted parts have not arrived
 }
 
 func (s *source) id() string { return s.site.String() + "/" + s.Name }
 
-// claim returns the claim at a place (a source, a part and a row). The claim's Value is left out, because it is stored
+// claimAt returns the claim at a place (a source, a part and a row). The claim's Value is left out, because it is stored
 // only on disk. A claim without a time of its own gets the time of the source's last update, so it does not age while
 // the source keeps listing it.
-func (s *source) claim(at index.Place) claim.Claim {
-	c := s.tables[at.Part].Claim(at.Row)
+func (s *source) claimAt(place index.Place) claim.Claim {
+	c := s.tables[place.Part].Claim(place.Row)
 	c.Seen = cmp.Or(c.Seen, s.LastUpdate)
 	return c
 }
 
-// added returns when a claim was added. The rows of a part count as added one microsecond apart, so that a time can
+// addedAt returns when a claim was added. The rows of a part count as added one microsecond apart, so that a time can
 // serve as a read cursor.
-func (s *source) added(at index.Place) time.Time {
+func (s *source) addedAt(place index.Place) time.Time {
 	if s.Kind == claim.ManualSource {
-		return s.InlineClaims[at.Row].Added
+		return s.InlineClaims[place.Row].Added
 	}
-	return s.Parts[at.Part].Added.Add(time.Duration(at.Row) * time.Microsecond)
+	return s.Parts[place.Part].Added.Add(time.Duration(place.Row) * time.Microsecond)
 }
 
-// newest returns the time when the last claim was added.
-func (s *source) newest() time.Time {
+// lastAddedAt returns the time when the last claim was added.
+func (s *source) lastAddedAt() time.Time {
 	if last := len(s.tables) - 1; last >= 0 && s.tables[last].Len() > 0 {
-		return s.added(index.Place{Part: last, Row: s.tables[last].Len() - 1})
+		return s.addedAt(index.Place{Part: last, Row: s.tables[last].Len() - 1})
 	}
 	return time.Time{}
 }
 
-// source returns a source and its index, or -1 and an empty source if there is none.
-func (v *view) source(site identity.Site, name string) (int, *source) {
+// findSource returns a source and its index, or -1 and an empty source if there is none.
+func (v *view) findSource(site identity.Site, name string) (int, *source) {
 	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.site == site && s.Name == name })
 	if i < 0 {
 		return i, &source{}
@@ -111,17 +111,17 @@ func (v *view) source(site identity.Site, name string) (int, *source) {
 // appendWeighted appends to dst the claims at places that are not revoked, each with its source and that source's
 // trust.
 func (v *view) appendWeighted(dst []claim.WeightedClaim, places []index.Place) []claim.WeightedClaim {
-	for _, at := range places {
-		s := v.sources[at.Source]
-		if c := s.claim(at); !c.Revoked {
+	for _, place := range places {
+		s := v.sources[place.Source]
+		if c := s.claimAt(place); !c.Revoked {
 			dst = append(dst, claim.WeightedClaim{Claim: c, Site: s.site.String(), Source: s.Name, Trust: s.Trust})
 		}
 	}
 	return dst
 }
 
-// places returns the locations (source, part and row) of the stored claims about the value of c.
-func (v *view) places(c *claim.Claim) []index.Place {
+// placesOf returns the locations (source, part and row) of the stored claims about the value of c.
+func (v *view) placesOf(c *claim.Claim) []index.Place {
 	kind, known := match.KindOf(c.Kind)
 	if !known {
 		return nil
@@ -129,15 +129,15 @@ func (v *view) places(c *claim.Claim) []index.Place {
 	return v.index.Find(nil, kind, []byte(c.LookupValue()))
 }
 
-// byKey returns the entry for a key, or nil if no source has a claim about it.
-func (v *view) byKey(key string, now time.Time) *Entry {
+// entryByKey returns the entry for a key, or nil if no source has a claim about it.
+func (v *view) entryByKey(key string, now time.Time) *Entry {
 	parsed := claim.FromKey(key)
-	return v.entry(key, v.places(&parsed), now)
+	return v.buildEntry(key, v.placesOf(&parsed), now)
 }
 
-// entry combines the claims at places into one entry, and applies the guard against false positives. It returns nil if
+// buildEntry combines the claims at places into one entry, and applies the guard against false positives. It returns nil if
 // no unrevoked claim remains.
-func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
+func (v *view) buildEntry(key string, places []index.Place, now time.Time) *Entry {
 	weighted := v.appendWeighted(nil, places)
 	if weighted == nil {
 		return nil
@@ -155,7 +155,7 @@ func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 	// An unconfirmed report from a single site must not trigger an automatic response.
 	e.discountUnconfirmed(now)
 	// An entry that a user has added by hand is checked with the more permissive guard.
-	g := &v.guard
+	g := &v.feedGuard
 	if slices.ContainsFunc(weighted, func(c claim.WeightedClaim) bool {
 		return c.Source == claim.ManualSource && c.Weight > 0
 	}) {
@@ -170,18 +170,18 @@ func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 
 // finder implements match.Finder. It does not allocate for a value that is not found.
 type finder struct {
-	view        func() *view
+	currentView func() *view
 	toIndicator func(*Entry) *match.Indicator
 }
 
 // Count implements match.Finder.
-func (f finder) Count(k match.Kind) int { return f.view().index.Count(k) }
+func (f finder) Count(k match.Kind) int { return f.currentView().index.Count(k) }
 
 // Find implements match.Finder.
 func (f finder) Find(k match.Kind, value []byte) *match.Indicator {
-	v := f.view()
+	v := f.currentView()
 	if places := v.index.Find(nil, k, value); places != nil {
-		if e := v.entry(k.String()+":"+string(value), places, v.clock.Now()); e != nil {
+		if e := v.buildEntry(k.String()+":"+string(value), places, v.clock.Now()); e != nil {
 			return f.toIndicator(e)
 		}
 	}
@@ -192,7 +192,7 @@ func (f finder) Find(k match.Kind, value []byte) *match.Indicator {
 func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 	var text [64]byte
 	var best *match.Indicator
-	idx := f.view().index
+	idx := f.currentView().index
 	a = a.Unmap()
 	if idx.HasAddr(a) {
 		best = f.Find(match.IP, a.AppendTo(text[:0]))
@@ -225,55 +225,55 @@ func (v *view) seekerForAll(yield func(*Entry)) *match.Seeker {
 		yield(e)
 		return nil
 	}
-	return &match.Seeker{In: finder{view: func() *view { return v }, toIndicator: found}}
+	return &match.Seeker{In: finder{currentView: func() *view { return v }, toIndicator: found}}
 }
 
-// reader reads the values of claims from the parts on disk. It caches the part that it read last.
-type reader struct {
+// valueReader reads the values of claims from the parts on disk. It caches the part that it read last.
+type valueReader struct {
 	*view
 	parts partStore
 
-	table  *index.Table
-	values []string
-	err    error
+	cachedTable  *index.Table
+	cachedValues []string
+	err          error
 }
 
-func (r *reader) value(at index.Place) string {
-	s := r.sources[at.Source]
+func (r *valueReader) valueAt(place index.Place) string {
+	s := r.sources[place.Source]
 	if s.Kind == claim.ManualSource {
-		return s.InlineClaims[at.Row].Value
+		return s.InlineClaims[place.Row].Value
 	}
-	if t := s.tables[at.Part]; t != r.table && r.err == nil {
+	if t := s.tables[place.Part]; t != r.cachedTable && r.err == nil {
 		var body []byte
-		body, r.err = r.parts.get(s.Parts[at.Part].Ref)
+		body, r.err = r.parts.get(s.Parts[place.Part].Ref)
 		if r.err == nil {
-			r.table = t
-			r.values, r.err = index.Values(body)
+			r.cachedTable = t
+			r.cachedValues, r.err = index.Values(body)
 		}
 	}
 	if r.err != nil {
 		return ""
 	}
-	return r.values[at.Row]
+	return r.cachedValues[place.Row]
 }
 
 // eachClaimSince calls yield for each claim of a source that was added after the given time, unless the source has a
 // later claim about the same value. source is an index into the view's sources, or -1 for none. Claims come oldest
 // first and exactly as stored. Iteration stops when yield returns false.
-func (r *reader) eachClaimSince(source int, after time.Time, yield func(datedClaim) bool) error {
-	if source < 0 {
+func (r *valueReader) eachClaimSince(sourceIndex int, after time.Time, yield func(datedClaim) bool) error {
+	if sourceIndex < 0 {
 		return nil
 	}
-	s := r.sources[source]
+	s := r.sources[sourceIndex]
 	for p, t := range s.tables {
-		if t.Len() == 0 || !s.added(index.Place{Part: p, Row: t.Len() - 1}).After(after) {
+		if t.Len() == 0 || !s.addedAt(index.Place{Part: p, Row: t.Len() - 1}).After(after) {
 			continue
 		}
 		for row := range t.Len() {
-			at := index.Place{Source: source, Part: p, Row: row}
-			if s.added(at).After(after) && !r.index.Superseded(at) {
-				d := datedClaim{Claim: t.Claim(row), Added: s.added(at)}
-				d.Value = r.value(at)
+			place := index.Place{Source: sourceIndex, Part: p, Row: row}
+			if s.addedAt(place).After(after) && !r.index.Superseded(place) {
+				d := datedClaim{Claim: t.Claim(row), Added: s.addedAt(place)}
+				d.Value = r.valueAt(place)
 				if r.err != nil || !yield(d) {
 					return r.err
 				}
@@ -283,4 +283,6 @@ func (r *reader) eachClaimSince(source int, after time.Time, yield func(datedCla
 	return nil
 }
 
-func (svc *Service) reader(v *view) *reader { return &reader{view: v, parts: svc.parts} }
+func (svc *Service) newValueReader(v *view) *valueReader {
+	return &valueReader{view: v, parts: svc.parts}
+}

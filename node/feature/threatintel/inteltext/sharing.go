@@ -48,7 +48,7 @@ func (te Text) reportTable(list []threatintel.Candidate) string {
 			rows = append(rows, []any{
 				c.Key,
 				state,
-				c.Independent,
+				c.IndependentReporters,
 				r.Origin.String(),
 				command.Word(r.Basis),
 				r.Confidence,

@@ -125,11 +125,11 @@ func (s *snapshot) countIndependent(list []*report) int {
 func (s *snapshot) candidate(list []*report) threatintel.Candidate {
 	first := list[0].Item.Indicator
 	c := threatintel.Candidate{
-		Key:         first.Key(),
-		Value:       first.Value,
-		Profile:     first.Profile,
-		State:       StateNew,
-		Independent: s.countIndependent(list),
+		Key:                  first.Key(),
+		Value:                first.Value,
+		Profile:              first.Profile,
+		State:                StateNew,
+		IndependentReporters: s.countIndependent(list),
 	}
 	for _, r := range list {
 		reported := r.Item.Indicator
@@ -237,7 +237,7 @@ func sortFairly(list []threatintel.Candidate) {
 			taken[groupOf(c.Reports[0])]++
 		}
 		slices.SortStableFunc(list, func(a, b threatintel.Candidate) int {
-			return cmp.Or(b.Independent-a.Independent, turn[a.Key]-turn[b.Key])
+			return cmp.Or(b.IndependentReporters-a.IndependentReporters, turn[a.Key]-turn[b.Key])
 		})
 	}
 	interleaveBy(func(r threatintel.Report) identity.Site { return r.Origin })

@@ -374,7 +374,7 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 				})
 			}
 			f.IntVar(&s.Trust, "trust", 0, "")
-			f.IntVar(&s.Hours, "hours", 0, "")
+			f.IntVar(&s.PullHours, "hours", 0, "")
 			f.BoolVar(&s.Private, "private", false, "")
 			f.BoolVar(&s.Local, "local", false, "")
 			return func(ctx context.Context, c *api.Client) error {
