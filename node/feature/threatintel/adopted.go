@@ -16,8 +16,9 @@ const (
 	SourceUnconfirmed = "@unconfirmed" // reported by one trusted site
 )
 
-// Adopted is an indicator that this site has accepted from the sites below. A claim is one source's statement about one
-// value. AlertOnly means that the indicator is unconfirmed: it raises alerts, but they trigger no automatic response.
+// Adopted is an indicator that this site has accepted from the sites below. It embeds a claim, which is one source's
+// statement about one value. AlertOnly means that the indicator is unconfirmed: it raises alerts, but they trigger no
+// automatic response.
 type Adopted struct {
 	claim.Claim
 	Added     time.Time
@@ -34,8 +35,11 @@ type Adoptions interface {
 // Evidence describes how a site obtained an indicator.
 type Evidence struct {
 	// Basis is how the site came by the indicator. "hand" means that a user entered it.
-	Basis   string    `json:"basis" enum:"hand,import,alert,honeypot,file"`
-	Source  string    `json:"source,omitempty" doc:"import: the name of the source"`
+	Basis string `json:"basis" enum:"hand,import,alert,honeypot,file"`
+	// Source is the name of the source from which the indicator was imported, if Basis is "import".
+	Source string `json:"source,omitempty" doc:"import: the name of the source"`
+	// Alert is the ID of the alert group from which the indicator was taken. The ID is the same at every site. Title
+	// and TitleZH are the group's title in English and Chinese.
 	Alert   string    `json:"alert,omitempty" doc:"the group of alerts, which has the same ID at every tier"`
 	Title   string    `json:"title,omitempty" doc:"of those alerts"`
 	TitleZH string    `json:"title_zh,omitempty"`
@@ -45,6 +49,7 @@ type Evidence struct {
 
 // Report is one site's report of a Candidate.
 type Report struct {
+	// Origin is the site that made the report. This site has verified the report's signature.
 	Origin identity.Site `json:"origin" doc:"its signature was verified at this site"`
 	// Via is the direct child that is responsible for Origin, or this site.
 	Via         identity.Site `json:"via" doc:"the direct child that answers for the origin, or this site"`
@@ -60,14 +65,16 @@ type Candidate struct {
 	Value string `json:"value"`
 	claim.Profile
 	State string `json:"state" enum:"new,adopted,rejected,held"`
-	// HoldReason says why the candidate is held back as a likely false positive. The checks that do this, against
-	// warning lists and the site's own assets, are called guards.
+	// HoldReason says why the candidate is held back as a likely false positive. A candidate is held back by a guard,
+	// which is a check against warning lists or the site's own assets.
 	HoldReason string `json:"why,omitempty" doc:"a guard holds it"`
 	By         string `json:"by,omitempty" doc:"the person who has adopted or rejected it"`
-	// Rule is the automatic rule that adopted the candidate, if any.
-	Rule                 string `json:"rule,omitempty" enum:"sites,trusted" doc:"that has adopted it"`
-	AlertOnly            bool   `json:"alert_only,omitempty" doc:"its alerts trigger no automatic response"`
-	IndependentReporters int    `json:"independent" doc:"how many of this site and its direct children have reported it"`
+	// Rule is the rule that adopted the candidate automatically, if any. "sites" means that enough independent sites
+	// reported it, and "trusted" that a trusted site did.
+	Rule      string `json:"rule,omitempty" enum:"sites,trusted" doc:"that has adopted it"`
+	AlertOnly bool   `json:"alert_only,omitempty" doc:"its alerts trigger no automatic response"`
+	// IndependentReporters counts how many of this site and its direct children have reported the candidate.
+	IndependentReporters int `json:"independent" doc:"how many of this site and its direct children have reported it"`
 	// Reports lists the reports, the earliest first.
 	Reports   []Report   `json:"reports" doc:"the first first"`
 	Sightings []Sighting `json:"sightings,omitempty"`
@@ -92,6 +99,7 @@ func (svc *Service) watchAdopted() <-chan struct{} {
 // catalogue itself. Unlike manual entries, they are subject to all guards.
 func adoptedCatalogueSources(adopted []Adopted) (list []catalogueSource) {
 	for _, name := range []string{SourceAdopted, SourceUnconfirmed} {
+		// Trust is the source's reliability in percent.
 		s := catalogueSource{Name: name, Kind: claim.ManualSource, Trust: 100}
 		for _, a := range adopted {
 			source := SourceAdopted
@@ -118,12 +126,13 @@ func (e *Entry) discountUnconfirmed(now time.Time) {
 		return
 	}
 	confirmedClaims := slices.DeleteFunc(slices.Clone(e.WeightedClaims), isUnconfirmed)
-	// Weigh combines the claims into one confidence and one state, such as Active. standing holds that state.
+	// Weigh combines the claims into one confidence and one standing, which holds a state such as Active.
 	confidence, standing := claim.Weigh(confirmedClaims, now)
 	if standing.State != claim.Active {
 		e.AlertOnly = e.State == claim.Active
 		return
 	}
+	// Join merges the descriptive fields of the claims.
 	e.Profile = claim.Join(confirmedClaims)
 	e.Standing = standing
 	e.Confidence = confidence
@@ -136,6 +145,7 @@ func (e *Entry) discountUnconfirmed(now time.Time) {
 
 // GuardFunc returns a function that gives the reason why a value must not be shared or adopted, or "" if it may be.
 func (svc *Service) GuardFunc() func(*claim.Claim) string {
+	// view is the current snapshot of the intelligence store.
 	v := svc.view.Load()
 	ownGuard := sync.OnceValue(svc.ownAssetsGuard)
 	return func(c *claim.Claim) string {

@@ -28,8 +28,9 @@ const (
 // A catalogue is a gzipped JSON list of these. A source consists of claims, each of which is a statement about one
 // value, such as an address or a domain.
 type catalogueSource struct {
-	Name       string    `json:"name"`
-	Kind       string    `json:"kind"`
+	Name string `json:"name"`
+	Kind string `json:"kind"`
+	// Trust is the source's reliability in percent.
 	Trust      int       `json:"trust"`
 	LastUpdate time.Time `json:"heard,omitzero"`
 	// Parts lists the files that hold the source's claims.
@@ -39,9 +40,9 @@ type catalogueSource struct {
 	// InlineClaims are the claims that are stored in the catalogue itself, such as manual entries, oldest first.
 	InlineClaims []datedClaim `json:"notes,omitempty"`
 
-	// UnconfirmedClaims replaces InlineClaims in the serialized form of SourceUnconfirmed, the source for indicators that only
-	// one site has reported. Those claims must not trigger a block, but older releases would let them. Older releases
-	// do not read this field, so they never see the claims.
+	// UnconfirmedClaims replaces InlineClaims in the serialized form of SourceUnconfirmed, the source for indicators
+	// that only one site has reported. Such claims may raise alerts, but must not trigger a block. Older releases do
+	// not know that rule. They do not read this field either, so they never see the claims.
 	UnconfirmedClaims []datedClaim `json:"alert_only,omitempty"`
 
 	// A private source is left out of the catalogue.
@@ -119,6 +120,7 @@ func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSour
 		return nil, errors.New("the catalogue has too many sources or parts, or a trust that is not 0 to 100")
 	}
 	for i := range list {
+		// Move the unconfirmed claims back from their serialized form.
 		if s := &list[i]; s.Name == SourceUnconfirmed {
 			s.InlineClaims = s.UnconfirmedClaims
 			s.UnconfirmedClaims = nil
@@ -151,14 +153,16 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 	if err != nil {
 		return err
 	}
-	// With First and Replaces, Issue fails if another version has been issued in the meantime.
+	// First says that no version exists yet, and Replaces names the newest one. Either makes Issue fail if another
+	// version has been issued in the meantime.
 	draft := issue.Draft{Kind: DocumentKind, Name: DocumentName, First: len(issued.Versions) == 0}
 	previousText := "[]"
 	if !draft.First {
 		draft.Replaces = issued.Newest().GetVersion()
 		previousText, _ = svc.policyText(issued.Versions[0]) // an unreadable catalogue is replaced
 	}
-	// Read the sources after the signed catalogue. Otherwise stale sources could replace a newer catalogue.
+	// Read the sources only after the issued catalogue. In the opposite order, stale sources could replace a newer
+	// catalogue.
 	sources, sourcesErr := svc.sources.All()
 	manualEntries, entriesErr := svc.manualEntries.All()
 	// Adopted indicators are those that this site has accepted from the sites below.
@@ -166,6 +170,7 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 	shared := []catalogueSource{}
 	for _, s := range append(ownCatalogueSources(sources, manualEntries), adoptedCatalogueSources(adopted)...) {
 		if s.Name == SourceUnconfirmed {
+			// Hide these claims from older releases; see UnconfirmedClaims.
 			s.InlineClaims, s.UnconfirmedClaims = nil, s.InlineClaims
 		}
 		// Claims marked TLP:RED never leave the site.
@@ -193,8 +198,9 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 	return err
 }
 
-// newReportTask returns a task that tells each higher site the state of its catalogue on this node. A report is sent
-// again only if it has changed.
+// newReportTask returns a task that tells each higher site whether this node has applied that site's catalogue. The
+// task takes the reports from the view, the current snapshot of the intelligence store. A report is sent again only if
+// it has changed.
 func (svc *Service) newReportTask() backgroundTask {
 	reported := map[issue.Key]issue.Report{}
 	return func(ctx context.Context, v *view) (time.Duration, error) {

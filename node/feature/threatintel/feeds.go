@@ -29,11 +29,12 @@ const (
 // ErrFeed means that pulling a feed failed.
 var ErrFeed = errors.New("the feed returned no data")
 
-// isSilent reports whether a feed has delivered nothing for a day (T/DSAG 003 §6.6.2), or a file source has not been
-// updated for a month (LD/T 04 §10). A feed is a source that is pulled from a URL, whereas a file source is imported by
-// a user.
+// isSilent reports whether a feed has delivered nothing for a day, or a file source has not been updated for a month.
+// These limits come from the standards T/DSAG 003 §6.6.2 and LD/T 04 §10. A feed is a source that is pulled from a URL,
+// whereas a file source is imported by a user.
 func (d *sourceDoc) isSilent(clock *clockguard.Guard) bool {
 	sinceUpdate := clock.Age(cmp.Or(d.LastUpdate, d.CreatedAt))
+	// isPulled requires a URL. A source of one of these kinds counts as a feed here even without a URL.
 	if d.isPulled() || slices.Contains([]string{KindURL, KindTAXII, KindMISP}, d.Kind) {
 		return sinceUpdate >= claim.Day
 	}
@@ -41,7 +42,8 @@ func (d *sourceDoc) isSilent(clock *clockguard.Guard) bool {
 }
 
 // pullDueFeeds pulls the feeds that are due, and raises alerts for silent sources: daily for a feed, and once for a
-// file. It is a background task, and returns the delay until its next run.
+// file. It is a background task, and returns the delay until its next run. A delay of 0 means that it runs again only
+// when the intelligence store or the leader changes.
 func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, error) {
 	sources, errs := svc.sources.All()
 	if len(sources) == 0 || !svc.cfg.IsLeader() {
@@ -51,15 +53,17 @@ func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, e
 		interval := time.Duration(doc.PullHours) * time.Hour
 		_, loaded := svc.view.Load().findSource(svc.cfg.Site, name)
 		// A source's claims (its statements about addresses, domains and other values) are stored in files called
-		// parts. Missing parts count as lost after pullRetryDelay, because by then they would have arrived if another
-		// node had them.
+		// parts. A part that is missing here may still arrive from another node. It counts as lost once pullRetryDelay
+		// has passed since the source's last update.
 		partsLost := loaded.partsMissing && time.Since(doc.LastUpdate) >= pullRetryDelay
-		// Pull sooner if the last pull failed, if it stopped before the end of the feed (More), or if parts are lost.
+		// Pull sooner if the last pull failed, if it stopped before the end of the feed, or if parts are lost.
 		if doc.Error != "" || doc.HasMorePages || partsLost {
 			interval = pullRetryDelay
 		}
 		// With Abs, a timestamp from a clock that ran ahead does not delay the next attempt.
 		if doc.isPulled() && time.Since(doc.LastAttempt).Abs() >= interval {
+			// ErrFeed is the feed's failure rather than this task's. Pull has already recorded it in the source's
+			// document.
 			if _, err := svc.Pull(ctx, name); !errors.Is(err, ErrFeed) {
 				errs = errors.Join(errs, err)
 			}
@@ -119,7 +123,8 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 		return u, docstore.Invalidf("%s is not a feed", name)
 	}
 	doc := *old
-	// If parts are missing, as after a restore, pull everything again.
+	// Cursor is the position at which the last pull stopped. If parts are missing, as after a restore, clear it to pull
+	// everything again.
 	if _, s := svc.view.Load().findSource(svc.cfg.Site, name); s.partsMissing {
 		doc.Cursor = ""
 	}
@@ -135,7 +140,8 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 			return u, err
 		}
 	}
-	// The pull failed or its content was refused. Record only the attempt and the error.
+	// The pull failed or its content was refused. Discard the changes to doc, and record only the attempt and the
+	// error.
 	doc = *old
 	doc.LastAttempt, doc.Error = time.Now(), fmt.Sprintf("%.300s", err)
 	return u, cmp.Or(svc.commit(ctx, "intelligence source "+name, "has not delivered", svc.sources.Put(&doc)),
@@ -146,7 +152,7 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 func (d *delivery) pull(ctx context.Context, doc *sourceDoc) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, pullTimeout)
 	defer cancel()
-	// Open a session with the byte limit for untrusted files.
+	// Open an HTTP client for the source. Its byte budget is the size limit for untrusted files.
 	client := doc.Open(document.UntrustedLimits().Bytes)
 	defer client.Close()
 	// A warning list names values that are likely false positives. It is fetched whole and is not parsed here.
@@ -155,7 +161,9 @@ func (d *delivery) pull(ctx context.Context, doc *sourceDoc) (err error) {
 		return err
 	}
 	doc.HasMorePages = false
+	// d.read provides an empty collection, and takes over the objects that the callback reads into it.
 	return d.parse(func(all *threat.Collection) (summary feed.Reading, err error) {
+		// handlePage parses one response of the feed. If it returns true for enough, no further page is requested.
 		handlePage := func(body []byte) (enough bool, err error) {
 			reading, err := feed.Read(bytes.NewReader(body), all)
 			d.losses.Merge(reading.Losses)

@@ -31,13 +31,16 @@ type huntProgress map[string]time.Time
 // the claims that users entered. Otherwise it handles the claims of all other sources, which are stored in files called
 // parts. There are two separate tasks so that a manual entry never waits for a full scan.
 //
-// Each run of the task returns the delay after which it should run again, or 0 to wait for the next change.
+// Each run of the task gets a view, which is a snapshot of the intelligence store. It returns the delay after which it
+// should run again, or 0 to wait for the next change.
 func (svc *Service) newHuntTask(manual bool) backgroundTask {
+	// Each task stores its progress under its own key. "hand" stands for claims entered by hand.
 	progressKey := svc.cfg.Node + "/parts"
 	if manual {
 		progressKey = svc.cfg.Node + "/hand"
 	}
 	var lastFullScan time.Time
+	// recheck holds recent claims that have been searched for once, and are due for a second search.
 	var recheck huntTargets
 	return func(ctx context.Context, v *view) (time.Duration, error) {
 		savedProgress, _, err := svc.hunts.Get(svc.cfg.Site, progressKey)
@@ -49,7 +52,7 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 		case err != nil:
 			return 0, err
 		// No claim is new. Once recheckDelay has passed, repeat the search for the most recent claims, to catch events
-		// that were not yet stored during the first search.
+		// that were not yet stored during the first search. If recheck is empty, the search finds nothing.
 		case maps.EqualFunc(targets.progress, savedProgress, time.Time.Equal):
 			if wait := recheckDelay - time.Since(recheck.knownAt); wait > 0 {
 				return wait, nil
@@ -57,13 +60,13 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 			repeated := recheck
 			recheck = huntTargets{}
 			return 0, svc.hunt(ctx, v, repeated)
-		// The claims are few enough to be named in a query. Add them to recheck for the repeated search, dropping its
-		// oldest claims if it gets too long.
+		// The claims are few enough to be named in a query, so the search below runs at once. Also add them to recheck
+		// for the repeated search, dropping its oldest claims if it gets too long.
 		case len(targets.claims) <= hunt.MaxFilterValues:
 			excess := max(0, len(recheck.claims)+len(targets.claims)-hunt.MaxFilterValues)
 			recheck = huntTargets{claims: append(recheck.claims[excess:], targets.claims...), knownAt: targets.knownAt}
-		// There are too many claims for a query, so a full scan is needed. Wait, because the last full scan was too
-		// recent.
+		// There are too many claims for a query, so a full scan is needed. If the last full scan was too recent, wait.
+		// Otherwise no case matches, and the search below is a full scan.
 		case time.Since(lastFullScan) < minFullScanInterval:
 			return minFullScanInterval - time.Since(lastFullScan), nil
 		}
@@ -87,6 +90,8 @@ type huntTargets struct {
 	progress huntProgress
 }
 
+// newHuntTargets collects the searchable claims that were added since savedProgress. It stops reading a source once
+// there are too many claims for a query, because a full scan needs no list of claims.
 func (svc *Service) newHuntTargets(v *view, manual bool, savedProgress huntProgress) (huntTargets, error) {
 	targets := huntTargets{knownAt: time.Now(), progress: huntProgress{}}
 	for i, s := range v.sources {
@@ -120,7 +125,9 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 			// seeker's callback appends each intelligence entry for it to matched.
 			seeker.At(g.Place, &g.Event)
 			for _, e := range matched {
-				// Count only entries in force, and add no further values beyond sightingsMax.
+				// An entry combines all claims about one value. Count only entries in force, which are those that are
+				// matched against traffic and logs. Add no further values beyond sightingsMax. A sighting's Stored
+				// counts the stored events that a hunt found, whereas its Hits counts live matches.
 				sighting := found[e.Key]
 				alreadyFound := sighting.Stored > 0
 				if e.InForce() && (alreadyFound || len(found) < sightingsMax) {
@@ -137,6 +144,7 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 		return b.Confidence - a.Confidence
 	}) {
 		sighting := found[e.Key]
+		// The suffix "!" excludes the sites below.
 		onlyThisSite := svc.scopeFilter(svc.cfg.Site.String() + "!")
 		earlier := svc.sightings.bySite(e.Key, onlyThisSite)
 		// The result is new unless this site had already recorded a sighting about as early.
@@ -146,6 +154,7 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 		if isNew || earlier[0].Hits == 0 {
 			svc.sightings.record(e, sighting)
 		}
+		// An entry in force is either Active or only Watched. A watched entry raises no alert here.
 		if isNew && e.State == claim.Active && raised < maxAlertsPerHunt {
 			a := e.annotateAlert(e.indicator().Alert(time.Now(), ""))
 			a.Metadata["title_zh"] = []string{"回查发现：" + a.Metadata["title_zh"][0]}
@@ -161,7 +170,8 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 	return nil
 }
 
-// huntedSites lists the sites at which a node has searched its stored events for a value.
+// huntedSites lists the sites at which a node has searched its stored events for the value of c. It considers only the
+// sites that within accepts.
 func (svc *Service) huntedSites(
 	v *view, c *claim.Claim, within func(identity.Site) bool,
 ) (sites []string, err error) {

@@ -12,8 +12,8 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// IssuedFilter selects among the indicators that were issued in policies, the signed documents that a site distributes
-// to itself and the sites below.
+// IssuedFilter selects among the indicators that were issued in policies. A policy is a signed document that a site
+// distributes to itself and the sites below. Text must occur in the indicator's line, ignoring case.
 type IssuedFilter struct {
 	Text string `query:"q" maxLength:"4096" doc:"a piece of the line"`
 	Skip int    `query:"skip" minimum:"0" maximum:"100000"`
@@ -39,13 +39,15 @@ type IssuedPage struct {
 	Rows    []IssuedIndicator `json:"rows"`
 }
 
-// issuedListCache caches the texts of the indicator policies until they change.
+// issuedListCache caches the texts of the indicator policies. versionKey changes whenever a policy does, and the lists
+// are then loaded again.
 type issuedListCache struct {
 	mu         sync.Mutex
 	versionKey string
 	lists      []issuedList
 }
 
+// issuedList is one indicator policy. Its text has one indicator per line.
 type issuedList struct {
 	issuer, name, text string
 	indicatorCount     int
@@ -58,13 +60,18 @@ func isIndicatorLine(line string) bool {
 	return line != "" && line[0] != '#'
 }
 
-// includeVersionsForBelow handles a policy that targets only sites below this one. state.Versions lists the versions
-// that may be enforced at this site, so it is empty for such a policy. Unless the policy is withdrawn or expired, the
-// result has its stored versions instead, so that its indicators are listed too.
+// includeVersionsForBelow makes sure that the indicators of a policy are listed even if it targets only sites below
+// this one.
+//
+// state describes the policy at this site, and state.Versions holds the versions that may be enforced here. For a
+// policy that targets only lower sites, that list is empty. includeVersionsForBelow then fills it with the policy's
+// stored versions, unless the policy is withdrawn or has expired.
 func (svc *Service) includeVersionsForBelow(state issue.Standing) (issue.Standing, error) {
+	// The terms are the issuer's conditions on where and when a version is in force.
 	terms := issue.TermsOf(state.Newest)
 	appliesHere := issue.AppliesTo(svc.cfg.Tree, state.Newest, svc.cfg.Site)
-	// NotAfter is the policy's expiry, and Next is the next time at which its state changes, or zero if none is left.
+	// NotAfter is the policy's expiry time, or zero if it has none. state.Next is the next time at which the state will
+	// change, or zero for never. So a policy that has an expiry time but no future change has already expired.
 	expired := terms.NotAfter != 0 && state.Next.IsZero()
 	if !appliesHere && !terms.Withdrawn && !expired {
 		stored, err := svc.cfg.Documents.DocumentInfo(state.Key)
@@ -76,6 +83,8 @@ func (svc *Service) includeVersionsForBelow(state issue.Standing) (issue.Standin
 	return state, nil
 }
 
+// loadIssuedLists returns the indicator policies that are in force here or at a site below. It uses the cache if no
+// policy has changed.
 func (svc *Service) loadIssuedLists() ([]issuedList, error) {
 	svc.issuedListCache.mu.Lock()
 	defer svc.issuedListCache.mu.Unlock()
@@ -119,7 +128,8 @@ func (svc *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, err
 		p.Total += list.indicatorCount
 		lineNumber := 0
 		for line := range strings.Lines(list.text) {
-			// Without a search text every entry matches, so there is no need to count beyond the page.
+			// Without a search text, stop as soon as the page is full. Every indicator matches then, so Matched is set
+			// to Total below.
 			if searchText == "" && len(p.Rows) == limit {
 				break
 			}

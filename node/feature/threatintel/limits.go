@@ -16,16 +16,16 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// These constants limit the harm that a hostile feed or warning list can do. A warning list names harmless values, and
-// indicators that are on it are held back from detection.
+// These constants limit the harm that a hostile source or warning list can do. A source is a feed of threat indicators.
+// A warning list names harmless values, and indicators that are on it are held back from detection.
 const (
-	// a source's networks together may cover as many addresses as one prefix of this length
+	// The networks of a source may together cover as many addresses as one IPv4 /4 and one IPv6 /16.
 	coverageLimitBits4, coverageLimitBits6 = 4, 16
 	wideBits4, wideBits6                   = 20, 32 // a network with at most this many prefix bits is wide
 
 	maxPatternsChecked = 5 * match.PatternsMax // per update
 
-	minValuesForRatio = 100 // the share on a warning list is not checked for a source with fewer values
+	minValuesForRatio = 100 // with fewer values, it is not checked what share of a source is on a warning list
 	sampleSize        = 1000
 )
 
@@ -33,8 +33,9 @@ const (
 // many. If the source's networks exceed the coverage limit, it drops the new wide networks, and then all new ones if
 // that is not enough.
 //
-// A claim is one source's statement about one indicator. latest maps each indicator's key to the claim of this update
-// that will be stored for it. Dropping a claim deletes it from latest.
+// A claim is one source's statement about one indicator. w.claims holds the claims of this update, which may repeat an
+// indicator. latest maps each indicator's key to the one claim that will be stored for it. Dropping a claim deletes it
+// from latest, and reports it in w.losses.
 func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 	var updateNetworks []*claim.Claim
 	for i := range w.claims {
@@ -46,7 +47,7 @@ func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 		return
 	}
 	listed := w.listedNetworks(latest)
-	shareUsedByIs4 := map[bool]float64{} // share of the limit used; the key is true for IPv4
+	shareUsedByIs4 := map[bool]float64{} // share of the limit used, for IPv4 (true) and for IPv6 (false)
 	for p := range listed {
 		shareUsedByIs4[p.Addr().Is4()] += coverageShare(p)
 	}
@@ -57,7 +58,8 @@ func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 			shareUsedByIs4[p.Addr().Is4()] += coverageShare(p)
 		}
 	}
-	// The first pass drops only wide networks: those with at most wideBits4 or wideBits6 prefix bits.
+	// The first pass drops only wide networks. The second pass drops the other new networks, if their address family is
+	// still over the limit.
 	for _, wideOnly := range []bool{true, false} {
 		overLimitByIs4 := map[bool]bool{true: shareUsedByIs4[true] > 1, false: shareUsedByIs4[false] > 1}
 		for _, c := range updateNetworks {
@@ -91,7 +93,7 @@ func isMaliciousNetwork(c *claim.Claim) bool {
 	return c.Kind == threat.Network && !c.Benign && !c.Revoked
 }
 
-// coverageShare returns the fraction of the coverage limit that a network uses.
+// coverageShare returns the fraction of the coverage limit that a network uses. Each further prefix bit halves it.
 func coverageShare(p netip.Prefix) float64 {
 	if p.Addr().Is4() {
 		return math.Ldexp(1, coverageLimitBits4-p.Bits())
@@ -99,11 +101,12 @@ func coverageShare(p netip.Prefix) float64 {
 	return math.Ldexp(1, coverageLimitBits6-p.Bits())
 }
 
-// listedNetworks returns the networks that the source listed before and still lists. The source's claims are stored in
-// files called parts. If a part cannot be read, the error is left in w.err.
+// listedNetworks returns the networks that the source listed before this update and still lists after it. The source's
+// stored claims are in files called parts, each of which is a table of rows. If a part cannot be read, the error is
+// left in w.err.
 func (w *writer) listedNetworks(latest map[string]*claim.Claim) map[netip.Prefix]bool {
 	listed := map[netip.Prefix]bool{}
-	// A complete delivery replaces everything that the source listed before.
+	// This update replaces everything that the source listed before.
 	if w.replacesAll {
 		return listed
 	}
@@ -127,7 +130,8 @@ func (w *writer) listedNetworks(latest map[string]*claim.Claim) map[netip.Prefix
 	return listed
 }
 
-// dropBroadPatterns drops the patterns that ordinary events would match.
+// dropBroadPatterns drops the patterns that ordinary events would match. It checks at most maxPatternsChecked patterns,
+// and drops any further ones unchecked.
 func (w *writer) dropBroadPatterns(latest map[string]*claim.Claim) {
 	checked := 0
 	for i := range w.claims {
@@ -151,9 +155,10 @@ func (w *writer) dropBroadPatterns(latest map[string]*claim.Claim) {
 }
 
 // checkWarningList refuses a new or changed warning list that is too broad, or that covers more than half of a source's
-// indicators. g holds the list.
+// indicators. g is a guard (a filter for indicators) that holds the list.
 func (w *writer) checkWarningList(g *guard.Guard) error {
-	// The list is identical to the stored one.
+	// A list that is identical to the stored one needs no check. A list is stored as one part, and Ref identifies the
+	// part's content.
 	if len(w.old.Parts) == 1 && w.old.Parts[0].Ref == refOf(w.warningList) {
 		return nil
 	}
@@ -174,8 +179,8 @@ func (w *writer) checkWarningList(g *guard.Guard) error {
 	return nil
 }
 
-// sampleSource takes an evenly spaced sample of a source's indicators. It returns the sample's size, and how many of
-// them are on g's warning lists.
+// sampleSource takes an evenly spaced sample of up to about sampleSize indicators from the source with the given index.
+// It returns the sample's size, and how many of the sampled indicators are on g's warning lists.
 func (w *writer) sampleSource(source int, g *guard.Guard) (sampled, onWarningList int) {
 	s, rows := w.sources[source], 0
 	if s.Kind == claim.ManualSource { // warning lists do not apply to manual entries
@@ -220,9 +225,9 @@ func (w *writer) alertIfSuppressed(source string) {
 	})
 }
 
-// ownedBelowGuard returns a guard (a filter for indicators) for the hosts that the sites below declare as their own.
-// These declarations are unverified, so this guard is used only to keep the hosts from being looked up at cloud
-// services. If it also held back indicators, a county could exempt any host from detection in the whole tree.
+// ownedBelowGuard returns a guard for the hosts that the sites below this one declare as their own. These declarations
+// are unverified, so this guard is used only to keep the hosts from being looked up at cloud services. If it also held
+// back indicators, any low-level site could exempt any host from detection in the whole tree of sites.
 func (svc *Service) ownedBelowGuard() *guard.Guard {
 	if svc.cfg.HostsBelow == nil {
 		return newHostGuard(nil)

@@ -22,19 +22,22 @@ const (
 )
 
 // Census holds counts of the entries in the threat intelligence store. An entry is one value, such as an address, with
-// the claims that sources make about it.
+// the claims that sources make about it. An entry is in force if it is matched against traffic and logs.
 //
-// Counting does not read the values from disk, so it cannot check them against the warning lists and the site's own
-// assets. An entry that these have suppressed as a likely false positive since its import therefore still counts as in
-// force.
+// Counting does not read the values from disk. It therefore cannot check them against the warning lists (lists of known
+// harmless values) or the site's own assets. An entry that those checks have suppressed since its import still counts
+// as in force.
 type Census struct {
-	InForce     int         `json:"in_force"`
-	Expiring    int         `json:"expiring" doc:"within seven days"`
-	Disputed    int         `json:"disputed"`
-	Types       []TypeCount `json:"types"`
-	Unevaluated int         `json:"unevaluated,omitempty" doc:"patterns beyond the thousand that are evaluated"`
+	InForce  int `json:"in_force"`
+	Expiring int `json:"expiring" doc:"within seven days"`
+	// Disputed counts the entries that one source calls harmless and another does not.
+	Disputed int         `json:"disputed"`
+	Types    []TypeCount `json:"types"`
+	// Unevaluated counts the patterns that are not evaluated because the store has more than match.PatternsMax.
+	Unevaluated int `json:"unevaluated,omitempty" doc:"patterns beyond the thousand that are evaluated"`
 
-	at       time.Time
+	at time.Time
+	// bySource counts the unexpired claims of each source, by the source's ID.
 	bySource map[string]int
 }
 
@@ -45,12 +48,14 @@ type TypeCount struct {
 	Sources []string `json:"sources,omitempty"`
 }
 
+// isExpiring reports whether an entry is in force and expires within expiringWindow. A Standing is the combined result
+// of all claims about a value: its state, its expiry and whether it is disputed.
 func isExpiring(standing claim.Standing, now time.Time) bool {
 	return standing.InForce() && !standing.Expires.IsZero() && standing.Expires.Sub(now) < expiringWindow
 }
 
-// cachedCounts returns the counts of v, a snapshot of the store. For a large store it returns the most recently
-// computed counts, which may be those of an earlier snapshot.
+// cachedCounts returns the counts of a snapshot of the store, which has the type view. For a large store it returns the
+// most recently computed counts, which may be those of an earlier snapshot.
 func (svc *Service) cachedCounts(snapshot *view) *Census {
 	c := svc.census.Load()
 	if c == nil || snapshot.claimCount < largeStoreClaims {
@@ -69,6 +74,7 @@ func (svc *Service) recount(_ context.Context, snapshot *view) (time.Duration, e
 	return time.Hour, nil
 }
 
+// computeCounts counts the entries of the snapshot. It reuses its last result for countsTTL.
 func (v *view) computeCounts() *Census {
 	v.countMu.Lock()
 	defer v.countMu.Unlock()
@@ -103,7 +109,7 @@ func (v *view) computeCounts() *Census {
 			continue
 		}
 		typeIndex := slices.Index(types, claim.TypeOf(weighted))
-		if typeIndex < 0 { // an unknown type counts as the last type
+		if typeIndex < 0 { // an unknown type counts as "other", which is the last type
 			typeIndex = len(types) - 1
 		}
 		typeCount := &counts.Types[typeIndex]
@@ -124,7 +130,8 @@ func (v *view) computeCounts() *Census {
 
 // Filter selects entries.
 type Filter struct {
-	// View selects a subset. "met" means sighted at any time, and "today" sighted today.
+	// View selects a subset of the entries. "met" means sighted at any time, and "today" sighted today. A sighting is
+	// an observation of the value at a site.
 	View   string `query:"view" enum:",all,today,met,blocked,expiring,disputed" doc:"today and met: by sightings"`
 	Text   string `query:"q" maxLength:"4096" doc:"a value, or a piece of a value, name, family, actor, description or tag"`
 	Type   string `query:"type" maxLength:"16"`
@@ -149,8 +156,9 @@ type Row struct {
 type Page struct {
 	Census
 	// Today and Sighted count the values that were sighted today and at any time.
-	Today   int   `json:"today" doc:"values met today"`
-	Sighted int   `json:"met" doc:"values met at any time"`
+	Today   int `json:"today" doc:"values met today"`
+	Sighted int `json:"met" doc:"values met at any time"`
+	// Blocked counts the values that are on a block list, and the sighted values that lie in a blocked network.
 	Blocked int   `json:"blocked" doc:"values that a block list names, or that were met and lie in a blocked network"`
 	Rows    []Row `json:"rows"`
 	More    bool  `json:"more,omitempty"`
@@ -160,7 +168,8 @@ type Page struct {
 	matched int // rows that passed the filter so far
 }
 
-// sightedRows lists the entries that the sites of a scope have seen, highest confidence first.
+// sightedRows lists the entries that the sites of a scope have seen, highest confidence first. It keeps only the
+// maxSightedRows most recently seen.
 func (svc *Service) sightedRows(snapshot *view, scope string) (rows []Row) {
 	sums := svc.sightings.totals(svc.scopeFilter(scope))
 	now := svc.cfg.Docs.Clock.Now()
@@ -176,6 +185,7 @@ func (svc *Service) sightedRows(snapshot *view, scope string) (rows []Row) {
 
 // List returns a page of entries. Sighted and blocked entries come first, then the rest by source, newest first.
 func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
+	// blocked holds the entries of the block lists, by network.
 	blocked, err := svc.loadBlockLines()
 	if err != nil {
 		return Page{}, err
@@ -228,7 +238,8 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 			page.add(&f, row)
 		}
 	}
-	// These views, and a search text that matched as a value, need no scan.
+	// These values of f.View select only entries that were listed above, and so does a search text that matched as a
+	// value. No scan is needed for them.
 	if slices.Contains([]string{"today", "met", "blocked"}, f.View) || len(lookupKeys) > 0 {
 		return page, nil
 	}

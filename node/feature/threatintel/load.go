@@ -23,15 +23,15 @@ import (
 // index.ClaimsMax.
 const bytesMax = 800 << 20
 
-// refresh builds a new view, which is the in-memory snapshot of the store, if one of its inputs has changed. The inputs
-// are:
+// refresh builds a new view, which is the in-memory snapshot of the intelligence store, if one of its inputs has
+// changed.
 //
-// This site's sources and manual entries, and the adopted indicators, which this site has accepted from the sites
-// below.
+// The local inputs are this site's sources, its manual entries, and the indicators that it has adopted from the sites
+// below. The other inputs are catalogues. A catalogue is the policy in which a site lists its sources for the sites
+// below it.
 //
-// The catalogues. A catalogue is the policy in which a site lists its sources for the sites below it.
-//
-// The parts. A part is one file of a source's claims.
+// A source's claims are stored in files called parts. Parts can arrive later than their catalogue, so refresh also
+// builds a new view when a source has received its last missing part.
 func (svc *Service) refresh() error {
 	svc.loadMu.Lock()
 	defer svc.loadMu.Unlock()
@@ -85,6 +85,7 @@ func (svc *Service) refresh() error {
 			"most", match.PatternsMax)
 	}
 	svc.view.Store(v)
+	// Wake the goroutines that wait for a new view.
 	close(old.replaced)
 	// The detector is installed only while the store has claims.
 	if v.claimCount > 0 && old.claimCount == 0 {
@@ -103,8 +104,8 @@ func versionKeyOf(documents []issue.Standing) (key string) {
 	return key
 }
 
-// loadCatalogue adds the sources of a catalogue to v. It uses the first of the catalogue's candidate versions that can
-// be parsed. It returns the status report for the site that issued the catalogue.
+// loadCatalogue adds the sources of a catalogue to v, and returns the status report for the site that issued the
+// catalogue. The issue.Standing lists the versions of the catalogue that may be in force, in order of preference.
 func (svc *Service) loadCatalogue(old, v *view, catalogue issue.Standing) issue.Report {
 	report := issue.Report{
 		Key:     catalogue.Key,
@@ -112,7 +113,8 @@ func (svc *Service) loadCatalogue(old, v *view, catalogue issue.Standing) issue.
 		State:   cmp.Or(catalogue.State, wire.StateApplied),
 		Reason:  catalogue.Reason,
 	}
-	// InForce in the report is the version that was loaded. An unreadable version marks the report as refused.
+	// Load the first version that can be parsed, and report it in InForce. An unreadable version before it marks the
+	// report as refused.
 	for _, version := range catalogue.Versions {
 		list, err := svc.parseCatalogue(version)
 		if err != nil {
@@ -121,7 +123,8 @@ func (svc *Service) loadCatalogue(old, v *view, catalogue issue.Standing) issue.
 			continue
 		}
 		for _, s := range list {
-			// refresh has already loaded this site's own sources, which are at least as new
+			// Skip this site's own catalogue. refresh has already loaded its sources, in a state that is at least as
+			// new.
 			if catalogue.Issuer != svc.cfg.Site {
 				v.add(svc.loadSource(old, v, catalogue.Issuer, s))
 			}
@@ -130,6 +133,8 @@ func (svc *Service) loadCatalogue(old, v *view, catalogue issue.Standing) issue.
 		break
 	}
 	for _, s := range v.sources {
+		// A source that failed to load marks the report as refused, or as merely received if its parts are still on
+		// their way.
 		if s.site == catalogue.Issuer && s.loadError != "" {
 			report.State = wire.StateRefused
 			report.Reason = s.Name + ": " + s.loadError
@@ -144,12 +149,13 @@ func (svc *Service) loadCatalogue(old, v *view, catalogue issue.Standing) issue.
 // loadSource loads a source into memory. If that fails, the source keeps its previous content.
 func (svc *Service) loadSource(old, v *view, site identity.Site, spec catalogueSource) *source {
 	s := &source{catalogueSource: spec, site: site, wantedParts: spec.Parts}
+	// previous is an empty source if the old view had none of that name.
 	_, previous := old.findSource(site, spec.Name)
 	err := svc.loadTables(s, previous, svc.cfg.BytesMax-v.bytes)
 	if err == nil {
 		return s
 	}
-	// count the failure once, not for every view
+	// Count a failure for lack of space once, and not again for each later view.
 	if errors.Is(err, docstore.ErrFull) && previous.loadError != err.Error() {
 		svc.overLimit.Add(1)
 	}
@@ -173,13 +179,15 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, spec catalogueS
 	return s
 }
 
-// loadTables loads the parts of s, reusing those that previous already has in memory.
+// loadTables loads each part of s into a table, its in-memory form. It reuses the tables that previous already has. It
+// fails if the tables need more than freeBytes.
 func (svc *Service) loadTables(s, previous *source, freeBytes int) error {
 	s.tables = nil
 	s.warningList = nil
 	if slices.ContainsFunc(s.Parts, svc.parts.isMissing) && !sameParts(s.Parts, previous.Parts) {
 		return errors.New("a part is missing")
 	}
+	// A warning list holds known harmless values instead of claims.
 	if s.Kind == KindWarnings {
 		return svc.loadWarningList(s, previous)
 	}
@@ -237,8 +245,8 @@ func (v *view) add(s *source) {
 		v.bytes = v.bytes + t.Bytes
 	}
 	for _, value := range s.ProtectedValues {
-		// Own lists names and networks that are never indicators. The errors are ignored, because the values were
-		// validated when they were entered.
+		// ProtectedValues lists names and networks that are never indicators. The errors are ignored, because the
+		// values were validated when they were entered.
 		_ = v.feedGuard.Protect(value)
 		_ = v.manualGuard.Protect(value)
 	}

@@ -21,8 +21,9 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Finding is the result of looking up one value. Entries are the matching indicators in the intelligence store.
-// Candidates are indicators for the value that the sites below have reported.
+// Finding is the result of looking up one value. Value is the value as the caller gave it. Entries are the matching
+// indicators in the intelligence store, including those for a network or domain that contains the value. Candidates are
+// indicators for the value that the sites below have reported.
 type Finding struct {
 	Value   string  `json:"value" doc:"as it was asked"`
 	Entries []Entry `json:"entries" doc:"of the value, and of the networks and domains around it"`
@@ -32,12 +33,15 @@ type Finding struct {
 	Candidates []Candidate `json:"candidates,omitempty" doc:"what sites below have reported of it"`
 }
 
-// Lookup returns the entries that match a value, in any state. It does not read from disk.
+// Lookup returns the entries that match a value, whether or not they are in force. It does not read from disk.
 func (svc *Service) Lookup(value string) []Entry { return svc.LookupAll([]string{value})[0].Entries }
 
-// LookupAll looks up several values, and returns the results in the same order.
+// LookupAll looks up several values, and returns the results in the same order. Instead of a plain value, the caller
+// may give an entry's key, which has the form kind:value.
 func (svc *Service) LookupAll(values []string) []Finding {
 	findings := make([]Finding, len(values))
+	// svc.view is the current snapshot of the store. The seeker searches it, and adds each match to f, the finding that
+	// the loop is working on.
 	var f *Finding
 	seeker := svc.view.Load().seekerForAll(func(e *Entry) { f.Entries = append(f.Entries, *e) })
 	for i, value := range values {
@@ -56,12 +60,14 @@ func (svc *Service) LookupAll(values []string) []Finding {
 // sameFormatKinds lists the kinds whose values cannot be distinguished from another kind by their format.
 var sameFormatKinds = map[match.Kind][]match.Kind{match.MD5: {match.JA3, match.HASSH}, match.SHA256: {match.SM3}}
 
-// seekMatches looks up the value of c in the same way as a value seen in live traffic, so that the domains and networks
-// that enclose its host match too. The seeker passes each match to its callback.
+// seekMatches looks up an indicator. Of the claim c (a statement about an indicator), only the kind and the value are
+// used. The value is looked up in the same way as a value seen in live traffic, so that the domains and networks that
+// enclose its host match too. The seeker passes each match to its callback.
 func seekMatches(seeker *match.Seeker, c *claim.Claim) {
 	kind, _ := match.KindOf(c.Kind)
 	host := c.Observable().Host()
 	// A network, or a value without a host such as a hash, is looked up directly in the seeker's store (seeker.In).
+	// That store calls the callback for each match, so the result of Find is not needed.
 	if host == "" || kind == match.CIDR {
 		for _, k := range append([]match.Kind{kind}, sameFormatKinds[kind]...) {
 			seeker.In.Find(k, []byte(c.Value))
@@ -92,7 +98,8 @@ type Details struct {
 	SearchedSites []string   `json:"hunted,omitempty" doc:"the sites that have looked for it in their stored events"`
 	Blocks        []Block    `json:"blocks,omitempty"`
 	Search        string     `json:"search,omitempty" doc:"finds its events, in LogsQL"`
-	// Related lists the keys of other sighted entries with the same malware family, actor or /24 network.
+	// Related lists the keys of other entries that have the same malware family, actor or /24 network. Only entries
+	// that some site has sighted are included.
 	Related []string `json:"kin,omitempty" doc:"keys of others that the tree has met: of its family, its actor or its /24"`
 }
 
@@ -156,6 +163,7 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 	reason := cmp.Or(svc.ownAssetsGuard().Check(observable), svc.ownedBelowGuard().Check(observable),
 		v.manualGuard.Check(observable),
 		new(guard.Guard).Check(observable))
+	// Values marked TLP:RED or TLP:AMBER+STRICT must not be disclosed to outsiders.
 	if slices.ContainsFunc(svc.Lookup(value), func(e Entry) bool {
 		return e.TLP == claim.Red || e.TLP == claim.Strict
 	}) {
@@ -182,7 +190,8 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 // ownAssetsGuard returns a guard for the hosts that the site is known to have, even if no source lists them.
 func (svc *Service) ownAssetsGuard() *guard.Guard { return newHostGuard(svc.cfg.OwnHosts()) }
 
-// newHostGuard returns a guard that protects the given hosts, except for those with private addresses.
+// newHostGuard returns a guard that protects the given hosts. It has no effect on private addresses: setting Private
+// makes a guard let them pass.
 func newHostGuard(hosts []string) *guard.Guard {
 	g := &guard.Guard{Private: true}
 	for _, value := range hosts {

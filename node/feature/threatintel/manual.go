@@ -21,8 +21,10 @@ const (
 )
 
 // manualEntry is a claim that a user of this site has entered. A claim is one source's statement about one value, such
-// as that an address is malicious. A withdrawn entry stays as a tombstone until its slot is needed, so that TAXII
-// clients learn of the withdrawal.
+// as that an address is malicious.
+//
+// A withdrawn entry stays as a tombstone, so that TAXII clients learn of the withdrawal. It is evicted only when a new
+// entry would exceed maxManualEntries.
 type manualEntry struct {
 	docstore.Head
 	OwnClaim datedClaim `json:"said"`
@@ -37,7 +39,8 @@ const (
 	Withdraw = "withdraw" // undoes any earlier decision of this site
 )
 
-// Decision is a user's decision about one value. It applies to this site and the sites below.
+// Decision is a user's decision about one value. It applies to this site and the sites below. With the action Add,
+// Share also reports the value to the sites above.
 type Decision struct {
 	Act string `json:"act" enum:"add,tag,dismiss,withdraw"`
 	claim.Claim
@@ -87,8 +90,11 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 			return err
 		}
 		entry.OwnClaim.Added = d.Seen
-		// Make Added later than that of every other entry, because readers use it as a cursor. Also find the oldest
-		// expired entry, which is evicted if the collection is full. Freshness is 0 for an expired or withdrawn claim.
+		// Added is the time at which the entry was stored. Readers use it as a cursor, so make it later than that of
+		// every other entry.
+		//
+		// The same loop finds the oldest expired entry, which is evicted if the collection is full. Freshness is 0 for
+		// an expired or withdrawn claim.
 		var oldestExpired *manualEntry
 		for _, other := range entries {
 			if !other.OwnClaim.Added.Before(entry.OwnClaim.Added) {
@@ -124,13 +130,14 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 }
 
 // applyDecision validates a decision, and returns the site's resulting claim. previous is the site's earlier claim
-// about the value, or the zero value. The result none is the zero claim that accompanies an error.
+// about the value, or the zero value. d.Seen is the time of the decision.
 func (svc *Service) applyDecision(d Decision, previous claim.Claim) (claim.Claim, error) {
 	intel := svc.view.Load()
 	exists := previous.Value != "" && !previous.Revoked
 	_, manualSource := intel.findSource(svc.cfg.Site, claim.ManualSource)
-	// All manual entries, including the new one, must fit into one part. An empty claim is added last, so that the
-	// check passes only if the part still has space after the new entry.
+	// The site's manual claims are published together as one part, a file of limited size. Check that the existing
+	// claims and the new one fit. An extra, empty claim is packed last, so that the check fails if the new claim would
+	// fill the part.
 	_, fits := packClaims(append(slices.Clip(manualSource.InlineClaims), datedClaim{Claim: d.Claim}, datedClaim{}))
 	d.TLP = cmp.Or(d.TLP, previous.TLP)
 	// The guard lists values that must never become indicators. guardReason is empty unless this is such a value.
@@ -168,8 +175,7 @@ func (svc *Service) applyDecision(d Decision, previous claim.Claim) (claim.Claim
 		return claim.Claim{}, docstore.Invalidf("say why it is harmless")
 	case d.Act == Dismiss:
 		d.Confidence = 100
-	// Only Add reaches this point. The guard lists values that must never become indicators, and guardReason says why
-	// this value is one of them.
+	// Only Add reaches this point.
 	case guardReason != "":
 		return claim.Claim{}, docstore.Invalidf("%.200s is %s", d.Value, guardReason)
 	default:

@@ -19,8 +19,9 @@ const (
 	sharedBytesMax = 1024 // maximum length of a shared value
 )
 
-// Marked is an indicator of this site that is marked for sharing with the sites above. Its Claim is the statement that
-// one source makes about one value.
+// Marked is an indicator of this site that is marked for sharing with the sites above. It is either a manual entry,
+// which a user has typed in, or comes from an imported source, which is a file of indicators. Its Claim is the
+// statement that one source makes about one value.
 type Marked struct {
 	claim.Claim
 	Source string    // claim.ManualSource, or the name of an imported source
@@ -44,9 +45,11 @@ func Shareable(c *claim.Claim) error {
 	return nil
 }
 
-// updateSharing updates the sharing mark of a manual entry after a user has added or edited the entry. d is the user's
-// request, and d.Seen becomes the time of marking. An edit keeps an existing mark, as long as the entry is still
-// shareable.
+// updateSharing updates the sharing mark of a manual entry after a user has added or edited the entry. The mark is
+// e.Shared, which holds the time of marking, or zero if the entry is not shared.
+//
+// d is the user's request, and d.Seen becomes the time of marking. An edit keeps an existing mark, as long as the entry
+// is still shareable.
 func (e *manualEntry) updateSharing(d Decision) error {
 	switch err := Shareable(&e.OwnClaim.Claim); {
 	case err != nil && d.Share:
@@ -124,8 +127,9 @@ func (svc *Service) MarkSource(ctx context.Context, name string, shared bool) er
 	})
 }
 
-// Marked lists the indicators that are marked and shareable, manual entries first. It stops after MarkedMax+1.
-// unreadable lists the marked sources that this node cannot currently read.
+// Marked lists the indicators that are marked and shareable, manual entries first. It stops after MarkedMax+1
+// indicators, so a list longer than MarkedMax means that the limit is exceeded. unreadable lists the marked sources
+// that this node cannot currently read.
 func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 	err = svc.refresh()
 	entries, entriesErr := svc.manualEntries.All()
@@ -170,9 +174,12 @@ func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 		}
 		// The zero time selects all claims of the source.
 		readErr := svc.newValueReader(snapshot).eachClaimSince(sourceIndex, time.Time{}, func(d datedClaim) bool {
+			// The entry combines the claims of all sources about this value. Skip the claim, and continue with the
+			// next, if the entry is not in force or is private.
 			if e := snapshot.entryByKey(d.Key(), now); !e.inForce() || svc.isPrivateEntry(snapshot, e) {
 				return true
 			}
+			// A claim without a time gets that of the source's last update. Only the day is kept.
 			d.Seen = cmp.Or(d.Seen, loadedSource.LastUpdate).Truncate(claim.Day)
 			// Trust is the source's reliability in percent.
 			d.Confidence = d.Confidence * loadedSource.Trust / 100

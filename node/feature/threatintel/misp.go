@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	mispEventsMax   = 20_000 // events tracked individually; their digests take 210 KiB in the stored sourceDoc
+	mispEventsMax   = 20_000 // events that are tracked individually; their digests take 210 KiB in the feed's stored state (sourceDoc)
 	mispDigestBytes = 8
 )
 
@@ -25,14 +25,16 @@ const (
 // publishing an event does not change its timestamp, so an event may appear in the feed after newer ones.
 type mispEvents struct {
 	Digests []byte `json:"digests,omitempty"` // concatenated digests of each event's UUID and timestamp
-	// Floor is used in a feed of more than mispEventsMax events. All events up to this sortKey count as read.
+	// Floor bounds the size of Digests in a feed of more than mispEventsMax events. Only the newest events keep a
+	// digest. All events whose sortKey is at or below Floor count as read.
 	Floor string `json:"floor,omitempty"`
 }
 
-// mispEvent is an entry of a manifest.
+// mispEvent is an entry of a manifest. The manifest is the index file of a MISP feed, which lists the ID and timestamp
+// of each event.
 type mispEvent struct {
 	id      string
-	sortKey string // timestamp and id; sourceDoc.Cursor is the highest such key that has been tried
+	sortKey string // the zero-padded timestamp followed by the ID, so that text order is time order
 	read    bool
 }
 
@@ -89,8 +91,11 @@ func (m mispEvents) updated(events []*mispEvent) mispEvents {
 	return next
 }
 
-// pollMISP fetches the events that are new or changed, and passes each to handle. handle returns true when this pull
-// has fetched enough. A missing or broken event does not stop the others, and is retried at the next pull.
+// pollMISP fetches the events that are new or changed, and passes each to handle. handle returns true to end this poll
+// early, because enough has been fetched. A missing or broken event does not stop the others, and is retried at the
+// next poll.
+//
+// doc is the feed's stored state, which pollMISP updates. Its Cursor is the highest sortKey that has been tried.
 func (d *delivery) pollMISP(
 	ctx context.Context, session *client.Client, doc *sourceDoc, handle func([]byte) (bool, error),
 ) error {
@@ -100,6 +105,7 @@ func (d *delivery) pollMISP(
 	if err = cmp.Or(err, errManifest); err != nil {
 		return fmt.Errorf("read the manifest: %w", err)
 	}
+	// Without a cursor, the feed is read from the beginning.
 	if doc.Cursor == "" {
 		doc.Events = mispEvents{}
 	}
@@ -108,7 +114,10 @@ func (d *delivery) pollMISP(
 	// The "~" makes this key sort after that of every event up to the current second.
 	nowKey := fmt.Sprintf("%012d~", time.Now().Unix())
 	// Fetch the events after the cursor first. The unread events before it may be broken, and retrying them first could
-	// use up every pull. The appended zero byte makes the search skip the event at the cursor itself.
+	// use up every poll.
+	//
+	// The cursor with a zero byte appended is the smallest string greater than the cursor. The search therefore finds
+	// the first event strictly after it.
 	firstAfterCursor, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int {
 		return cmp.Compare(e.sortKey, cursor+"\x00")
 	})

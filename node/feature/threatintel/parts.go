@@ -15,8 +15,8 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// part is one file of an intelligence source. It holds some of the source's claims, which are its statements about
-// indicators.
+// part is one file of an intelligence source, such as a feed or an import. It holds some of the source's claims, which
+// are its statements about indicators.
 type part struct {
 	Ref blob.Ref `json:"ref"`
 	// Added is the time at which the part's first claim was added. Each further claim counts as added 1 µs after the
@@ -65,8 +65,8 @@ func (s partStore) get(ref blob.Ref) ([]byte, error) {
 	return body, nil
 }
 
-// sweep deletes the parts that are not wanted. It keeps files for their first hour, because an import writes its parts
-// before the stored source refers to them.
+// sweep deletes the files of all parts that are not in referenced. It keeps files for their first hour, because an
+// import writes its parts before the stored source refers to them.
 func (s partStore) sweep(referenced []part) (err error) {
 	files, _ := os.ReadDir(s.dir) // the directory may not exist yet
 	for _, file := range files {
@@ -90,13 +90,13 @@ func (svc *Service) Part(ref blob.Ref) []byte {
 // current in-memory snapshot of the intelligence store. fetchMissingParts is a background task, and returns the delay
 // after which it should run again, or 0 to wait for the next snapshot.
 func (svc *Service) fetchMissingParts(ctx context.Context, v *view) (_ time.Duration, errs error) {
-	// Keep the parts that an undo would need, the parts that each source should have (wanted), and the parts that it
-	// has loaded now (Parts).
+	// A part is referenced if it is needed to undo a change, if a source should have it (s.wanted), or if a source has
+	// it loaded now (s.Parts). The last two lists differ after a source has failed to load.
 	referenced := slices.Clone(v.undoParts)
 	for _, s := range v.sources {
 		referenced = slices.Concat(referenced, s.wantedParts, s.Parts)
-		// A waiting source lacked parts when the snapshot was built. If they have arrived since, fetchAll only
-		// refreshes the snapshot.
+		// partsMissing means that the source lacked parts when the snapshot was built. If they have arrived since,
+		// fetchAll only refreshes the snapshot.
 		if slices.ContainsFunc(s.wantedParts, svc.parts.isMissing) || s.partsMissing {
 			errs = errors.Join(errs, svc.fetchAll(ctx, s.wantedParts))
 		}

@@ -27,37 +27,46 @@ import (
 
 // Config configures a Service. Of its functions, only SetDetector is called before Run.
 type Config struct {
-	Site         identity.Site
-	Node         string
-	Tree         *topology.Lineage
-	Dir          string // directory of the part files, which hold the claims; created on first use
-	Docs         *docstore.Store
+	Site identity.Site
+	Node string
+	Tree *topology.Lineage
+	Dir  string // directory of the parts (see Service); created on first use
+	// Docs stores the sources and the manual entries.
+	Docs *docstore.Store
+	// Observations stores data that nodes record, such as the progress of hunts.
 	Observations *lwwstore.Store
-	Documents    issue.Store
-	Events       hunt.Store // nil if this node stores no events
-	Adoptions    Adoptions  // supplies the indicators adopted from the sites below; may be nil
-	BytesMax     int        // memory limit for all claims; 0 means the maximum, 800 MiB
-	Logger       *slog.Logger
+	// Documents holds the signed policy documents that sites issue to the sites below.
+	Documents issue.Store
+	Events    hunt.Store // nil if this node stores no events
+	Adoptions Adoptions  // supplies the indicators adopted from the sites below; may be nil
+	BytesMax  int        // memory limit for all claims; 0 means the maximum, 800 MiB
+	Logger    *slog.Logger
 
 	IsLeader      func() bool
 	LeaderChanged func() <-chan struct{}
-	Issue         func(context.Context, issue.Draft) (*wire.Document, error)
-	Report        func(context.Context, ...issue.Report) error
-	Fetch         func(context.Context, blob.Ref) ([]byte, error)
-	SetDetector   func(engine.Detector) // installs the detector; nil removes it
-	Raise         func(*alert.Alert)
-	OwnHosts      func() []string // addresses and names that the site is known to have
-	HostsBelow    func() []string // addresses and names that the sites below claim as theirs; may be nil
-	Directory     func() (*directory.View, error)
-	Notify        func(context.Context, ...notify.Message) error
+	// Issue signs a document and issues it to the sites below.
+	Issue func(context.Context, issue.Draft) (*wire.Document, error)
+	// Report sends this node's status for a document to the document's issuer.
+	Report      func(context.Context, ...issue.Report) error
+	Fetch       func(context.Context, blob.Ref) ([]byte, error)
+	SetDetector func(engine.Detector) // installs the detector; nil removes it
+	Raise       func(*alert.Alert)
+	OwnHosts    func() []string // addresses and names that the site is known to have
+	HostsBelow  func() []string // addresses and names that the sites below claim as theirs; may be nil
+	// Directory returns the directory of units (supervised organizations), persons and assets.
+	Directory func() (*directory.View, error)
+	Notify    func(context.Context, ...notify.Message) error
 }
 
-// Service is the threat intelligence store of one node.
+// Service is the threat intelligence store of one node. It uses these terms:
 //
-// The store holds claims, each of which is one source's statement about one value, such as an address. A view is an
-// immutable snapshot of all claims, against which traffic is matched. A sighting records a match, and a hunt searches
-// the stored events for new claims. The catalogue is the signed list of sources and manual entries that is sent to the
-// sites below.
+// A claim is one source's statement about one value, such as an address. A part is a file that holds some of a source's
+// claims. A manual entry is an indicator that a user has entered.
+//
+// A view is an immutable snapshot of all claims, against which traffic is matched. A sighting records a match. A hunt
+// searches past events for matches with newly added claims.
+//
+// The catalogue is the signed list of sources and manual entries that is sent to the sites below.
 type Service struct {
 	cfg             Config
 	sources         *docstore.Collection[*sourceDoc]
@@ -110,6 +119,7 @@ func (svc *Service) Run(ctx context.Context) error {
 	defer workers.Wait()
 	defer cancel()
 	startWorkers := sync.OnceFunc(func() {
+		// The keys name the tasks in log messages.
 		for name, work := range map[string]backgroundTask{
 			"fetch parts":           svc.fetchMissingParts,
 			"sign the catalogue":    svc.publishCatalogue,
@@ -125,6 +135,7 @@ func (svc *Service) Run(ctx context.Context) error {
 		workers.Go(func() { svc.sightings.run(ctx) })
 	})
 	for ctx.Err() == nil {
+		// Start watching before refresh rebuilds the view, so that no change is missed.
 		sourcesChanged := svc.sources.Watch()
 		manualEntriesChanged := svc.manualEntries.Watch()
 		documentsChanged := svc.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
@@ -135,8 +146,8 @@ func (svc *Service) Run(ctx context.Context) error {
 			svc.cfg.Logger.Warn("the intelligence store could not be refreshed and is unchanged", "error", err)
 			retryTimer = time.After(maxRetryDelay)
 		}
-		// v.reports holds this node's status for the catalogues that it has, which a background task reports to their
-		// issuers.
+		// The workers are needed once there is a source, or a catalogue from a higher site whose status must be
+		// reported to that site.
 		if v := svc.view.Load(); len(v.sources)+len(v.catalogueReports) > 0 {
 			startWorkers()
 		}
@@ -153,8 +164,8 @@ func (svc *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// backgroundTask runs for each new view and each change of leader. It also runs again after the delay that it returns,
-// if that is positive.
+// backgroundTask is a function that runTask calls for each new view and each change of leader. If it returns a positive
+// delay, it is also called again after that delay.
 type backgroundTask func(context.Context, *view) (again time.Duration, err error)
 
 const maxRetryDelay = time.Minute

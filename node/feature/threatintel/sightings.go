@@ -30,7 +30,8 @@ type Sighting struct {
 	// Hits counts the live matches since the value became an indicator, and Today those of today in Beijing time.
 	Hits  uint32 `json:"hits" doc:"since it is known"`
 	Today uint32 `json:"today" doc:"of those, by Beijing time"`
-	// Stored counts the earlier events that a search of the event store has found.
+	// Stored counts the matching events from before the value became an indicator. A search of the event store finds
+	// them.
 	Stored uint32 `json:"stored" doc:"events from before"`
 }
 
@@ -47,9 +48,11 @@ func (s *Sighting) add(sighting Sighting) {
 	s.Stored = s.Stored + sighting.Stored
 }
 
-// nodeSighting is the stored sighting of one node. Key identifies the indicator. A private sighting is not replicated
-// to the sites above; this applies to TLP:RED indicators and to mail addresses. No sighting records which hosts or
-// users were involved.
+// nodeSighting is the sighting that one node has recorded. Key identifies the indicator. No sighting records which
+// hosts or users were involved.
+//
+// A private sighting is not replicated to the sites above. Sightings of TLP:RED indicators and of mail addresses are
+// private.
 type nodeSighting struct {
 	Sighting
 	Key string `json:"key"`
@@ -58,7 +61,7 @@ type nodeSighting struct {
 	private bool
 }
 
-// today returns the number of days since 1970, in Beijing time.
+// today returns the number of days since 1970, in Beijing time. claim.Day is 24 hours.
 func today() int64 { return time.Now().Add(chinatime.Offset).Unix() / int64(claim.Day.Seconds()) }
 
 // current returns the sighting, with Today cleared if it refers to another day.
@@ -69,8 +72,8 @@ func (s nodeSighting) current() Sighting {
 	return s.Sighting
 }
 
-// sightingID identifies a stored sighting. name is its key in the collection: the hash of the indicator's key, a slash
-// and the node.
+// sightingID identifies a sighting in the observation store. origin is the site that recorded it. name is its name in
+// the collection, which consists of the hash of the indicator's key, a slash and the node's name.
 type sightingID struct {
 	origin  identity.Site
 	name    string
@@ -91,7 +94,7 @@ type sightings struct {
 
 	mu          sync.Mutex
 	byIndicator map[string]map[sightingID]nodeSighting
-	// indicatorKeys maps each stored sighting to its indicator's key, by which byKey is indexed.
+	// indicatorKeys maps each sighting in byIndicator to the key of its indicator.
 	indicatorKeys map[sightingID]string
 }
 
@@ -122,6 +125,7 @@ func openSightings(cfg Config) (s *sightings, err error) {
 func (s *sightings) updateIndex(id sightingID, sighting nodeSighting) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	// Remove the previous version of the sighting, if any, from both maps.
 	delete(s.byIndicator[s.indicatorKeys[id]], id)
 	if len(s.byIndicator[s.indicatorKeys[id]]) == 0 {
 		delete(s.byIndicator, s.indicatorKeys[id])
@@ -143,6 +147,8 @@ func (s *sightings) hit(e *Entry, at time.Time) {
 	s.record(e, Sighting{First: at, Last: at, Hits: 1, Today: 1})
 }
 
+// record adds seen to the pending sighting of the indicator e, for the next flush. If too many indicators are pending,
+// the sighting is dropped and only counted.
 func (s *sightings) record(e *Entry, seen Sighting) {
 	s.pendingMu.Lock()
 	defer s.pendingMu.Unlock()
@@ -161,6 +167,7 @@ func (s *sightings) record(e *Entry, seen Sighting) {
 	}
 }
 
+// run flushes the pending sightings, at most once per flushInterval, until ctx ends.
 func (s *sightings) run(ctx context.Context) {
 	defer s.flush()
 	for ctx.Err() == nil {
@@ -176,6 +183,7 @@ func (s *sightings) run(ctx context.Context) {
 	}
 }
 
+// flush adds the pending sightings to this node's earlier totals, and writes the sums to the observation store.
 func (s *sightings) flush() {
 	s.flushMu.Lock()
 	defer s.flushMu.Unlock()
@@ -183,6 +191,7 @@ func (s *sightings) flush() {
 	pending := s.pending
 	s.pending = map[string]nodeSighting{}
 	s.pendingMu.Unlock()
+	// There is one batch for the private sightings and one for the others.
 	batches := map[bool]map[string]nodeSighting{false: {}, true: {}}
 	s.mu.Lock()
 	for indicatorKey, sighting := range pending {
@@ -250,7 +259,8 @@ func (s *sightings) bySite(indicatorKey string, within func(identity.Site) bool)
 	})
 }
 
-// totals returns, for each value, the sum of the sightings of all sites. Its Site is the site that saw the value last.
+// totals returns, for each indicator key, the sum of the sightings of the sites for which within returns true. The Site
+// of a sum is the site that saw the indicator last.
 func (s *sightings) totals(within func(identity.Site) bool) map[string]Sighting {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -27,22 +27,24 @@ const (
 	KindFile     = "file"        // imported by users
 	KindURL      = "url"         // one file with the complete list
 	KindTAXII    = "taxii"       // a TAXII collection
-	KindMISP     = "misp-feed"   // a manifest and its events
-	KindWarnings = "warninglist" // imported, or at a URL
+	KindMISP     = "misp-feed"   // a MISP feed: a manifest and its events
+	KindWarnings = "warninglist" // a list of known harmless values, imported or at a URL
 	KindOwn      = "own"         // names and networks that are never indicators
 )
 
 // Source is the configuration of an intelligence source. A source supplies claims, which are statements about values
-// such as addresses and names. Own lists the names and networks of a source of KindOwn.
+// such as addresses and names.
 type Source struct {
 	Name string `json:"name" maxLength:"48"`
 	Kind string `json:"kind,omitempty" enum:",file,url,taxii,misp-feed,warninglist,own,threatbook,virustotal,hand"`
 	// Trust is the source's reliability in percent. It defaults to 90.
-	Trust   int  `json:"trust,omitempty" minimum:"0" maximum:"100" doc:"how often it is right, of 100; none: 90"`
+	Trust int `json:"trust,omitempty" minimum:"0" maximum:"100" doc:"how often it is right, of 100; none: 90"`
+	// Private keeps the source's claims at this site. They are neither sent to other sites nor served over TAXII.
 	Private bool `json:"private,omitempty" doc:"neither sent down nor served by TAXII"`
-	// PullHours is the interval between pulls. It defaults to 6.
-	PullHours int      `json:"hours,omitempty" minimum:"0" maximum:"23" doc:"between two pulls; none: 6"`
-	Own       []string `json:"own,omitempty" maxItems:"2000"`
+	// PullHours is the interval between two downloads of the source, in hours. It defaults to 6.
+	PullHours int `json:"hours,omitempty" minimum:"0" maximum:"23" doc:"between two pulls; none: 6"`
+	// Own lists the site's own names and networks. Only a source of KindOwn has them.
+	Own []string `json:"own,omitempty" maxItems:"2000"`
 	client.Endpoint
 }
 
@@ -50,8 +52,8 @@ func (s *Source) isCloud() bool { return reputation.DefaultURL(s.Kind) != "" }
 
 func (s *Source) isPulled() bool { return s.URL != "" && !s.isCloud() }
 
-// sourceDoc is the stored form of a source: its configuration, its pull state and its parts (the files that hold its
-// claims).
+// sourceDoc is the stored form of a source: its configuration, the state of its downloads (pulls), and its parts. A
+// part is one of the files that hold the source's claims.
 type sourceDoc struct {
 	docstore.Head
 	Source
@@ -70,11 +72,12 @@ type sourceDoc struct {
 	Shared        bool       `json:"shared,omitempty"` // shared with the sites above
 }
 
-// sourceName matches a valid name of a source. It is compiled lazily, because it takes a megabyte that the host agent,
-// which never uses it, must not allocate.
+// sourceName matches a valid name of a source. It is compiled lazily, because the compiled pattern takes a megabyte.
+// The host agent links this package, but never uses the pattern.
 var sourceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,47}$`) })
 
-// sourceDocOrNew returns a copy of a source's document, or a new one without a kind.
+// sourceDocOrNew validates a source's name, and returns a copy of its stored document. If there is none, it returns a
+// new document, whose Kind is empty.
 func (svc *Service) sourceDocOrNew(name string) (sourceDoc, error) {
 	const nameBytesMax = 96 // the pattern limits only the number of characters
 	if !sourceName().MatchString(name) || len(name) > nameBytesMax || name == claim.ManualSource {
@@ -123,6 +126,7 @@ func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) erro
 			return docstore.Invalidf("%v", err)
 		}
 		doc.Source = s
+		// Clearing LastAttempt makes the next pull due at once.
 		doc.LastAttempt = time.Time{}
 		return svc.commit(ctx, "intelligence source "+s.Name, fmt.Sprintf("set: %s, trust %d", s.Kind, s.Trust),
 			svc.sources.Put(&doc))
@@ -131,6 +135,7 @@ func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) erro
 
 func (s *Source) check() error {
 	for _, value := range s.Own {
+		// The temporary Guard only checks that the value is an address, a network or a domain.
 		if err := new(guard.Guard).Protect(value); err != nil {
 			return err
 		}
@@ -171,13 +176,16 @@ func (svc *Service) Undo(ctx context.Context, name string) error {
 // SourceState is a source without its secrets, and with its status.
 type SourceState struct {
 	Source
-	Site       string    `json:"site"`
-	Mine       bool      `json:"mine,omitempty" doc:"of this site"`
+	Site string `json:"site"`
+	// Mine is true for a source of this site, and false for one of a site above.
+	Mine bool `json:"mine,omitempty" doc:"of this site"`
+	// Claims is the number of the source's claims that have not expired.
 	Claims     int       `json:"claims" doc:"that have not expired"`
 	Parts      int       `json:"parts"`
 	Bytes      int64     `json:"bytes"`
 	LastUpdate time.Time `json:"heard,omitzero" doc:"its last update"`
-	// Silent is set if a feed has delivered nothing for 24 hours, or a file source for a month.
+	// Silent is set if a source that is pulled from a URL has delivered nothing for 24 hours, or if an imported file
+	// has not been updated for a month.
 	Silent     bool    `json:"silent,omitempty" doc:"a feed for 24 hours, a file for a month"`
 	Error      string  `json:"error,omitempty"`
 	LastResult *Update `json:"last,omitempty"`
@@ -189,7 +197,8 @@ func (svc *Service) Sources() ([]SourceState, error) {
 	docs, err := svc.sources.All()
 	view, list := svc.view.Load(), []SourceState{}
 	for _, s := range view.sources {
-		// Only this site's own sources have a stored document. Build a substitute for the others.
+		// Only this site's own sources have a stored document. Build a substitute for the others. Its CreatedAt is now,
+		// so that a source that has had no update yet does not count as silent.
 		doc := &sourceDoc{
 			Source:     Source{Name: s.Name, Kind: s.Kind, Trust: s.Trust, Own: s.ProtectedValues},
 			LastUpdate: s.LastUpdate,

@@ -21,9 +21,9 @@ import (
 )
 
 const (
-	partsMax        = 1024 // the maximum number of parts (files of claims) per source
-	maxSmallParts   = 64   // the last parts of a source are merged once this many of them are small
-	maxStoredLosses = 20   // the maximum number of loss reports that the source's document keeps
+	partsMax        = 1024 // the maximum number of parts per source
+	maxSmallParts   = 64   // a source's trailing small parts are merged once there are this many
+	maxStoredLosses = 20   // the maximum number of entries of Update.Losses that are stored with a source
 )
 
 func (svc *Service) storeFullError() error {
@@ -32,13 +32,21 @@ func (svc *Service) storeFullError() error {
 		svc.cfg.BytesMax>>20, partsMax)
 }
 
-// Import is a file to import into a source. The source is created if it does not exist.
+// Import is a request to import a file into a source. The source is created if it does not exist.
+//
+// A source is a named supplier of threat intelligence. It makes claims, each of which is a statement about one value,
+// such as that an address is malicious. A source's claims are stored in files called parts.
+//
+// File is the file's name. Content may be in any supported format, and may be compressed with gzip. As says how to read
+// the content: "" as indicators, "warninglist" as a list of known harmless values, and "sample" as a malicious file
+// from which indicators are derived. DryRun reports the result without storing anything. Share makes this site report
+// the source's indicators to the sites above from now on.
 type Import struct {
 	Source  string `json:"source" maxLength:"48"`
 	File    string `json:"file,omitempty" maxLength:"255" doc:"its name"`
 	Content []byte `json:"body" doc:"in any format that is read, also packed with gzip"`
 	As      string `json:"as,omitempty" enum:",warninglist,sample" doc:"sample: a malicious file, of which indicators are made"`
-	// Replace revokes the source's earlier claims (statements about values) that the file does not repeat.
+	// Replace revokes the source's earlier claims that the file does not repeat.
 	Replace bool `json:"replace,omitempty" doc:"what the source has said and the file does not is taken back"`
 	DryRun  bool `json:"trial,omitempty" doc:"only say what would become of it"`
 	Share   bool `json:"share,omitempty" doc:"from now on, report the source's indicators to the sites above"`
@@ -50,7 +58,12 @@ type Import struct {
 	Feed bool `json:"-"`
 }
 
-// Update is the result of an import or a pull.
+// Update is the result of an import, or of a pull (a download from the source's feed). The four counts refer to claims.
+// Losses lists the entries of the input that were left out, with the reasons. The embedded Account counts the rows that
+// were read and skipped.
+//
+// Incomplete means that a section of the input that may hold indicators was not read, so no claim was removed for being
+// absent. Table describes the input if it is a table.
 type Update struct {
 	Format    string `json:"format"`
 	New       int    `json:"new"`
@@ -63,24 +76,24 @@ type Update struct {
 	flat.Account
 	Incomplete bool           `json:"incomplete,omitempty" doc:"a part that may hold indicators was not read, so nothing is removed"`
 	Table      *table.Summary `json:"table,omitempty"`
-	// Refusal is set in a dry run of a table, and says why the import would be refused.
+	// Refusal is set only by a dry run with a table as its input. It says why the real import would be refused.
 	Refusal string `json:"refusal,omitempty" doc:"of a trial with a table: why the import would be refused"`
 }
 
-// delivery is the content of one import or pull. It consists of claims, each of which is the source's statement about
-// one value, and is stored in files called parts.
+// delivery is the content of one import or pull, before it is compared with the stored claims. Its reading field is the
+// parser's report on the input.
 type delivery struct {
 	format      string
 	claims      []claim.Claim
 	warningList []byte // the content of a warning list (harmless values), instead of claims
 	replacesAll bool   // the source's full content, which replaces its earlier claims
-	outOfOrder  bool   // contains events older than some that were read before
+	outOfOrder  bool   // contains feed events that are older than some that were read earlier
 	dryRun      bool
 	losses      document.Losses
 
 	reading    feed.Reading
 	incomplete bool          // not read completely, so missing claims may still be valid
-	withheld   []claim.Claim // values that are marked TLP:RED, as revoked claims
+	withheld   []claim.Claim // revocations of the values marked TLP:RED, which must not be stored
 }
 
 // Import imports a file. Importing confirms the file's content as of today, so its claims age from now, regardless of
@@ -111,7 +124,8 @@ func (svc *Service) Import(ctx context.Context, request Import) (Update, error) 
 		// The file is a malware sample. Derive claims from its digests and from the values that it contains.
 		content.claims = claim.Extract(request.File, request.Content, &content.losses)
 	}
-	// a preview shows the columns, so that they can be mapped
+	// A dry run with a table returns a result despite the error. The result shows the table's columns, so that the user
+	// can correct their mapping.
 	if err != nil && request.DryRun && content.reading.Table != nil {
 		u := content.newUpdate()
 		u.Losses = content.losses.List()
@@ -137,6 +151,7 @@ func (svc *Service) Import(ctx context.Context, request Import) (Update, error) 
 	return svc.update(ctx, doc, content)
 }
 
+// parse calls readInto to read the input into a new collection, and adds the claims from that collection to d.
 func (d *delivery) parse(readInto func(*threat.Collection) (feed.Reading, error)) error {
 	all := threat.NewCollection(time.Now())
 	reading, err := readInto(all)
@@ -157,7 +172,8 @@ func (d *delivery) newUpdate() Update {
 	return Update{Format: d.format, Account: d.reading.Account, Incomplete: d.incomplete, Table: d.reading.Table}
 }
 
-// update writes the changes in a delivery as new parts, and commits the source's document that lists them.
+// update writes the changes in a delivery as new parts. It then commits doc, the stored record of the source, with its
+// new list of parts.
 func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Update, error) {
 	if err := svc.refresh(); err != nil {
 		return Update{}, err
@@ -170,10 +186,12 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 		update:      d.newUpdate(),
 		now:         time.Now().UTC().Truncate(time.Microsecond),
 	}
+	// w.old is the source as it is currently loaded in memory.
 	w.sourceIndex, w.old = w.findSource(svc.cfg.Site, doc.Name)
 	// w.bytes is the memory that the intelligence store already uses.
 	w.freeBytes = svc.cfg.BytesMax - w.bytes
-	// New claims count as added now, or just after the source's newest claim if that is later.
+	// Every claim has a unique time of addition, which readers use as a cursor. The new claims begin now, or one
+	// microsecond after the source's newest claim if that is later.
 	w.nextAdded = w.now
 	if afterNewest := w.old.lastAddedAt().Add(time.Microsecond); afterNewest.After(w.now) {
 		w.nextAdded = afterNewest
@@ -182,6 +200,7 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 	switch {
 	case doc.Kind == KindWarnings:
 		err = w.writeList(doc.Name)
+	// This node has loaded all stored parts, so the delivery can be compared with them.
 	case sameParts(w.old.Parts, doc.Parts):
 		err = w.writeClaims()
 	case d.replacesAll:
@@ -215,13 +234,14 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 		fmt.Sprintf("%d new, %d changed, %d removed", u.New, u.Changed, u.Removed), svc.sources.Put(&doc))
 }
 
-// writer writes the next parts of one source.
+// writer writes the next parts of one source. Through the embedded reader, it has the current view (an in-memory
+// snapshot of all sources) and can read stored claims. newParts is the source's list of parts after the update.
 type writer struct {
 	*valueReader
 	*delivery
 	svc         *Service
 	old         *source
-	sourceIndex int // index of old in the view's sources
+	sourceIndex int // index of old in the view's sources; -1 if there is none
 	now         time.Time
 
 	nextAdded time.Time // the time at which the next claim counts as added
@@ -233,6 +253,7 @@ type writer struct {
 	suppressingList string // one of those lists
 }
 
+// writeList validates the delivery's warning list, and stores it as the source's only part.
 func (w *writer) writeList(name string) error {
 	if len(w.warningList) == 0 || len(w.warningList) > index.PartBytes {
 		return docstore.Invalidf("a warning list has 1 byte to %d MiB, and may be packed with gzip",
@@ -271,12 +292,12 @@ func (w *writer) writeClaims() error {
 	if w.replacesAll {
 		if err := w.eachClaimSince(w.sourceIndex, time.Time{}, func(stored datedClaim) bool {
 			switch {
-			// The claim is already revoked, or the delivery still has it.
+			// Nothing needs to be written if the stored claim is already revoked, or if the delivery still has it.
 			case stored.Revoked || accepted[stored.Key()] != nil:
 			case w.incomplete:
 				w.losses.Add("indicator", "is missing, and kept because the reading was incomplete", stored.Value)
-				// An undated claim ages from the source's last update. Give the missing claim a fixed time. Otherwise
-				// every incomplete reading would refresh it, and it would never expire while the feed has one bad line.
+				// An undated claim ages from the source's last update, so every incomplete reading would refresh it. It
+				// would then never expire while the feed has one bad line. Give it a fixed time instead.
 				if stored.Seen.IsZero() {
 					stored.Seen = cmp.Or(w.old.LastUpdate, w.now)
 					difference = append(difference, stored.Claim)
@@ -303,7 +324,8 @@ func (w *writer) writeClaims() error {
 	return w.writeParts(difference)
 }
 
-// withdrawRed excludes the values that the delivery marks TLP:RED anywhere. It returns revocations for those that the
+// withdrawRed excludes the values that the delivery marks TLP:RED anywhere. It replaces their entries in accepted, so
+// that the caller does not write the delivery's claims about them. It returns revocations for the values that the
 // source had supplied earlier without the marking.
 func (w *writer) withdrawRed(accepted map[string]*claim.Claim) (revoked []claim.Claim) {
 	for i := range w.withheld {
@@ -388,9 +410,12 @@ func (w *writer) recordChange(c *claim.Claim) bool {
 		}
 	}
 	switch {
+	// before.Revoked also covers a value without a stored claim. An expired or revoked claim about such a value is not
+	// worth storing.
 	case before.Revoked && w.effectiveConfidence(*c) == 0:
 		w.losses.Add("indicator", "expired or revoked", c.Value)
 		return false
+	// An older statement that arrives late must not replace a newer one.
 	case w.outOfOrder && !c.Seen.IsZero() && c.Seen.Before(before.Seen):
 		w.update.Unchanged++
 		return false
@@ -407,8 +432,8 @@ func (w *writer) recordChange(c *claim.Claim) bool {
 	return true
 }
 
-// compact rewrites a source when most of its claims are superseded or expired. Otherwise it merges the source's last
-// parts if there are too many small ones.
+// compact reduces the number of a source's parts, if necessary. If most of the claims are superseded or expired, it
+// rewrites all parts. Otherwise, it merges the small parts at the end of the list once there are too many.
 func (w *writer) compact() error {
 	obsolete := 0
 	rows := 0
@@ -455,6 +480,8 @@ func (w *writer) compact() error {
 	return cmp.Or(err, packErr, w.writeParts(live))
 }
 
+// writeParts packs claims into as many parts as needed, and stores them. It loads each part first, to charge its size
+// in memory against the store's limit.
 func (w *writer) writeParts(claims []claim.Claim) error {
 	for len(claims) > 0 {
 		body, taken := index.Pack(claims)
@@ -478,6 +505,7 @@ func (w *writer) writeParts(claims []claim.Claim) error {
 	return nil
 }
 
+// storePart appends a part to newParts. A dry run counts the part without storing its body.
 func (w *writer) storePart(body []byte) (err error) {
 	p := part{Added: w.nextAdded}
 	if !w.dryRun {

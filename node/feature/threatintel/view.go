@@ -17,8 +17,9 @@ import (
 )
 
 // Entry combines all claims about one value, such as an address or a domain. A claim is one source's statement about
-// the value. Profile holds the value's attributes, and Standing holds its state. WeightedClaims lists the individual
-// claims.
+// the value. Key has the form kind:value, and is the name by which alerts refer to the entry. Profile holds the value's
+// attributes, and Standing holds its state. WeightedClaims lists the individual claims. A claim's weight is the product
+// of its confidence, its source's trust and its freshness.
 type Entry struct {
 	Key   string `json:"key" doc:"as alerts name it"`
 	Value string `json:"value"`
@@ -29,6 +30,8 @@ type Entry struct {
 	HoldReason     string                `json:"why,omitempty" doc:"it is held"`
 	WeightedClaims []claim.WeightedClaim `json:"voices"`
 
+	// AlertOnly means that the entry is based only on the report of one other site. Its alerts trigger no automatic
+	// response.
 	AlertOnly bool `json:"alert_only,omitempty" doc:"it rests on the report of one other site: its alerts trigger no automatic response"`
 }
 
@@ -37,6 +40,7 @@ func (e *Entry) inForce() bool { return e != nil && e.InForce() }
 // view is an immutable snapshot of the intelligence store. A guard.Guard recognizes values that would match harmless
 // traffic, such as the site's own addresses and the entries of warning lists (lists of known harmless values).
 type view struct {
+	// clock supplies the current time. It is unrelated to the two guards below.
 	clock      *clockguard.Guard
 	versionKey string        // identifies the inputs from which the view was built
 	replaced   chan struct{} // closed when a newer view replaces this one
@@ -52,14 +56,15 @@ type view struct {
 	// skippedPatterns is the number of patterns that are not evaluated because they exceed match.PatternsMax.
 	skippedPatterns int
 	feedGuard       guard.Guard
-	manualGuard     guard.Guard // for manual entries, which may name a private address or a value on a warning list
+	manualGuard     guard.Guard // replaces feedGuard for manual entries, which may name a private address or a value on a warning list
 
 	// countMu guards census, the cached counts of the entries.
 	countMu sync.Mutex
 	census  *Census
 }
 
-// source is a catalogueSource that is loaded in memory. Its claims are stored in files called parts.
+// source is a source of intelligence that is loaded in memory, such as a feed. Its claims are stored in files called
+// parts. The exception is the manual source, which holds the claims that users enter in InlineClaims.
 type source struct {
 	catalogueSource
 	site        identity.Site
@@ -73,9 +78,9 @@ type source struct {
 
 func (s *source) id() string { return s.site.String() + "/" + s.Name }
 
-// claimAt returns the claim at a place (a source, a part and a row). The claim's Value is left out, because it is stored
-// only on disk. A claim without a time of its own gets the time of the source's last update, so it does not age while
-// the source keeps listing it.
+// claimAt returns the claim at a place (a source, a part and a row). The claim's Value is left out, because it is
+// stored only on disk. A claim without a time of its own gets the time of the source's last update, so it does not age
+// while the source keeps listing it.
 func (s *source) claimAt(place index.Place) claim.Claim {
 	c := s.tables[place.Part].Claim(place.Row)
 	c.Seen = cmp.Or(c.Seen, s.LastUpdate)
@@ -99,7 +104,7 @@ func (s *source) lastAddedAt() time.Time {
 	return time.Time{}
 }
 
-// findSource returns a source and its index, or -1 and an empty source if there is none.
+// findSource returns the index of a source and the source itself, or -1 and an empty source if there is none.
 func (v *view) findSource(site identity.Site, name string) (int, *source) {
 	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.site == site && s.Name == name })
 	if i < 0 {
@@ -135,8 +140,8 @@ func (v *view) entryByKey(key string, now time.Time) *Entry {
 	return v.buildEntry(key, v.placesOf(&parsed), now)
 }
 
-// buildEntry combines the claims at places into one entry, and applies the guard against false positives. It returns nil if
-// no unrevoked claim remains.
+// buildEntry combines the claims at places into one entry, and applies the guard against false positives. It returns
+// nil if no unrevoked claim remains.
 func (v *view) buildEntry(key string, places []index.Place, now time.Time) *Entry {
 	weighted := v.appendWeighted(nil, places)
 	if weighted == nil {
@@ -154,7 +159,7 @@ func (v *view) buildEntry(key string, places []index.Place, now time.Time) *Entr
 	e.Confidence = confidence
 	// An unconfirmed report from a single site must not trigger an automatic response.
 	e.discountUnconfirmed(now)
-	// An entry that a user has added by hand is checked with the more permissive guard.
+	// An entry with a manual claim that still has weight is checked with the more permissive guard.
 	g := &v.feedGuard
 	if slices.ContainsFunc(weighted, func(c claim.WeightedClaim) bool {
 		return c.Source == claim.ManualSource && c.Weight > 0
@@ -197,9 +202,9 @@ func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 	if idx.HasAddr(a) {
 		best = f.Find(match.IP, a.AppendTo(text[:0]))
 	}
-	// Try the enclosing networks until there is a match that is both active and confirmed. A Weak match is an entry
-	// that is not active, and it never replaces an active match. A match from SourceUnconfirmed rests on the report of
-	// a single site.
+	// Try the enclosing networks, the narrowest first, until there is a match that is both active and confirmed. A Weak
+	// match is an entry that is not active, and it never replaces an active match. A match from SourceUnconfirmed rests
+	// on the report of a single site.
 	for _, bits := range idx.PrefixLengths(a) {
 		if best != nil && !best.Weak && best.Source != SourceUnconfirmed {
 			break
@@ -238,6 +243,7 @@ type valueReader struct {
 	err          error
 }
 
+// valueAt returns the value of the claim at a place. If its part cannot be read, valueAt sets r.err and returns "".
 func (r *valueReader) valueAt(place index.Place) string {
 	s := r.sources[place.Source]
 	if s.Kind == claim.ManualSource {
@@ -258,7 +264,7 @@ func (r *valueReader) valueAt(place index.Place) string {
 }
 
 // eachClaimSince calls yield for each claim of a source that was added after the given time, unless the source has a
-// later claim about the same value. source is an index into the view's sources, or -1 for none. Claims come oldest
+// later claim about the same value. sourceIndex is an index into the view's sources, or -1 for none. Claims come oldest
 // first and exactly as stored. Iteration stops when yield returns false.
 func (r *valueReader) eachClaimSince(sourceIndex int, after time.Time, yield func(datedClaim) bool) error {
 	if sourceIndex < 0 {
@@ -266,6 +272,7 @@ func (r *valueReader) eachClaimSince(sourceIndex int, after time.Time, yield fun
 	}
 	s := r.sources[sourceIndex]
 	for p, t := range s.tables {
+		// Skip a part in which even the last claim is too old.
 		if t.Len() == 0 || !s.addedAt(index.Place{Part: p, Row: t.Len() - 1}).After(after) {
 			continue
 		}
