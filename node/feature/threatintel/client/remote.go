@@ -68,10 +68,10 @@ func (e Endpoint) Redacted() Endpoint {
 
 // Client is one session with an endpoint. It is not safe for concurrent use.
 type Client struct {
-	endpoint          Endpoint
-	http              *http.Client
-	began             time.Time
-	budget, remaining int64
+	endpoint                    Endpoint
+	http                        *http.Client
+	began                       time.Time
+	budgetBytes, remainingBytes int64
 }
 
 // Open starts a session that reads at most budget bytes.
@@ -93,13 +93,13 @@ func (e Endpoint) Open(budget int64) *Client {
 	if e.Proxy != "" {
 		o.Proxy = func(*http.Request) (*url.URL, error) { return url.Parse(e.Proxy) }
 	}
-	return &Client{endpoint: e, began: time.Now(), budget: budget, remaining: budget, http: egress.NewClient(o)}
+	return &Client{endpoint: e, began: time.Now(), budgetBytes: budget, remainingBytes: budget, http: egress.NewClient(o)}
 }
 
-func (e Endpoint) redirect(r *http.Request, before []*http.Request) error {
+func (e Endpoint) redirect(r *http.Request, previous []*http.Request) error {
 	const maxRedirects = 5
-	leavesHTTPS := before[0].URL.Scheme == "https" && r.URL.Scheme != "https"
-	if len(before) > maxRedirects || leavesHTTPS {
+	leavesHTTPS := previous[0].URL.Scheme == "https" && r.URL.Scheme != "https"
+	if len(previous) > maxRedirects || leavesHTTPS {
 		return errors.New("it redirects too often, or away from HTTPS")
 	}
 	// Do not pass credentials to another origin.
@@ -117,7 +117,7 @@ func (c *Client) Close() { c.http.CloseIdleConnections() }
 func (c *Client) HalfSpent(ctx context.Context) bool {
 	end, limited := ctx.Deadline()
 	halfTimeSpent := limited && time.Until(end) < time.Since(c.began)
-	return c.remaining < c.budget/2 || halfTimeSpent
+	return c.remainingBytes < c.budgetBytes/2 || halfTimeSpent
 }
 
 // Get fetches a URL and returns the complete response body.
@@ -138,24 +138,24 @@ func (c *Client) Get(ctx context.Context, address, accept string) ([]byte, http.
 	case c.endpoint.Secret != "":
 		r.Header.Set("Authorization", "Bearer "+c.endpoint.Secret)
 	}
-	answer, err := c.http.Do(r)
+	response, err := c.http.Do(r)
 	if err != nil {
 		// unwrapped, because url.Error quotes the URL
 		return nil, nil, fmt.Errorf("%s %w: %w", r.URL.Host, ErrOffline, errors.Unwrap(err))
 	}
-	defer func() { _ = answer.Body.Close() }() // nothing was written, so the error does not matter
-	if answer.StatusCode == http.StatusNotFound {
+	defer func() { _ = response.Body.Close() }() // nothing was written, so the error does not matter
+	if response.StatusCode == http.StatusNotFound {
 		return nil, nil, fmt.Errorf("%s %w", r.URL.Host, ErrNotFound)
-	} else if answer.StatusCode != http.StatusOK {
-		return nil, nil, fmt.Errorf("%s answers %d %s", r.URL.Host, answer.StatusCode,
-			http.StatusText(answer.StatusCode))
+	} else if response.StatusCode != http.StatusOK {
+		return nil, nil, fmt.Errorf("%s answers %d %s", r.URL.Host, response.StatusCode,
+			http.StatusText(response.StatusCode))
 	}
-	body, err := io.ReadAll(io.LimitReader(answer.Body, c.remaining+1))
-	c.remaining -= int64(len(body))
-	if c.remaining < 0 {
-		return nil, nil, fmt.Errorf("%s sends more than %d MiB", r.URL.Host, c.budget>>20)
+	body, err := io.ReadAll(io.LimitReader(response.Body, c.remainingBytes+1))
+	c.remainingBytes -= int64(len(body))
+	if c.remainingBytes < 0 {
+		return nil, nil, fmt.Errorf("%s sends more than %d MiB", r.URL.Host, c.budgetBytes>>20)
 	} else if err != nil {
 		return nil, nil, fmt.Errorf("%s %w to the end: %w", r.URL.Host, ErrOffline, err)
 	}
-	return body, answer.Header, nil
+	return body, response.Header, nil
 }
