@@ -16,8 +16,13 @@ import (
 	"fengsui/node/infra/egress"
 )
 
-// Endpoint is a server and its credentials. Secret is the password if User is set, else the value of Header if that is
-// set, else a bearer token.
+// Endpoint is a server and its credentials.
+//
+// If User is set, Secret is the password. Otherwise, if Header is set, Secret is sent in the HTTP header of that name.
+// Otherwise Secret is a bearer token.
+//
+// Roots holds PEM certificates that are trusted instead of the system's roots. Local permits a server on the node's own
+// machine.
 type Endpoint struct {
 	URL    string `json:"url,omitempty" maxLength:"2000"`
 	User   string `json:"user,omitempty" maxLength:"200"`
@@ -49,6 +54,7 @@ func (e Endpoint) Check() error {
 	return nil
 }
 
+// origin returns the scheme, host and port of an HTTP or HTTPS URL, or "" for any other address.
 func origin(address string) string {
 	u, err := url.Parse(address)
 	if err != nil || u.Hostname() == "" {
@@ -140,7 +146,7 @@ func (c *Client) Get(ctx context.Context, address, accept string) ([]byte, http.
 	}
 	response, err := c.http.Do(r)
 	if err != nil {
-		// unwrapped, because url.Error quotes the URL
+		// Unwrap the url.Error, because its text quotes the URL, which may contain a key.
 		return nil, nil, fmt.Errorf("%s %w: %w", r.URL.Host, ErrOffline, errors.Unwrap(err))
 	}
 	defer func() { _ = response.Body.Close() }() // nothing was written, so the error does not matter
@@ -150,6 +156,7 @@ func (c *Client) Get(ctx context.Context, address, accept string) ([]byte, http.
 		return nil, nil, fmt.Errorf("%s answers %d %s", r.URL.Host, response.StatusCode,
 			http.StatusText(response.StatusCode))
 	}
+	// Read one byte more than the budget allows, to detect a body that exceeds it.
 	body, err := io.ReadAll(io.LimitReader(response.Body, c.remainingBytes+1))
 	c.remainingBytes -= int64(len(body))
 	if c.remainingBytes < 0 {
