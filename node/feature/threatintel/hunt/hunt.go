@@ -67,9 +67,9 @@ func Search(
 		if err := store.Flush(ctx, class); err != nil {
 			return err
 		}
-		for _, p := range intel.Places() {
+		for _, place := range intel.Places() {
 			q := victorialogs.Query{
-				Query:        filter(p, claims),
+				Query:        filter(place, claims),
 				End:          before,
 				ExtraFilters: []string{fmt.Sprintf("{%s=%q}", event.Node, node)},
 			}
@@ -78,13 +78,13 @@ func Search(
 			oldest := before.Add(-span)
 			// The values are too many to name, so read every group, a week at a time.
 			if len(claims) > MaxFilterValues || len(q.Query) > filterBytesMax {
-				q.Query = p.Field.String() + ":*"
+				q.Query = place.Field.String() + ":*"
 				span = week
 			}
 			// Go back in time by one span for each query. An empty filter means that no claim can occur in this field.
 			for ; q.Query != "" && q.End.After(oldest); q.End = q.Start {
 				q.Start = q.End.Add(-span)
-				if err := queryGroups(ctx, store, class, q, p, yield); err != nil {
+				if err := queryGroups(ctx, store, class, q, place, yield); err != nil {
 					return err
 				}
 			}
@@ -99,18 +99,18 @@ func queryGroups(
 	store Store,
 	class event.Class,
 	q victorialogs.Query,
-	p intel.Place,
+	place intel.Place,
 	yield func(*Group),
 ) error {
-	by := []string{p.Field.String()}
-	if p.Port {
-		by = append(by, event.DestinationPort.String())
+	groupBy := []string{place.Field.String()}
+	if place.Port {
+		groupBy = append(groupBy, event.DestinationPort.String())
 	}
-	if p.Kind == intel.URL {
-		by = append(by, event.URLOriginal.String())
+	if place.Kind == intel.URL {
+		groupBy = append(groupBy, event.URLOriginal.String())
 	}
-	q.Query += " | stats by (" + strings.Join(by, ", ") + ") count() events, min(_time) earliest, max(_time) latest"
-	g := Group{Place: p}
+	q.Query += " | stats by (" + strings.Join(groupBy, ", ") + ") count() events, min(_time) earliest, max(_time) latest"
+	g := Group{Place: place}
 	return store.Query(ctx, class, q, func(r victorialogs.Row) error {
 		count, err := strconv.ParseUint(r.Get("events"), 10, 64)
 		first, firstErr := time.Parse(time.RFC3339Nano, r.Get("earliest"))
@@ -122,7 +122,7 @@ func queryGroups(
 		g.First = first
 		g.Last = last
 		g.Event.Reset("", last)
-		for _, name := range by {
+		for _, name := range groupBy {
 			// Name converts the name from text to the form that events use, and Str adds the field with the group's
 			// value.
 			g.Event.Str(g.Event.Name(name), r.Get(name))
@@ -134,38 +134,38 @@ func queryGroups(
 
 // filter returns a LogsQL filter that matches at least the events that have one of the claims in p's field. It returns
 // "" if none of the claims can occur there.
-func filter(p intel.Place, claims []claim.Claim) string {
+func filter(place intel.Place, claims []claim.Claim) string {
 	var terms []string
 	for _, c := range claims {
 		host := c.Observable().Host()
 		network, _ := netip.ParsePrefix(c.Value)
-		portComparable := c.Kind == threat.IPPort && p.Port // the field has a port that goes with it
+		portComparable := c.Kind == threat.IPPort && place.Port // the field has a port that goes with it
 		switch {
-		case p.Kind == intel.IP && (c.Kind == threat.IP || portComparable):
+		case place.Kind == intel.IP && (c.Kind == threat.IP || portComparable):
 			terms = append(terms, fmt.Sprintf("=%q", host))
-		case p.Kind == intel.IP && network.Addr().Is4():
+		case place.Kind == intel.IP && network.Addr().Is4():
 			terms = append(terms, fmt.Sprintf("ipv4_range(%q)", c.Value))
-		case p.Kind == intel.IP && network.IsValid():
+		case place.Kind == intel.IP && network.IsValid():
 			terms = append(terms, fmt.Sprintf("ipv6_range(%q)", c.Value))
 		// i(...) matches regardless of case. The prefix test accepts both kinds of domain, with and without a port.
-		case p.Kind == intel.URL && c.Kind == threat.URL,
-			(p.Kind == intel.URL || p.Kind == intel.Domain) && strings.HasPrefix(c.Kind, threat.Domain):
+		case place.Kind == intel.URL && c.Kind == threat.URL,
+			(place.Kind == intel.URL || place.Kind == intel.Domain) && strings.HasPrefix(c.Kind, threat.Domain):
 			terms = append(terms, fmt.Sprintf("i(%q)", host))
-		case p.Kind.String() == c.Kind:
+		case place.Kind.String() == c.Kind:
 			terms = append(terms, fmt.Sprintf("i(%q)", c.Value))
 		}
 	}
 	if terms == nil {
 		return ""
 	}
-	return p.Field.String() + ":(" + strings.Join(terms, " or ") + ")"
+	return place.Field.String() + ":(" + strings.Join(terms, " or ") + ")"
 }
 
 // Query returns a search with which a user can find the events that match a claim, or "" if there is none for its kind.
 func Query(c claim.Claim) string {
 	var terms []string
-	for _, p := range intel.Places() {
-		if term := filter(p, []claim.Claim{c}); term != "" {
+	for _, place := range intel.Places() {
+		if term := filter(place, []claim.Claim{c}); term != "" {
 			// With a single claim, "field:(term)" can be shortened to "field:term".
 			terms = append(terms, strings.TrimSuffix(strings.Replace(term, ":(", ":", 1), ")"))
 		}
