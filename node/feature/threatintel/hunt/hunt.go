@@ -43,8 +43,8 @@ type Group struct {
 }
 
 // IsSearchable reports whether indicators of a kind can be found in stored events. Mail addresses cannot, because they
-// are stored encrypted. STIX patterns cannot either, because they must be evaluated on complete events in their order,
-// whereas Search returns only groups.
+// are stored encrypted. SHA-512 digests cannot, because no searched field holds them. STIX patterns cannot either,
+// because they must be evaluated on complete events in their order, whereas Search returns only groups.
 func IsSearchable(kind string) bool {
 	return kind != claim.KindPattern && kind != "email" && kind != "sha512"
 }
@@ -63,6 +63,7 @@ func Search(
 	if len(claims) == 0 {
 		return nil
 	}
+	// Search each class of events, and in it each place: an event field that can hold one kind of indicator.
 	for _, class := range []event.Class{event.ClassTraffic, event.ClassLog} {
 		if err := store.Flush(ctx, class); err != nil {
 			return err
@@ -76,12 +77,13 @@ func Search(
 			// Normally one query covers the whole retention period, with a margin of a week.
 			span := store.Retention(class) + week
 			oldest := before.Add(-span)
-			// The values are too many to name, so read every group, a week at a time.
+			// The values are too many to list in a filter, so read all events that have the field, a week at a time.
 			if len(claims) > MaxFilterValues || len(q.Query) > filterBytesMax {
 				q.Query = place.Field.String() + ":*"
 				span = week
 			}
-			// Go back in time by one span for each query. An empty filter means that no claim can occur in this field.
+			// Go back in time by one span for each query. The loop does not run at all if the filter is empty, which
+			// means that no claim can occur in this field.
 			for ; q.Query != "" && q.End.After(oldest); q.End = q.Start {
 				q.Start = q.End.Add(-span)
 				if err := queryGroups(ctx, store, class, q, place, yield); err != nil {
@@ -93,7 +95,9 @@ func Search(
 	return nil
 }
 
-// queryGroups groups the events that match q by the field of p, and calls yield for each group.
+// queryGroups groups the events that match q by the field of place, and calls yield for each group. If the field is
+// matched together with the destination port, or holds only the host of a URL, the port or the rest of the URL is part
+// of the grouping too.
 func queryGroups(
 	ctx context.Context,
 	store Store,
@@ -132,14 +136,15 @@ func queryGroups(
 	})
 }
 
-// filter returns a LogsQL filter that matches at least the events that have one of the claims in p's field. It returns
-// "" if none of the claims can occur there.
+// filter returns a LogsQL filter that matches at least the events that have one of the claims in the field of place. It
+// returns "" if none of the claims can occur there.
 func filter(place intel.Place, claims []claim.Claim) string {
 	var terms []string
 	for _, c := range claims {
 		host := c.Observable().Host()
+		// network is invalid unless the claim is about a network.
 		network, _ := netip.ParsePrefix(c.Value)
-		portComparable := c.Kind == threat.IPPort && place.Port // the field has a port that goes with it
+		portComparable := c.Kind == threat.IPPort && place.Port // an ip:port claim, and a field that goes with a port
 		switch {
 		case place.Kind == intel.IP && (c.Kind == threat.IP || portComparable):
 			terms = append(terms, fmt.Sprintf("=%q", host))
@@ -147,7 +152,8 @@ func filter(place intel.Place, claims []claim.Claim) string {
 			terms = append(terms, fmt.Sprintf("ipv4_range(%q)", c.Value))
 		case place.Kind == intel.IP && network.IsValid():
 			terms = append(terms, fmt.Sprintf("ipv6_range(%q)", c.Value))
-		// i(...) matches regardless of case. The prefix test accepts both kinds of domain, with and without a port.
+		// URLs and domains are searched by their host, and i(...) matches regardless of case. HasPrefix accepts the
+		// kinds "domain" and "domain:port".
 		case place.Kind == intel.URL && c.Kind == threat.URL,
 			(place.Kind == intel.URL || place.Kind == intel.Domain) && strings.HasPrefix(c.Kind, threat.Domain):
 			terms = append(terms, fmt.Sprintf("i(%q)", host))
