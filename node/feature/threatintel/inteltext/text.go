@@ -163,14 +163,14 @@ func (te Text) Details(d threatintel.Details) (out string) {
 				}
 				return []any{v.Site + "/" + v.Source, verdict, v.Trust, v.Weight, te.formatTime(v.Seen, time.DateTime)}
 			})
-	first := te.T("not seen")
+	firstSeen := te.T("not seen")
 	if len(d.Sightings) > 0 {
-		first = te.Sprintf("first seen %d days ago", time.Since(d.Sightings[0].First)/claim.Day)
+		firstSeen = te.Sprintf("first seen %d days ago", time.Since(d.Sightings[0].First)/claim.Day)
 	}
 	return out +
 		"\n" +
 		// Hunted lists the sites that have searched their stored events for the indicator.
-		te.Line("%s; stored events were searched at: %s", first,
+		te.Line("%s; stored events were searched at: %s", firstSeen,
 			cmp.Or(strings.Join(d.SearchedSites, " "), te.T("no site"))) +
 		table(te, d.Sightings, []string{"site", "first", "last", "stored", "hits", "today"},
 			func(s threatintel.Sighting) []any {
