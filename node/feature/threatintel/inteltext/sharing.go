@@ -15,6 +15,7 @@ func evidenceText(e threatintel.Evidence, name string) string {
 	return strings.Join(strings.Fields(cmp.Or(e.Title, name)+" "+e.Source+" "+e.Alert), " ")
 }
 
+// truncationNote returns a line which says that only some rows are shown, or "" if all are.
 func (te Text) truncationNote(shown, total int) string {
 	if shown == total {
 		return ""
@@ -23,10 +24,12 @@ func (te Text) truncationNote(shown, total int) string {
 }
 
 // reportTable formats a table with one row for each report of each candidate. A candidate is an indicator that sites
-// below have reported, and that this site may adopt (put into force).
+// below have reported, and that this site may adopt (put into force). A report's basis is how its site obtained the
+// indicator, such as from an alert or a honeypot.
 func (te Text) reportTable(list []threatintel.Candidate) string {
 	var rows [][]any
 	for _, c := range list {
+		// T translates a text into the user's language, and command.Word marks a table cell for translation.
 		state := te.T(c.State)
 		if c.AlertOnly && c.State == sharing.StateAdopted {
 			state += te.T(" (alert only)")
@@ -58,7 +61,9 @@ func (te Text) reportTable(list []threatintel.Candidate) string {
 			})
 		}
 	}
-	// The column "independent" counts how many of this site and its direct children have reported the candidate.
+	// The column "independent" counts the independent reporters of the candidate. This site counts as one, and so does
+	// each direct child together with the sites below it. The rows are already lists of cells, so the last argument
+	// returns them unchanged.
 	return table(te, rows, []string{
 		"candidate", "state", "independent", "origin", "basis", "confidence", "sightings", "last", "evidence…",
 	}, func(row []any) []any { return row })
@@ -99,7 +104,9 @@ func (te Text) Shared(p sharing.SharedPage) string {
 	return out + te.Line("%d shared with %s and the sites above it", p.Total, p.Parent)
 }
 
-// Rules formats the rules for automatic sharing and adoption.
+// Rules formats the rules for automatic sharing and adoption. An indicator is adopted if r.Sites independent sites
+// report it, or if one of the sites in r.Trusted does. r.Withhold lists the kinds of finding that are not shared
+// automatically.
 func (te Text) Rules(r sharing.SharingRules) string {
 	sites := te.T("off")
 	if r.Sites > 0 {

@@ -14,7 +14,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// Text formats output in the language of a command's user.
+// Text formats output in the language of a command's user. Its T, Sprintf and Message methods translate a string, and
+// command.Word marks a table cell for translation.
 type Text struct{ command.Env }
 
 // For returns the Text of a command.
@@ -30,6 +31,8 @@ func (te Text) pair(width int, name, value string) string {
 	return te.Line("%s %s", terminal.Pad(te.T(name), width), value)
 }
 
+// table formats items as a table, or returns "" if there are none. A column whose header ends in "…" may be cut in a
+// narrow terminal.
 func table[T any](text Text, items []T, header []string, row func(T) []any) string {
 	if len(items) == 0 {
 		return ""
@@ -50,9 +53,10 @@ func (te Text) formatTime(t time.Time, layout string) string {
 	return beijing.Format(t, layout)
 }
 
-// Update formats the result of an import or a pull.
+// Update formats the result of importing a file or of fetching a feed.
 func (te Text) Update(source string, u threatintel.Update, dryRun bool) string {
 	summary := te.Sprintf("%d new, %d changed, %d as they were, %d removed; ", u.New, u.Changed, u.Unchanged, u.Removed)
+	// A warning list holds harmless values instead of indicators, so the counts do not apply.
 	if u.Format == threatintel.KindWarnings {
 		summary = ""
 	}
@@ -80,7 +84,7 @@ func (te Text) Page(p threatintel.Page) string {
 			cmp.Or(r.Name, r.Family),
 		}
 	})
-	// Cut means that the search ran out of time.
+	// More means that further rows match, and Cut that the search ran out of time.
 	if p.More || p.Cut {
 		out += te.T("… and maybe more: ask more narrowly, or with a higher --limit\n")
 	}
@@ -95,7 +99,9 @@ func (te Text) Page(p threatintel.Page) string {
 	})
 }
 
-// Findings formats the results of a look-up, with one row for each entry that was found and for each invalid value.
+// Findings formats the results of a look-up, with one row for each entry that was found and for each invalid value. A
+// second table lists the matching candidates, which are indicators that sites below have reported and that this site
+// may adopt.
 func (te Text) Findings(all []threatintel.Finding, took time.Duration) (out string) {
 	var rows [][]any
 	var candidates []threatintel.Candidate
@@ -169,7 +175,9 @@ func (te Text) Details(d threatintel.Details) (out string) {
 	}
 	return out +
 		"\n" +
-		// Hunted lists the sites that have searched their stored events for the indicator.
+		// SearchedSites lists the sites that have searched their stored events for the indicator. A sighting sums up
+		// the matches at one site: Stored counts those that such a search found, and Hits those since the indicator
+		// became known.
 		te.Line("%s; stored events were searched at: %s", firstSeen,
 			cmp.Or(strings.Join(d.SearchedSites, " "), te.T("no site"))) +
 		table(te, d.Sightings, []string{"site", "first", "last", "stored", "hits", "today"},
@@ -197,8 +205,9 @@ func (te Text) Cloud(answers []reputation.Answer) (out string) {
 		te.T("no cloud service is among the sources: fengsui intel source set NAME threatbook --secret -\n"))
 }
 
-// Sources formats the list of sources. Parts is the number of files that hold a source's entries. A private source is
-// not passed on to other sites, a shared one is reported to the sites above, and a silent one is overdue for an update.
+// Sources formats the list of sources. Claims is the number of a source's entries, and Parts is the number of files
+// that hold them. A private source is not passed on to other sites. A shared source is reported to the sites above. A
+// silent source is overdue for an update.
 func (te Text) Sources(list []threatintel.SourceState) string {
 	return cmp.Or(table(te, list, []string{
 		"source", "kind", "trust", "entries", "parts", "bytes", "updated", "note…",
