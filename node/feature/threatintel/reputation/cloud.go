@@ -73,11 +73,11 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 	defer conn.Close()
 	answer := Answer{Source: source, State: "answered"}
 	facts := map[string][]string{}
-	for i, c := range calls {
-		path := strings.Replace(c.path, "{}", url.QueryEscape(observable.Value), 1)
+	for i, apiCall := range calls {
+		path := strings.Replace(apiCall.path, "{}", url.QueryEscape(observable.Value), 1)
 		body, _, err := conn.Get(ctx, strings.TrimSuffix(endpoint.URL, "/")+path+keyParam, "application/json")
 		if err == nil {
-			err = adapter.read(c, body, facts)
+			err = adapter.parseResponse(apiCall, body, facts)
 		}
 		if err == nil {
 			continue
@@ -105,8 +105,8 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 	return answer
 }
 
-// read parses body, the response to the API call c, and adds the values in it to facts, by topic.
-func (a adapter) read(c call, body []byte, facts map[string][]string) error {
+// parseResponse parses body, the response to the API call c, and adds the values in it to facts, by topic.
+func (a adapter) parseResponse(apiCall call, body []byte, facts map[string][]string) error {
 	var tree any
 	if err := json.Unmarshal(body, &tree); err != nil {
 		return errors.New("the answer is not JSON")
@@ -121,9 +121,9 @@ func (a adapter) read(c call, body []byte, facts map[string][]string) error {
 	if strings.HasPrefix(status, "-") { // a negative status is a refusal
 		return errors.New(message)
 	}
-	for topic, paths := range c.topicPaths {
+	for topic, paths := range apiCall.topicPaths {
 		for path := range strings.FieldsSeq(paths) {
-			for _, text := range valuesAtPath(tree, c.root+"."+path) {
+			for _, text := range valuesAtPath(tree, apiCall.root+"."+path) {
 				if seconds, err := strconv.ParseInt(text, 10, 64); err == nil && strings.HasSuffix(path, "_date") {
 					text = beijing.Format(time.Unix(seconds, 0), time.DateOnly)
 				}
