@@ -27,7 +27,8 @@ const (
 // errIncomplete marks an answer whose facts are valid, although the service has omitted some or is still analysing.
 var errIncomplete = errors.New("incomplete")
 
-// Answer is the result from one service.
+// Answer is the result from one service. State is "unknown" if the service has no data about the value. Why explains
+// the states "partial", "refused" and "offline".
 type Answer struct {
 	Source string `json:"source"`
 	State  string `json:"state" enum:"answered,partial,unknown,refused,offline"`
@@ -74,6 +75,7 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 	answer := Answer{Source: source, State: "answered"}
 	facts := map[string][]string{}
 	for i, apiCall := range calls {
+		// In a call's path, {} stands for the value that is looked up.
 		path := strings.Replace(apiCall.path, "{}", url.QueryEscape(observable.Value), 1)
 		body, _, err := conn.Get(ctx, strings.TrimSuffix(endpoint.URL, "/")+path+keyParam, "application/json")
 		if err == nil {
@@ -105,7 +107,7 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 	return answer
 }
 
-// parseResponse parses body, the response to the API call c, and adds the values in it to facts, by topic.
+// parseResponse parses body, the response to apiCall, and adds the values in it to facts, by topic.
 func (a adapter) parseResponse(apiCall call, body []byte, facts map[string][]string) error {
 	var tree any
 	if err := json.Unmarshal(body, &tree); err != nil {
@@ -121,9 +123,11 @@ func (a adapter) parseResponse(apiCall call, body []byte, facts map[string][]str
 	if strings.HasPrefix(status, "-") { // a negative status is a refusal
 		return errors.New(message)
 	}
+	// Each topic has a space-separated list of JSON paths, which are relative to the path apiCall.root.
 	for topic, paths := range apiCall.topicPaths {
 		for path := range strings.FieldsSeq(paths) {
 			for _, text := range valuesAtPath(tree, apiCall.root+"."+path) {
+				// A member whose name ends in _date holds a Unix time. Show it as a date.
 				if seconds, err := strconv.ParseInt(text, 10, 64); err == nil && strings.HasSuffix(path, "_date") {
 					text = beijing.Format(time.Unix(seconds, 0), time.DateOnly)
 				}
