@@ -29,7 +29,7 @@ const rejectedMax = 10_000 // beyond this, the oldest rejections are forgotten
 // adoptions, and byRules limits the automatic ones. byOneChild limits those that come from trusted sites in the subtree
 // of one direct child.
 func (k kind) adoptionLimits() (total, byRules, byOneChild int) {
-	if k == lessons {
+	if k == lessonKind {
 		return 500, 400, 100 // total, by rules, by one child
 	}
 	return 5000, 4000, 1000
@@ -116,9 +116,9 @@ func (d *decision) state() string {
 type Decisions struct {
 	all *docstore.Collection[*decision]
 
-	mu      sync.Mutex
-	change  uint64
-	adopted []threatintel.Adopted
+	mu             sync.Mutex
+	cachedRevision uint64
+	adopted        []threatintel.Adopted
 }
 
 // OpenDecisions opens the decisions of a site.
@@ -133,9 +133,9 @@ func (d *Decisions) Watch() <-chan struct{} { return d.all.Watch() }
 func (d *Decisions) Indicators() ([]threatintel.Adopted, uint64, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	all, change, err := d.all.Read()
-	if change != d.change {
-		d.change = change
+	all, revision, err := d.all.Read()
+	if revision != d.cachedRevision {
+		d.cachedRevision = revision
 		d.adopted = nil
 		for _, adoption := range slices.SortedFunc(maps.Values(all), oldestFirst) {
 			if adoption.Indicator != nil {
@@ -147,7 +147,7 @@ func (d *Decisions) Indicators() ([]threatintel.Adopted, uint64, error) {
 			}
 		}
 	}
-	return d.adopted, change, err
+	return d.adopted, revision, err
 }
 
 func oldestFirst(a, b *decision) int {
@@ -159,10 +159,10 @@ func oldestFirst(a, b *decision) int {
 // Reports are grouped by branch, which is a direct child with all sites below it. For each metric, such as the
 // confidence, mergeReports first takes the highest value within each branch. rank then selects among the branches: 1
 // takes the highest value, and 2 the second highest. With rank 2, no single branch can raise the result.
-func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
-	ranked := func(metric func(*claim.Claim) int64) int64 {
+func (s *snapshot) mergeReports(reports []*report, rank int) *claim.Claim {
+	selectByRank := func(metric func(*claim.Claim) int64) int64 {
 		best := map[identity.Site]int64{}
-		for _, r := range list {
+		for _, r := range reports {
 			branch, value := s.childOf(r.Origin), metric(r.Item.Indicator)
 			if old, known := best[branch]; !known || value > old {
 				best[branch] = value
@@ -171,16 +171,16 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 		ascending := slices.Sorted(maps.Values(best))
 		return ascending[len(ascending)-rank]
 	}
-	c := *list[0].Item.Indicator
-	c.Confidence = int(ranked(func(c *claim.Claim) int64 { return int64(c.Confidence) }))
+	c := *reports[0].Item.Indicator
+	c.Confidence = int(selectByRank(func(c *claim.Claim) int64 { return int64(c.Confidence) }))
 	// A smaller severity is more severe, so rank the negated values. An unset severity counts as 2.
-	c.Severity = int(-ranked(func(c *claim.Claim) int64 { return -int64(cmp.Or(c.Severity, 2)) }))
+	c.Severity = int(-selectByRank(func(c *claim.Claim) int64 { return -int64(cmp.Or(c.Severity, 2)) }))
 	// Round to whole days. Otherwise an ongoing finding would change the catalogue, the policy that distributes this
 	// site's indicators, every hour.
-	c.Seen = time.Unix(ranked(func(c *claim.Claim) int64 { return c.Seen.Unix() }), 0).UTC().Truncate(claim.Day)
+	c.Seen = time.Unix(selectByRank(func(c *claim.Claim) int64 { return c.Seen.Unix() }), 0).UTC().Truncate(claim.Day)
 	c.Until = time.Time{}
 	// MaxInt64 stands for a claim that never expires.
-	expiry := ranked(func(c *claim.Claim) int64 {
+	expiry := selectByRank(func(c *claim.Claim) int64 {
 		if c.Expires().IsZero() {
 			return math.MaxInt64
 		}
@@ -193,9 +193,9 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	}
 	// Combine the TLP labels of all reports, and tag the claim with its first three origins. A claim.WeightedClaim is
 	// one source's claim, and serves here only to pass the labels to claim.Join.
-	labels := make([]claim.WeightedClaim, len(list))
+	labels := make([]claim.WeightedClaim, len(reports))
 	c.Tags = slices.Clone(c.Tags)
-	for i, r := range list {
+	for i, r := range reports {
 		labels[i].TLP = r.Item.Indicator.TLP
 		if i < 3 {
 			c.Tags = append(c.Tags, "from:"+r.Origin.String())
@@ -218,33 +218,33 @@ func isWideNetwork(c *claim.Claim) bool {
 }
 
 // decideByRules returns the adoption that the rules call for, or nil.
-func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
-	list = slices.DeleteFunc(list, func(r *report) bool {
+func (s *snapshot) decideByRules(rules SharingRules, reports []*report) *decision {
+	reports = slices.DeleteFunc(reports, func(r *report) bool {
 		return r.Item.Indicator != nil && r.Item.Indicator.Confidence < claim.Medium
 	})
-	trustedIndex := slices.IndexFunc(list, func(r *report) bool {
+	trustedIndex := slices.IndexFunc(reports, func(r *report) bool {
 		return slices.Contains(rules.Trusted, r.Origin.String())
 	})
 	var d *decision
 	switch {
 	// Only indicators, not lessons, are adopted by the number of independent reports.
-	case rules.Sites >= 2 && s.countIndependent(list) >= rules.Sites && list[0].Item.Indicator != nil:
+	case rules.Sites >= 2 && s.countIndependent(reports) >= rules.Sites && reports[0].Item.Indicator != nil:
 		const secondHighest = 2
-		d = &decision{Rule: RuleSites, Indicator: s.mergeReports(list, secondHighest)}
+		d = &decision{Rule: RuleSites, Indicator: s.mergeReports(reports, secondHighest)}
 	case trustedIndex < 0:
 		return nil
-	case list[trustedIndex].Item.Lesson != nil:
+	case reports[trustedIndex].Item.Lesson != nil:
 		return &decision{
 			Rule:   RuleTrusted,
-			Via:    s.childOf(list[trustedIndex].Origin),
-			Origin: list[trustedIndex].Origin,
-			Lesson: list[trustedIndex].Item.Lesson,
+			Via:    s.childOf(reports[trustedIndex].Origin),
+			Origin: reports[trustedIndex].Origin,
+			Lesson: reports[trustedIndex].Item.Lesson,
 		}
 	default:
 		d = &decision{
 			Rule:      RuleTrusted,
-			Via:       s.childOf(list[trustedIndex].Origin),
-			Indicator: s.mergeReports(list[trustedIndex:trustedIndex+1], 1),
+			Via:       s.childOf(reports[trustedIndex].Origin),
+			Indicator: s.mergeReports(reports[trustedIndex:trustedIndex+1], 1),
 		}
 	}
 	// guard returns the reason why an indicator must not be used, for example because it is the site's own address.
@@ -257,16 +257,16 @@ func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
 
 // quota counts adoptions against their limits.
 type quota struct {
-	used   map[string]int
-	newest time.Time
+	used        map[string]int
+	latestAdded time.Time
 }
 
 func (s *snapshot) quota() *quota {
-	q := &quota{used: map[string]int{}, newest: s.now.Truncate(time.Microsecond)}
+	q := &quota{used: map[string]int{}, latestAdded: s.now.Truncate(time.Microsecond)}
 	for _, d := range s.decisions {
 		q.count(d, 1)
-		if d.Added.After(q.newest) {
-			q.newest = d.Added
+		if d.Added.After(q.latestAdded) {
+			q.latestAdded = d.Added
 		}
 	}
 	return q
@@ -298,8 +298,8 @@ func (q *quota) replace(k kind, old, d *decision) bool {
 		return false
 	}
 	q.count(d, 1)
-	q.newest = q.newest.Add(time.Microsecond)
-	d.Added = q.newest
+	q.latestAdded = q.latestAdded.Add(time.Microsecond)
+	d.Added = q.latestAdded
 	return true
 }
 
@@ -350,7 +350,7 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 		return changes
 	}
 	for _, id := range slices.Sorted(maps.Keys(s.byID)) {
-		old, k := s.decisions[id], indicators
+		old, k := s.decisions[id], indicatorKind
 		d := s.decideByRules(rules, s.activeReports(id))
 		// A decision without a rule was made by a user, and no rule overrides it.
 		decidedByUser := old != nil && old.Rule == ""
@@ -362,8 +362,8 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 			d.Head = old.Head
 			d.Added = old.Added
 		}
-		if lessons.ownsID(id) {
-			k = lessons
+		if lessonKind.ownsID(id) {
+			k = lessonKind
 		}
 		if old != nil && sameJSON(d, old) {
 			continue
@@ -391,7 +391,7 @@ func (s *Service) Decide(ctx context.Context, value string, adopt bool, by strin
 	if err != nil {
 		return "", docstore.Invalidf("%v", err)
 	}
-	return c.Key(), s.decide(ctx, indicators, "indicator", c.Key(), adopt, by)
+	return c.Key(), s.decide(ctx, indicatorKind, "indicator", c.Key(), adopt, by)
 }
 
 func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bool, by string) error {
@@ -401,10 +401,10 @@ func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bo
 			return err
 		}
 		id, action := k.id(key), "rejected"
-		list := snap.activeReports(id)
+		reports := snap.activeReports(id)
 		old := snap.decisions[id]
 		d := &decision{Head: docstore.Head{ID: id}, By: by, Rejected: !adopt}
-		if list == nil {
+		if reports == nil {
 			return fmt.Errorf("%w: no site below reports %.200s", docstore.ErrUnknown, key)
 		}
 		if old != nil {
@@ -412,14 +412,14 @@ func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bo
 		}
 		switch {
 		case !adopt: // a rejection stores no content
-		case k == lessons:
+		case k == lessonKind:
 			action = "adopted"
-			d.Origin = list[0].Origin
-			d.Lesson = list[0].Item.Lesson
+			d.Origin = reports[0].Origin
+			d.Lesson = reports[0].Item.Lesson
 		default:
 			action = "adopted"
 			// Rank 1 takes the highest reported values. A user's adoption also confirms the indicator as of now.
-			d.Indicator = snap.mergeReports(list, 1)
+			d.Indicator = snap.mergeReports(reports, 1)
 			d.Indicator.Confidence = max(d.Indicator.Confidence, claim.High)
 			d.Indicator.Seen = snap.now
 			if reason := snap.guard(d.Indicator); reason != "" {
@@ -427,8 +427,8 @@ func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bo
 			}
 		}
 		if !snap.quota().replace(k, old, d) {
-			all, _, _ := k.adoptionLimits()
-			return fmt.Errorf("%w: a site adopts at most %d of these; reject some", docstore.ErrFull, all)
+			totalLimit, _, _ := k.adoptionLimits()
+			return fmt.Errorf("%w: a site adopts at most %d of these; reject some", docstore.ErrFull, totalLimit)
 		}
 		return s.cfg.Docs.Commit(ctx, fmt.Sprintf("%s %.200s", noun, key), action, s.decisions.Put(d))
 	})

@@ -55,8 +55,8 @@ func (s *Service) currentIndex() (*index, error) {
 			continue
 		}
 		idx.byID[r.Item.ID] = append(idx.byID[r.Item.ID], r)
-		if c := r.Item.Indicator; c != nil && c.Kind == threat.Network {
-			if p, _ := netip.ParsePrefix(c.Value); !slices.Contains(idx.prefixLengths, p.Bits()) {
+		if indicator := r.Item.Indicator; indicator != nil && indicator.Kind == threat.Network {
+			if p, _ := netip.ParsePrefix(indicator.Value); !slices.Contains(idx.prefixLengths, p.Bits()) {
 				idx.prefixLengths = append(idx.prefixLengths, p.Bits())
 			}
 		}
@@ -65,8 +65,8 @@ func (s *Service) currentIndex() (*index, error) {
 		slices.SortFunc(list, func(a, b *report) int {
 			return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.Origin, b.Origin))
 		})
-		if o := own[id]; o != nil {
-			idx.byID[id] = append(list, &report{Origin: s.cfg.Site, Item: o.Item, Received: o.Since})
+		if ownItem := own[id]; ownItem != nil {
+			idx.byID[id] = append(list, &report{Origin: s.cfg.Site, Item: ownItem.Item, Received: ownItem.Since})
 		}
 	}
 	s.index = idx
@@ -96,7 +96,7 @@ func (s *Service) takeSnapshot() (snap *snapshot, err error) {
 	}
 	snap.index, err = s.currentIndex()
 	if err == nil && len(snap.byID) > 0 {
-		snap.childOf, snap.children, err = s.branches()
+		snap.childOf, snap.children, err = s.responsibleChildren()
 	}
 	return snap, err
 }
@@ -198,7 +198,7 @@ func (s *Service) Candidates(f CandidateFilter) (CandidatePage, error) {
 	for id := range snap.byID {
 		list := snap.activeReports(id)
 		// The index also holds lessons. The prefix of an ID shows whether the item is an indicator.
-		if list == nil || !indicators.ownsID(id) {
+		if list == nil || !indicatorKind.ownsID(id) {
 			continue
 		}
 		c := snap.candidate(list)
@@ -231,10 +231,10 @@ func sortFairly(list []threatintel.Candidate) {
 	// and then by the direct child that passed the report on (Via).
 	turn := map[string]int{}
 	interleaveBy := func(groupOf func(threatintel.Report) identity.Site) {
-		taken := map[identity.Site]int{}
+		countByGroup := map[identity.Site]int{}
 		for _, c := range list {
-			turn[c.Key] = taken[groupOf(c.Reports[0])]
-			taken[groupOf(c.Reports[0])]++
+			turn[c.Key] = countByGroup[groupOf(c.Reports[0])]
+			countByGroup[groupOf(c.Reports[0])]++
 		}
 		slices.SortStableFunc(list, func(a, b threatintel.Candidate) int {
 			return cmp.Or(b.IndependentReporters-a.IndependentReporters, turn[a.Key]-turn[b.Key])
@@ -247,10 +247,10 @@ func sortFairly(list []threatintel.Candidate) {
 // refusals sums the counts of refused reports for each child. They are stored with the bookmarks, which record how far
 // each kind of report has been read.
 func (s *Service) refusals() ([]RefusedReports, error) {
-	marks, err := s.bookmarks.All()
+	bookmarks, err := s.bookmarks.All()
 	sums := map[identity.Site]RefusedReports{}
-	for _, mark := range marks {
-		for _, r := range mark.Refused {
+	for _, bookmark := range bookmarks {
+		for _, r := range bookmark.Refused {
 			sum := sums[r.Child]
 			sums[r.Child] = RefusedReports{
 				Child:   r.Child,
@@ -274,7 +274,7 @@ func (s *Service) AddCandidates(findings []threatintel.Finding) error {
 	}
 	for i := range findings {
 		for _, key := range snap.relatedKeys(findings[i].Value) {
-			if list := snap.activeReports(indicators.id(key)); list != nil {
+			if list := snap.activeReports(indicatorKind.id(key)); list != nil {
 				c := snap.candidate(list)
 				c.Sightings = s.cfg.Intel.Sightings(key)
 				findings[i].Candidates = append(findings[i].Candidates, c)
@@ -287,17 +287,17 @@ func (s *Service) AddCandidates(findings []threatintel.Finding) error {
 // relatedKeys returns the keys under which a value may have been reported: its own, and those of its host and of the
 // networks or parent domains that contain it.
 func (i *index) relatedKeys(value string) (keys []string) {
-	c, err := threatintel.ParseValue(value)
+	parsed, err := threatintel.ParseValue(value)
 	if err != nil {
 		return nil
 	}
-	keys = []string{c.Key()}
+	keys = []string{parsed.Key()}
 	// A bare digest may also be of another kind that has the same length.
 	sameLengthKinds := map[string][]string{"md5": {"ja3", "hassh"}, "sha256": {"sm3"}}
-	for _, otherKind := range sameLengthKinds[c.Kind] {
-		keys = append(keys, otherKind+":"+c.Value)
+	for _, otherKind := range sameLengthKinds[parsed.Kind] {
+		keys = append(keys, otherKind+":"+parsed.Value)
 	}
-	host := c.Observable().Host()
+	host := parsed.Observable().Host()
 	if a, err := netip.ParseAddr(host); err == nil {
 		keys = append(keys, threat.IP+":"+host)
 		for _, bits := range i.prefixLengths {
@@ -305,7 +305,7 @@ func (i *index) relatedKeys(value string) (keys []string) {
 				keys = append(keys, threat.Network+":"+p.String())
 			}
 		}
-	} else if c.Kind != threat.Network {
+	} else if parsed.Kind != threat.Network {
 		for strings.Contains(host, ".") {
 			keys = append(keys, threat.Domain+":"+host)
 			_, host, _ = strings.Cut(host, ".") // continue with the parent domain

@@ -38,22 +38,22 @@ type RefusedReports struct {
 	Full    int           `json:"full" doc:"items over the limit"`
 }
 
-// branches returns the direct children, and a function that maps a site to the child that is responsible for it. The
+// responsibleChildren returns the direct children, and a function that maps a site to the child that is responsible for it. The
 // function maps this site to itself, and a site outside this site's subtree to "".
 //
 // A child can certify any site whose code begins with the child's own code. Such a child is therefore responsible for
 // the site, even if the site has since moved to another child. If no code matches, the responsible child is the one
 // that has the site below it in the tree.
-func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site, error) {
+func (s *Service) responsibleChildren() (func(identity.Site) identity.Site, []identity.Site, error) {
 	children, err := s.cfg.Children()
 	slices.SortFunc(children, func(a, b identity.Site) int {
 		return cmp.Or(len(a.Prefix())-len(b.Prefix()), cmp.Compare(a, b))
 	})
-	known := map[identity.Site]identity.Site{s.cfg.Site: s.cfg.Site}
+	cache := map[identity.Site]identity.Site{s.cfg.Site: s.cfg.Site}
 	return func(origin identity.Site) identity.Site {
-		branch, ok := known[origin]
-		if ok {
-			return branch
+		responsible, cached := cache[origin]
+		if cached {
+			return responsible
 		}
 		isAncestorInTree := func(child identity.Site) bool { return s.cfg.Tree.Contains(child, origin) }
 		isAncestorByCode := func(child identity.Site) bool { return child.Contains(origin) }
@@ -61,14 +61,14 @@ func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site
 		byCode := slices.IndexFunc(children, isAncestorByCode)
 		switch {
 		case inTree < 0:
-			branch = "" // the site is not below this one
+			responsible = "" // the site is not below this one
 		case byCode >= 0:
-			branch = children[byCode]
+			responsible = children[byCode]
 		default:
-			branch = children[inTree]
+			responsible = children[inTree]
 		}
-		known[origin] = branch
-		return branch
+		cache[origin] = responsible
+		return responsible
 	}, children, err
 }
 
@@ -120,10 +120,10 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 
 // intake accumulates the changes that a batch of records makes to the reports.
 type intake struct {
-	s      *Service
-	k      kind
-	now    time.Time
-	branch func(identity.Site) identity.Site
+	service *Service
+	kind    kind
+	now     time.Time
+	childOf func(identity.Site) identity.Site
 	// stored holds the committed reports and pending the changes to them, both by ID.
 	stored, pending map[string]*report // in pending, nil means removed
 	used            map[quotaKey]int
@@ -137,22 +137,22 @@ type quotaKey struct{ child, county identity.Site }
 
 func (s *Service) newIntake(k kind, refused []RefusedReports) (*intake, error) {
 	in := &intake{
-		s:       s,
-		k:       k,
+		service: s,
+		kind:    k,
 		now:     time.Now().UTC(),
 		pending: map[string]*report{},
 		refused: slices.Clone(refused),
 		forged:  map[identity.Site]string{},
 	}
 	var treeErr, reportsErr error
-	in.branch, _, treeErr = s.branches()
+	in.childOf, _, treeErr = s.responsibleChildren()
 	in.stored, reportsErr = s.reports.All()
 	return in, errors.Join(treeErr, reportsErr)
 }
 
 // quotaKeys returns the keys of the two quotas that a report from origin counts against.
 func (in *intake) quotaKeys(origin identity.Site) (countyKey, childKey quotaKey) {
-	child := in.branch(origin)
+	child := in.childOf(origin)
 	if child == "" {
 		// The site is outside this site's subtree, and only relays through it. Count it under its city, whose code is
 		// the first four digits of the site's code, padded with zeros.
@@ -173,23 +173,23 @@ func (in *intake) refusalsFor(origin identity.Site) *RefusedReports {
 }
 
 func (in *intake) addRecord(origin identity.Site, record []byte) {
-	items, err := unpack(origin, in.s.cfg.Trust, record)
+	items, err := unpack(origin, in.service.cfg.Trust, record)
 	if err != nil {
 		refused := in.refusalsFor(origin)
 		refused.Forged++
-		in.s.Forged.Add(1)
+		in.service.Forged.Add(1)
 		in.forged[refused.Child] = fmt.Sprintf("a report in the name of %s was refused: %.300s", origin, err)
 		return
 	}
 	for _, text := range items {
 		var it item
 		switch {
-		case json.Unmarshal(text, &it) != nil || it.check(in.k, origin) != nil:
+		case json.Unmarshal(text, &it) != nil || it.check(in.kind, origin) != nil:
 			in.refusalsFor(origin).Invalid++
-			in.s.Refused.Add(1)
+			in.service.Refused.Add(1)
 		case !in.addItem(origin, it):
 			in.refusalsFor(origin).Full++
-			in.s.Refused.Add(1)
+			in.service.Refused.Add(1)
 		}
 	}
 }
@@ -230,10 +230,10 @@ func (in *intake) reserveSlot(origin identity.Site) bool {
 		in.countUsage()
 	}
 	county, child := in.quotaKeys(origin)
-	if !in.ensureSlot(county, in.k.perCounty) {
+	if !in.ensureSlot(county, in.kind.perCounty) {
 		return false
 	}
-	if !in.ensureSlot(child, in.k.perChild) {
+	if !in.ensureSlot(child, in.kind.perChild) {
 		return false
 	}
 	in.used[county]++
@@ -253,13 +253,13 @@ func (in *intake) countUsage() {
 	in.used = map[quotaKey]int{}
 	in.evictable = map[quotaKey][]*report{}
 	for _, r := range in.stored {
-		if !in.k.ownsID(r.Item.ID) {
+		if !in.kind.ownsID(r.Item.ID) {
 			continue
 		}
 		county, child := in.quotaKeys(r.Origin)
 		in.used[county]++
 		in.used[child]++
-		if !r.Item.isLive(in.s.cfg.Docs.Clock.Now()) {
+		if !r.Item.isLive(in.service.cfg.Docs.Clock.Now()) {
 			in.evictable[county], in.evictable[child] = append(in.evictable[county], r), append(in.evictable[child], r)
 		}
 	}
@@ -288,9 +288,9 @@ func (in *intake) evict(key quotaKey) bool {
 func (in *intake) changes() (list []docstore.Change) {
 	for _, id := range slices.Sorted(maps.Keys(in.pending)) {
 		if r := in.pending[id]; r != nil {
-			list = append(list, in.s.reports.Put(r))
+			list = append(list, in.service.reports.Put(r))
 		} else {
-			list = append(list, in.s.reports.Remove(in.stored[id]))
+			list = append(list, in.service.reports.Remove(in.stored[id]))
 		}
 	}
 	return list
@@ -298,8 +298,8 @@ func (in *intake) changes() (list []docstore.Change) {
 
 func (in *intake) raiseForgeryAlerts() {
 	for child, reason := range in.forged {
-		in.s.cfg.Logger.Warn("shared intelligence is forged or altered", "child", child, "reason", reason)
-		in.s.cfg.Raise(&alert.Alert{
+		in.service.cfg.Logger.Warn("shared intelligence is forged or altered", "child", child, "reason", reason)
+		in.service.cfg.Raise(&alert.Alert{
 			Detector: alert.Collection,
 			Rule:     RuleForged,
 			Class:    "Intelligence report forged",

@@ -57,7 +57,7 @@ func (f *Finding) indicator() (claim.Claim, error) {
 // outgoingFromFinding converts a finding to an outbox item. It returns an error if the finding must not leave the site.
 // guard returns the reason why an indicator (a Claim) must not be shared, or "" if it may be.
 func (s *Service) outgoingFromFinding(
-	f *Finding, basis string, guard func(*claim.Claim) string,
+	f *Finding, basis string, withholdReason func(*claim.Claim) string,
 ) (o outgoing, err error) {
 	c, err := f.indicator()
 	if err != nil {
@@ -66,7 +66,7 @@ func (s *Service) outgoingFromFinding(
 	if s.cfg.Intel.IsPrivate(c.Key()) {
 		return o, docstore.Invalidf("it is TLP:RED or in a private source, and stays at this site")
 	}
-	if reason := guard(&c); reason != "" {
+	if reason := withholdReason(&c); reason != "" {
 		return o, docstore.Invalidf("%s is %s", c.Value, reason)
 	}
 	c.Name = cmp.Or(f.TitleZH, f.Msg)
@@ -92,7 +92,7 @@ func (s *Service) outgoingFromFinding(
 // addFinding adds an automatic finding to the outbox. It never overrides a user's decision. An existing item for the
 // same indicator is live if it is neither withdrawn nor expired.
 func (e *outboxEdit) addFinding(o outgoing) {
-	old := e.get(indicators.id(o.Item.key()))
+	old := e.get(indicatorKind.id(o.Item.key()))
 	basis := o.Item.Evidence.Basis
 	oldEvidence, oldIsLive := old.Item.Evidence, old.Item.isLive(e.now)
 	decidedByUser := old.ByUser && (oldIsLive || old.Item.Withdrawn)
@@ -118,7 +118,7 @@ func (e *outboxEdit) addFinding(o outgoing) {
 		e.s.Unshared.Add(1)
 		return
 	}
-	if e.put(indicators, o) != nil {
+	if e.put(indicatorKind, o) != nil {
 		e.s.Unshared.Add(1)
 	}
 }
@@ -134,7 +134,7 @@ func (l *leader) advanceBookmark(
 	name string,
 	read func(from uint64, openEdit func() (*outboxEdit, error)) (uint64, error),
 ) error {
-	mark, err := l.bookmark(name)
+	stored, err := l.bookmark(name)
 	if err != nil {
 		return err
 	}
@@ -145,7 +145,7 @@ func (l *leader) advanceBookmark(
 		}
 		return e, err
 	}
-	next, err := read(max(mark.Position, l.positions[name]), editOnDemand)
+	next, err := read(max(stored.Position, l.positions[name]), editOnDemand)
 	if err != nil {
 		return err
 	}
@@ -153,9 +153,9 @@ func (l *leader) advanceBookmark(
 	if e != nil {
 		changes = e.changes()
 	}
-	if len(changes) > 0 || next > mark.Position+rereadMax/2 {
-		mark.Position = next
-		err = l.commit(ctx, "shared intelligence", "updated", append(changes, l.bookmarks.Put(&mark)))
+	if len(changes) > 0 || next > stored.Position+rereadMax/2 {
+		stored.Position = next
+		err = l.commit(ctx, "shared intelligence", "updated", append(changes, l.bookmarks.Put(&stored)))
 	}
 	if err == nil {
 		l.positions[name] = next
@@ -169,9 +169,9 @@ func (l *leader) gatherFindings(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return l.advanceBookmark(ctx, "findings", func(from uint64, outbox func() (*outboxEdit, error)) (uint64, error) {
+	return l.advanceBookmark(ctx, "findings", func(from uint64, openEdit func() (*outboxEdit, error)) (uint64, error) {
 		var editErr error
-		guard := l.cfg.Intel.GuardFunc()
+		withholdReason := l.cfg.Intel.GuardFunc()
 		limit := uint64(0)
 		if from == 0 { // on the first run, read only the newest alerts instead of the site's whole history
 			limit = rereadMax
@@ -183,9 +183,9 @@ func (l *leader) gatherFindings(ctx context.Context) error {
 				l.cfg.Docs.Clock.Age(f.Last) > maxFindingAge {
 				return
 			}
-			if o, notShareable := l.outgoingFromFinding(&f, basis, guard); notShareable == nil {
+			if o, notShareable := l.outgoingFromFinding(&f, basis, withholdReason); notShareable == nil {
 				var e *outboxEdit
-				e, editErr = outbox()
+				e, editErr = openEdit()
 				if editErr == nil {
 					e.addFinding(o)
 				}
@@ -202,7 +202,7 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return l.advanceBookmark(ctx, "verdicts", func(from uint64, outbox func() (*outboxEdit, error)) (uint64, error) {
+	return l.advanceBookmark(ctx, "verdicts", func(from uint64, openEdit func() (*outboxEdit, error)) (uint64, error) {
 		verdicts, next, err := l.cfg.Triage.Verdicts(from)
 		verdicts = slices.DeleteFunc(verdicts, func(v triage.Verdict) bool {
 			return l.cfg.Docs.Clock.Age(v.At) > maxFindingAge
@@ -210,14 +210,14 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 		if err != nil || len(verdicts) == 0 {
 			return next, err
 		}
-		e, err := outbox()
+		e, err := openEdit()
 		if err != nil {
 			return next, err
 		}
 		// A verdict is the decision of users on an alert group. Its Blocked field is the address that is blocked for
 		// the group, or "".
 		sharedByGroup := map[triage.ID]*outgoing{}
-		guard := l.cfg.Intel.GuardFunc()
+		withholdReason := l.cfg.Intel.GuardFunc()
 		for _, o := range e.stored {
 			sharedByGroup[triage.ID(o.Item.Evidence.Alert)] = o
 		}
@@ -239,7 +239,7 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 			mayWithdrawFinding := v.FalsePositive && e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] > 0
 			mayShareBlock := !v.FalsePositive && v.Blocked != "" && !slices.Contains(rules.Withhold, BasisAlert)
 			if mayWithdrawFinding || mayShareBlock {
-				err = errors.Join(err, e.applyVerdict(ctx, v, guard))
+				err = errors.Join(err, e.applyVerdict(ctx, v, withholdReason))
 			}
 		}
 		return next, err
@@ -248,21 +248,21 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 
 // applyVerdict loads the alert group of a user's verdict. It withdraws the group's indicator after a false positive,
 // and shares it after a block.
-func (e *outboxEdit) applyVerdict(ctx context.Context, v triage.Verdict, guard func(*claim.Claim) string) error {
+func (e *outboxEdit) applyVerdict(ctx context.Context, v triage.Verdict, withholdReason func(*claim.Claim) string) error {
 	g, _, err := e.s.cfg.Triage.Group(ctx, v.Group)
 	if errors.Is(err, triage.ErrUnknown) {
 		return nil
 	} else if err != nil {
 		return err
 	}
-	o, notShareable := e.s.outgoingFromFinding(&Finding{Group: g}, BasisAlert, guard)
+	o, notShareable := e.s.outgoingFromFinding(&Finding{Group: g}, BasisAlert, withholdReason)
 	if notShareable != nil {
 		return nil
 	}
 	switch {
 	case v.FalsePositive:
 		// The indicator may have been shared for another alert group of the same ongoing finding.
-		old := e.get(indicators.id(o.Item.key()))
+		old := e.get(indicatorKind.id(o.Item.key()))
 		sameBasis := old.Item.Evidence.Basis == BasisOf(g.Detector)
 		if g.Origin == e.s.cfg.Site && old.Item.isLive(e.now) && sameBasis {
 			const byUser = true
@@ -303,7 +303,7 @@ func (s *Service) Confirm(ctx context.Context, id triage.ID) (string, error) {
 	return o.Item.key(), docstore.Retry(func() error {
 		e, err := s.beginEdit()
 		if err == nil {
-			err = e.put(indicators, o)
+			err = e.put(indicatorKind, o)
 		}
 		if err != nil {
 			return err

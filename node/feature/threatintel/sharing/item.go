@@ -59,8 +59,8 @@ type kind struct {
 }
 
 var (
-	indicators = kind{idPrefix: "i", class: wire.ClassIntel, maxOwn: 5000, perCounty: 6000, perChild: 60_000}
-	lessons    = kind{idPrefix: "l", class: wire.ClassKnowledge, maxOwn: 200, perCounty: 250, perChild: 2500}
+	indicatorKind = kind{idPrefix: "i", class: wire.ClassIntel, maxOwn: 5000, perCounty: 6000, perChild: 60_000}
+	lessonKind    = kind{idPrefix: "l", class: wire.ClassKnowledge, maxOwn: 200, perCounty: 250, perChild: 2500}
 )
 
 // idLength is the length of an item's ID: the kind's prefix and 32 hex digits.
@@ -101,28 +101,28 @@ func sameJSON(a, b any) bool {
 // rewriteTexts passes each text through f, and truncates it to its limit. It first copies the indicator or lesson,
 // which may be shared.
 func (it *item) rewriteTexts(f func(string) string) {
-	limit := func(maxBytes int, texts ...*string) {
+	rewrite := func(maxBytes int, texts ...*string) {
 		for _, text := range texts {
 			s := strings.TrimSpace(f(*text))
 			*text = strings.ToValidUTF8(s[:min(len(s), maxBytes)], "")
 		}
 	}
 	if it.Indicator != nil {
-		c, e := *it.Indicator, &it.Evidence
-		it.Indicator = &c
-		c.Tags = slices.Clone(c.Tags[:min(len(c.Tags), 4)])
-		limit(100, &c.Family, &c.Actor, &c.Stage, &c.Platform, &e.Source)
-		limit(200, &c.Name, &e.Title, &e.TitleZH)
-		limit(600, &c.Description)
-		for i := range c.Tags {
-			limit(60, &c.Tags[i])
+		indicator, evidence := *it.Indicator, &it.Evidence
+		it.Indicator = &indicator
+		indicator.Tags = slices.Clone(indicator.Tags[:min(len(indicator.Tags), 4)])
+		rewrite(100, &indicator.Family, &indicator.Actor, &indicator.Stage, &indicator.Platform, &evidence.Source)
+		rewrite(200, &indicator.Name, &evidence.Title, &evidence.TitleZH)
+		rewrite(600, &indicator.Description)
+		for i := range indicator.Tags {
+			rewrite(60, &indicator.Tags[i])
 		}
 	}
 	if it.Lesson != nil {
-		l := *it.Lesson
-		it.Lesson = &l
-		limit(400, &l.Title, &l.Class)
-		limit(6000, &l.Summary, &l.Cause, &l.Handling, &l.Advice)
+		lesson := *it.Lesson
+		it.Lesson = &lesson
+		rewrite(400, &lesson.Title, &lesson.Class)
+		rewrite(6000, &lesson.Summary, &lesson.Cause, &lesson.Handling, &lesson.Advice)
 	}
 }
 
@@ -137,11 +137,11 @@ func (it *item) check(k kind, origin identity.Site) (err error) {
 	case it.Withdrawn:
 		*it = item{ID: it.ID, Version: it.Version, Withdrawn: true}
 		return nil
-	case k == indicators && it.Indicator != nil:
+	case k == indicatorKind && it.Indicator != nil:
 		it.Lesson = nil
 		it.rewriteTexts(strings.Clone)
 		err = it.checkIndicator()
-	case k == lessons && it.Lesson != nil:
+	case k == lessonKind && it.Lesson != nil:
 		it.Indicator = nil
 		it.Evidence = threatintel.Evidence{}
 		it.rewriteTexts(strings.Clone)
@@ -163,25 +163,25 @@ func (it *item) check(k kind, origin identity.Site) (err error) {
 }
 
 func (it *item) checkIndicator() error {
-	c, e := it.Indicator, &it.Evidence
-	if err := threatintel.Shareable(c); err != nil {
+	indicator, evidence := it.Indicator, &it.Evidence
+	if err := threatintel.Shareable(indicator); err != nil {
 		return err
 	}
-	parsed, err := claim.Parse(c.Kind, c.Value)
+	parsed, err := claim.Parse(indicator.Kind, indicator.Value)
 	switch {
 	case err != nil:
 		return err
-	case parsed.Kind != c.Kind || parsed.Value != c.Value:
-		return fmt.Errorf("%.100q is not in its normal form", c.Value)
-	case c.Confidence > 100 || c.Severity < 0 || c.Severity > 4 || c.Seen.IsZero() || len(e.Alert) > 64:
+	case parsed.Kind != indicator.Kind || parsed.Value != indicator.Value:
+		return fmt.Errorf("%.100q is not in its normal form", indicator.Value)
+	case indicator.Confidence > 100 || indicator.Severity < 0 || indicator.Severity > 4 || indicator.Seen.IsZero() || len(evidence.Alert) > 64:
 		return errors.New("its confidence, severity, time or alert is out of range")
-	case !slices.Contains([]string{"", "tlp:clear", "tlp:white", "tlp:green", "tlp:amber", claim.Strict}, c.TLP):
-		return fmt.Errorf("%.40q is not a TLP label", c.TLP)
-	case !slices.Contains([]string{BasisManual, BasisImport, BasisAlert, BasisHoneypot, BasisFile}, e.Basis):
-		return fmt.Errorf("%.40q is not a valid basis", e.Basis)
+	case !slices.Contains([]string{"", "tlp:clear", "tlp:white", "tlp:green", "tlp:amber", claim.Strict}, indicator.TLP):
+		return fmt.Errorf("%.40q is not a TLP label", indicator.TLP)
+	case !slices.Contains([]string{BasisManual, BasisImport, BasisAlert, BasisHoneypot, BasisFile}, evidence.Basis):
+		return fmt.Errorf("%.40q is not a valid basis", evidence.Basis)
 	}
-	if !slices.Contains(claim.Types(), c.Type) {
-		c.Type = claim.Classify(c.Family, c.Name)
+	if !slices.Contains(claim.Types(), indicator.Type) {
+		indicator.Type = claim.Classify(indicator.Family, indicator.Name)
 	}
 	return nil
 }

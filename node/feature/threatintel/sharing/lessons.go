@@ -37,7 +37,7 @@ type publishedLesson struct {
 
 // lessonDocument is a parsed lessons policy from a site above.
 type lessonDocument struct {
-	report  issue.Report
+	status  issue.Report
 	lessons []publishedLesson
 }
 
@@ -66,7 +66,7 @@ func (s *Service) AddLesson(ctx context.Context, lesson Lesson) error {
 		if err == nil {
 			// lessons is the kind of shared item; the other kind is indicators. put stages the item for the outbox,
 			// which holds the items that this site shares.
-			err = e.put(lessons, outgoing{Item: item{Lesson: &lesson}, Since: e.now, ByUser: true})
+			err = e.put(lessonKind, outgoing{Item: item{Lesson: &lesson}, Since: e.now, ByUser: true})
 		}
 		if err != nil {
 			return err
@@ -76,14 +76,14 @@ func (s *Service) AddLesson(ctx context.Context, lesson Lesson) error {
 }
 
 // RemoveLesson withdraws one of this site's lessons from the sites above and below.
-func (s *Service) RemoveLesson(ctx context.Context, number string) error {
+func (s *Service) RemoveLesson(ctx context.Context, incidentNumber string) error {
 	const force = false // fail if the site does not share the lesson
-	return s.withdraw(ctx, lessons, number, "lesson", force)
+	return s.withdraw(ctx, lessonKind, incidentNumber, "lesson", force)
 }
 
 // DecideLesson adopts or rejects a lesson from a site below.
-func (s *Service) DecideLesson(ctx context.Context, number string, adopt bool, by string) error {
-	return s.decide(ctx, lessons, "lesson", number, adopt, by)
+func (s *Service) DecideLesson(ctx context.Context, incidentNumber string, adopt bool, by string) error {
+	return s.decide(ctx, lessonKind, "lesson", incidentNumber, adopt, by)
 }
 
 // Lessons searches the lessons of this site and those from below and above.
@@ -129,23 +129,23 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 				Lesson: l.Lesson,
 				Origin: l.Origin,
 				State:  StateReceived,
-				From:   d.report.Issuer,
+				From:   d.status.Issuer,
 				Added:  l.Added,
 			}
 		}
 	}
 	for id := range snap.byID {
-		if !lessons.ownsID(id) || snap.activeReports(id) == nil {
+		if !lessonKind.ownsID(id) || snap.activeReports(id) == nil {
 			continue
 		}
 		// A report is a site's submission of the lesson.
-		r := snap.activeReports(id)[0]
+		submission := snap.activeReports(id)[0]
 		l := LessonEntry{
-			Lesson: *r.Item.Lesson,
-			Origin: r.Origin,
+			Lesson: *submission.Item.Lesson,
+			Origin: submission.Origin,
 			State:  StateNew,
-			From:   all[r.Item.key()].From,
-			Added:  r.Received,
+			From:   all[submission.Item.key()].From,
+			Added:  submission.Received,
 		}
 		if d := snap.decisions[id]; d != nil {
 			l.State = d.state()
@@ -184,43 +184,43 @@ func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 		Now:  s.cfg.Docs.Clock.Now(),
 		Runs: func(issue.Key) uint64 { return 0 },
 	}
-	policies, err := s.cfg.Documents.EvaluateTerms(here, func(kind string) bool { return kind == DocumentKind })
+	policies, err := s.cfg.Policies.EvaluateTerms(here, func(kind string) bool { return kind == DocumentKind })
 	if err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	parsed := map[issue.Key]*lessonDocument{}
-	for _, st := range policies {
-		if !issue.AppliesTo(s.cfg.Tree, st.Newest, s.cfg.Site) || len(st.Versions) == 0 {
+	for _, evaluated := range policies {
+		if !issue.AppliesTo(s.cfg.Tree, evaluated.Newest, s.cfg.Site) || len(evaluated.Versions) == 0 {
 			continue
 		}
-		d := s.received[st.Key]
-		if version := st.Versions[0].GetHeader().GetVersion(); d == nil || d.report.Version != version {
+		d := s.parsedLessons[evaluated.Key]
+		if version := evaluated.Versions[0].GetHeader().GetVersion(); d == nil || d.status.Version != version {
 			d = &lessonDocument{
-				report: issue.Report{Key: st.Key, Version: version, InForce: version, State: wire.StateApplied},
+				status: issue.Report{Key: evaluated.Key, Version: version, InForce: version, State: wire.StateApplied},
 			}
-			d.lessons, err = s.readLessons(st.Versions[0])
+			d.lessons, err = s.readLessons(evaluated.Versions[0])
 			if err != nil {
-				d.report.State, d.report.InForce, d.report.Reason = wire.StateRefused, 0, fmt.Sprintf("%.300s", err)
+				d.status.State, d.status.InForce, d.status.Reason = wire.StateRefused, 0, fmt.Sprintf("%.300s", err)
 			}
 			// this site's own policy: its lessons are read from the document store, which has them sooner
-			if st.Issuer == s.cfg.Site {
+			if evaluated.Issuer == s.cfg.Site {
 				d.lessons = nil
 			}
 		}
-		parsed[st.Key] = d
+		parsed[evaluated.Key] = d
 		list = append(list, d)
 	}
-	s.received = parsed
+	s.parsedLessons = parsed
 	slices.SortFunc(list, func(a, b *lessonDocument) int {
-		return len(a.report.Issuer.Prefix()) - len(b.report.Issuer.Prefix())
+		return len(a.status.Issuer.Prefix()) - len(b.status.Issuer.Prefix())
 	})
 	return list, nil
 }
 
 func (s *Service) documentText(d *wire.StoredDocument) (string, error) {
-	body, err := s.cfg.Documents.Body(d)
+	body, err := s.cfg.Policies.Body(d)
 	if err != nil {
 		return "", err
 	}
@@ -235,15 +235,15 @@ func (s *Service) readLessons(d *wire.StoredDocument) (list []publishedLesson, e
 	if err != nil {
 		return nil, fmt.Errorf("read the lessons: %w", err)
 	}
-	maxAdopted, _, _ := lessons.adoptionLimits()
-	if maxLessons := lessons.maxOwn + maxAdopted; len(list) > maxLessons {
+	maxAdopted, _, _ := lessonKind.adoptionLimits()
+	if maxLessons := lessonKind.maxOwn + maxAdopted; len(list) > maxLessons {
 		return nil, fmt.Errorf("it has %d lessons, at most %d", len(list), maxLessons)
 	}
 	for i, l := range list {
 		// Validate the lesson like an item that was reported from below. Its time must also be encodable as JSON.
-		it := item{ID: lessons.id(l.Case), Version: 1, Lesson: &l.Lesson}
+		it := item{ID: lessonKind.id(l.Case), Version: 1, Lesson: &l.Lesson}
 		_, marshalErr := l.Added.MarshalJSON()
-		if err := errors.Join(it.check(lessons, l.Origin), marshalErr); err != nil {
+		if err := errors.Join(it.check(lessonKind, l.Origin), marshalErr); err != nil {
 			return nil, fmt.Errorf("lesson %d: %w", i+1, err)
 		}
 		list[i].Lesson = *it.Lesson
@@ -253,15 +253,15 @@ func (s *Service) readLessons(d *wire.StoredDocument) (list []publishedLesson, e
 
 // acknowledge reports to the issuers whether this node has applied their policies. reported holds the reports that were
 // already sent, so that only changes are sent.
-func (s *Service) acknowledge(ctx context.Context, reported map[issue.Key]issue.Report) error {
+func (s *Service) acknowledge(ctx context.Context, sent map[issue.Key]issue.Report) error {
 	list, err := s.receivedDocuments()
 	for _, d := range list {
-		if r := d.report; reported[r.Key] != r {
+		if r := d.status; sent[r.Key] != r {
 			r.At = time.Now()
 			if err := s.cfg.Report(ctx, r); err != nil {
 				return err
 			}
-			reported[r.Key] = d.report
+			sent[r.Key] = d.status
 		}
 	}
 	return err
@@ -275,7 +275,7 @@ func (s *Service) acknowledge(ctx context.Context, reported map[issue.Key]issue.
 func (l *leader) publish(ctx context.Context) error {
 	// ledgerChanged, decisionsChange and outboxChange serve as change markers. runIfChanged skips a step if its markers
 	// are the same as at its last successful run.
-	ledgerChanged := l.cfg.Documents.Ledger.Watch()
+	ledgerChanged := l.cfg.Policies.Ledger.Watch()
 	reports, _, reportsErr := l.reports.Read()
 	_, decisionsChange, decisionsErr := l.decisions.Read()
 	_, outboxChange, outboxErr := l.outbox.Read()
@@ -314,16 +314,16 @@ func (l *leader) publish(ctx context.Context) error {
 // publishLessons issues this site's own and adopted lessons as a policy, if they differ from its newest version or
 // force is set.
 func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool) error {
-	signed, err := s.cfg.Documents.DocumentInfo(key)
+	stored, err := s.cfg.Policies.DocumentInfo(key)
 	if err != nil {
 		return err
 	}
 	// First means that the policy has no earlier version.
-	draft := issue.Draft{Kind: key.Kind, Name: key.Name, First: len(signed.Versions) == 0}
-	before := "[]"
+	draft := issue.Draft{Kind: key.Kind, Name: key.Name, First: len(stored.Versions) == 0}
+	previousText := "[]"
 	if !draft.First {
-		draft.Replaces = signed.Newest().GetVersion()
-		before, _ = s.documentText(signed.Versions[0]) // an unreadable version is replaced
+		draft.Replaces = stored.Newest().GetVersion()
+		previousText, _ = s.documentText(stored.Versions[0]) // an unreadable version is replaced
 	}
 	own, outboxErr := s.outbox.All() // read after the policy, so that an older list cannot replace a newer one
 	decisions, decisionsErr := s.decisions.All()
@@ -340,19 +340,19 @@ func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool)
 	}
 	list := slices.AppendSeq([]publishedLesson{}, maps.Values(all))
 	slices.SortFunc(list, func(a, b publishedLesson) int { return cmp.Compare(a.Case, b.Case) })
-	var text, packed bytes.Buffer
+	var text, compressed bytes.Buffer
 	enc := json.NewEncoder(&text)
 	enc.SetEscapeHTML(false)
 	err = errors.Join(enc.Encode(list), outboxErr, decisionsErr)
 	body := bytes.TrimSpace(text.Bytes())
-	unchanged := string(body) == before
+	unchanged := string(body) == previousText
 	if err != nil || (unchanged && !force) {
 		return err
 	}
-	z := gzip.NewWriter(&packed)
+	z := gzip.NewWriter(&compressed)
 	_, err = z.Write(body)
 	if err = errors.Join(err, z.Close()); err == nil {
-		draft.Body = packed.Bytes()
+		draft.Body = compressed.Bytes()
 		_, err = s.cfg.Issue(ctx, draft)
 	}
 	return err

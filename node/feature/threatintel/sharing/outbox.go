@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	withdrawnMax = 5000 // withdrawn and expired items that a site remembers
+	inactiveMax = 5000 // withdrawn and expired items that a site remembers
 	// resendInterval is how often the whole outbox is sent again, to replace records that a full or damaged archive
 	// lost in transit.
 	resendInterval = 30 * claim.Day
@@ -114,13 +114,13 @@ func (e *outboxEdit) changes() (list []docstore.Change) {
 
 // gatherMarked synchronizes the outbox with the indicators that are marked for sharing in the intelligence store.
 func (l *leader) gatherMarked(ctx context.Context) error {
-	_, change, err := l.outbox.Read()
+	_, latestChange, err := l.outbox.Read()
 	if err != nil {
 		return err
 	}
 	// Run only if the outbox or the intelligence store has changed, or at least once an hour. expiryCheckTick counts
 	// minutes, so the last input changes hourly.
-	return l.runIfChanged("marked", [...]any{change, l.cfg.Intel.Changed(), expiryCheckTick() / 60}, func() error {
+	return l.runIfChanged("marked", [...]any{latestChange, l.cfg.Intel.Changed(), expiryCheckTick() / 60}, func() error {
 		e, err := l.beginEdit() // read before the intelligence store, because writers change that store first
 		marked, unreadableSources, readErr := l.cfg.Intel.Marked()
 		if err = errors.Join(err, readErr); err != nil {
@@ -130,8 +130,8 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 		e.withdrawUnmarked(marked, unreadableSources)
 		for _, m := range marked {
 			// A manual entry is always stored. An imported one does not override what a user has shared or withdrawn.
-			if o := outgoingOf(m); m.Source == claim.ManualSource || !e.get(indicators.id(m.Key())).ByUser {
-				_ = e.put(indicators, o) // ignored: Service.Shared reports the indicator in LeftOut
+			if o := outgoingOf(m); m.Source == claim.ManualSource || !e.get(indicatorKind.id(m.Key())).ByUser {
+				_ = e.put(indicatorKind, o) // ignored: Service.Shared reports the indicator in LeftOut
 			}
 		}
 		return l.commit(ctx, "shared intelligence", "updated", append(e.pruneInactive(), e.changes()...))
@@ -150,36 +150,36 @@ func outgoingOf(m threatintel.Marked) outgoing {
 // other unmarked indicators only if they have become private, or if the guard forbids sharing them. The guard returns
 // the reason why a value must not be shared, or "" if it may be.
 func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSources []string) {
-	wanted := map[string]bool{}
+	markedKeys := map[string]bool{}
 	for _, m := range marked {
-		wanted[m.Key()] = true
+		markedKeys[m.Key()] = true
 	}
-	guard := e.s.cfg.Intel.GuardFunc()
+	forbiddenReason := e.s.cfg.Intel.GuardFunc()
 	for id, o := range e.stored {
 		c := o.Item.Indicator
 		basis := o.Item.Evidence.Basis
 		switch {
-		case c == nil || !o.Item.isLive(e.now) || wanted[c.Key()]:
+		case c == nil || !o.Item.isLive(e.now) || markedKeys[c.Key()]:
 			continue // a lesson, already inactive, or still marked
 		// The source could not be read, so the indicator may still be marked.
 		case basis == BasisImport && slices.Contains(unreadableSources, o.Item.Evidence.Source):
-		case basis == BasisManual || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) || guard(c) != "":
+		case basis == BasisManual || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) || forbiddenReason(c) != "":
 			// This withdrawal is automatic, not by a user.
 			e.withdraw(id, false)
 		}
 	}
 }
 
-// pruneInactive returns the changes that remove the oldest withdrawn or expired items beyond withdrawnMax.
+// pruneInactive returns the changes that remove the oldest withdrawn or expired items beyond inactiveMax.
 func (e *outboxEdit) pruneInactive() (list []docstore.Change) {
-	if len(e.stored) <= withdrawnMax {
+	if len(e.stored) <= inactiveMax {
 		return nil
 	}
-	dead := slices.DeleteFunc(slices.Collect(maps.Values(e.stored)), func(o *outgoing) bool {
+	inactive := slices.DeleteFunc(slices.Collect(maps.Values(e.stored)), func(o *outgoing) bool {
 		return o.Item.isLive(e.now) || e.pending[o.ID] != nil
 	})
-	slices.SortFunc(dead, func(a, b *outgoing) int { return cmp.Compare(a.Item.Version, b.Item.Version) })
-	for _, o := range dead[:max(0, len(dead)-withdrawnMax)] {
+	slices.SortFunc(inactive, func(a, b *outgoing) int { return cmp.Compare(a.Item.Version, b.Item.Version) })
+	for _, o := range inactive[:max(0, len(inactive)-inactiveMax)] {
 		list = append(list, e.s.outbox.Remove(o))
 	}
 	return list
@@ -189,9 +189,9 @@ func (e *outboxEdit) pruneInactive() (list []docstore.Change) {
 // number of the last change sent. The whole outbox is sent again after the parent or this site's key has changed, and
 // after resendInterval.
 func (l *leader) send(ctx context.Context) error {
-	mark, err := l.bookmark("sent")
-	_, change, readErr := l.outbox.Read()
-	if err = errors.Join(err, readErr); err != nil || change == 0 {
+	progress, err := l.bookmark("sent")
+	_, latestChange, readErr := l.outbox.Read()
+	if err = errors.Join(err, readErr); err != nil || latestChange == 0 {
 		return err
 	}
 	parent := l.cfg.Parent()
@@ -200,19 +200,19 @@ func (l *leader) send(ctx context.Context) error {
 	}
 	// route identifies the current parent and this site's certificate chain, so that a change of either is noticed.
 	route := fmt.Sprintf("%s %.8x", parent, gmcrypto.SM3(l.cfg.Signer.Chain()...))
-	if route != mark.Route || time.Since(mark.LastFullSend).Abs() > resendInterval {
-		mark.Position = 0
-		mark.Route = route
-		mark.LastFullSend = time.Now()
+	if route != progress.Route || time.Since(progress.LastFullSend).Abs() > resendInterval {
+		progress.Position = 0
+		progress.Route = route
+		progress.LastFullSend = time.Now()
 	}
-	if change == mark.Position {
+	if latestChange == progress.Position {
 		return nil
 	}
-	diff, err := l.outbox.Since(mark.Position)
+	diff, err := l.outbox.Since(progress.Position)
 	if err != nil {
 		return err
 	}
-	for _, k := range []kind{indicators, lessons} {
+	for _, k := range []kind{indicatorKind, lessonKind} {
 		var withdrawn, live []item // withdrawals go first, because they free quota at the sites above
 		for _, o := range diff.Put {
 			if k.ownsID(o.ID) && o.Item.Withdrawn {
@@ -229,8 +229,8 @@ func (l *leader) send(ctx context.Context) error {
 			return fmt.Errorf("send shared intelligence: %w", err)
 		}
 	}
-	mark.Position = diff.Change
-	return l.cfg.Docs.Commit(ctx, "shared intelligence", "sent", l.bookmarks.Put(&mark))
+	progress.Position = diff.Change
+	return l.cfg.Docs.Commit(ctx, "shared intelligence", "sent", l.bookmarks.Put(&progress))
 }
 
 // Share marks a manually added entry for sharing with the sites above, and returns its key.
@@ -258,7 +258,7 @@ func (s *Service) Unshare(ctx context.Context, value string) (string, error) {
 	}
 	// If the intelligence store has the entry, record the withdrawal even if it has not reached the outbox yet.
 	isInStore := err == nil
-	return c.Key(), s.withdraw(ctx, indicators, c.Key(), "indicator", isInStore)
+	return c.Key(), s.withdraw(ctx, indicatorKind, c.Key(), "indicator", isInStore)
 }
 
 // withdraw withdraws an item on behalf of a user. With force, it does so even if the outbox does not have the item.
@@ -300,7 +300,7 @@ func (s *Service) Shared(f CandidateFilter) (SharedPage, error) {
 	marked, _, readErr := s.cfg.Intel.Marked()
 	p := SharedPage{Rows: []SharedIndicator{}, Parent: s.cfg.Parent()}
 	for _, m := range marked {
-		if o := e.get(indicators.id(m.Key())); !o.Item.isLive(e.now) && !o.ByUser {
+		if o := e.get(indicatorKind.id(m.Key())); !o.Item.isLive(e.now) && !o.ByUser {
 			p.LeftOut++
 		}
 	}

@@ -69,7 +69,7 @@ type Config struct {
 	Tree      *topology.Lineage
 	Docs      *docstore.Store
 	Decisions *Decisions
-	Documents issue.Store
+	Policies  issue.Store
 	Intel     Intel
 	Ledger    Ledger
 	Triage    Triage
@@ -102,9 +102,9 @@ type Service struct {
 	rules     *docstore.Collection[*storedRules]
 	bookmarks *docstore.Collection[*bookmark]
 
-	mu       sync.Mutex
-	index    *index
-	received map[issue.Key]*lessonDocument
+	mu            sync.Mutex
+	index         *index
+	parsedLessons map[issue.Key]*lessonDocument
 }
 
 // New returns a Service. It loads its data on first use.
@@ -170,7 +170,7 @@ func (l *leader) runIfChanged(step string, inputs any, run func() error) error {
 func (l *leader) work(ctx context.Context) error {
 	return errors.Join(
 		l.gatherMarked(ctx), l.gatherFindings(ctx), l.gatherVerdicts(ctx), l.send(ctx),
-		l.collect(ctx, indicators), l.collect(ctx, lessons), l.applyRules(ctx), l.publish(ctx),
+		l.collect(ctx, indicatorKind), l.collect(ctx, lessonKind), l.applyRules(ctx), l.publish(ctx),
 	)
 }
 
@@ -191,18 +191,18 @@ func (s *Service) Run(ctx context.Context) {
 	failing := false // whether the previous round failed; only the first failure in a row is logged
 	for ctx.Err() == nil {
 		leaderChanged := s.cfg.LeaderChanged()
-		documentsChanged := s.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
-		var recordsChanged, docStoreChanged, intelChanged, verdictsChanged, treeChanged, documentStateChanged <-chan struct{}
+		policiesChanged := s.cfg.Policies.Ledger.WatchTopic(issue.TopicDocuments)
+		var recordsChanged, docStoreChanged, intelChanged, verdictsChanged, treeChanged, policyStateChanged <-chan struct{}
 		// Every node tells the issuing sites whether it has applied their policies. The watch channel serves as the
 		// input, because it is replaced whenever the documents change.
-		err := l.runIfChanged("acknowledge", documentsChanged, func() error { return s.acknowledge(ctx, reported) })
+		err := l.runIfChanged("acknowledge", policiesChanged, func() error { return s.acknowledge(ctx, reported) })
 		if s.cfg.IsLeader() {
 			recordsChanged = s.cfg.Ledger.Watch()
 			docStoreChanged = s.cfg.Docs.Ledger.Watch()
 			intelChanged = s.cfg.Intel.Changed()
 			verdictsChanged = s.cfg.Triage.Changed()
 			treeChanged = s.cfg.Tree.Changed()
-			documentStateChanged = s.cfg.Documents.Ledger.Watch()
+			policyStateChanged = s.cfg.Policies.Ledger.Watch()
 			err = errors.Join(err, l.work(ctx))
 		}
 		if err != nil && !failing && ctx.Err() == nil && !errors.Is(err, docstore.ErrChanged) {
@@ -218,13 +218,13 @@ func (s *Service) Run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 		case <-leaderChanged:
-		case <-documentsChanged:
+		case <-policiesChanged:
 		case <-recordsChanged:
 		case <-docStoreChanged:
 		case <-intelChanged:
 		case <-verdictsChanged:
 		case <-treeChanged:
-		case <-documentStateChanged:
+		case <-policyStateChanged:
 		case <-time.After(pause):
 		}
 		task.Sleep(ctx, minRoundInterval)

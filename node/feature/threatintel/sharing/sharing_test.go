@@ -51,7 +51,7 @@ func address(n int, version int64) item {
 	c := must(claim.Parse("", fmt.Sprintf("203.0.113.%d", n)))
 	c.Confidence, c.Seen = 90, time.Now()
 	return item{
-		ID:        indicators.id(c.Key()),
+		ID:        indicatorKind.id(c.Key()),
 		Version:   version,
 		Indicator: &c,
 		Evidence:  threatintel.Evidence{Basis: BasisManual},
@@ -114,7 +114,7 @@ func newProvince(t testing.TB) *province {
 // gets takes in a record, applies the rules, and returns the candidates.
 func (p *province) gets(origin identity.Site, record []byte) CandidatePage {
 	p.origins, p.records = append(p.origins, origin), append(p.records, record)
-	must(0, p.collect(p.t.Context(), indicators))
+	must(0, p.collect(p.t.Context(), indicatorKind))
 	must(0, p.applyRules(p.t.Context()))
 	return must(p.Candidates(CandidateFilter{}))
 }
@@ -180,7 +180,7 @@ func TestACityIsOneWitnessAlsoForACountyThatHasMovedAway(t *testing.T) {
 }
 
 func TestAFloodCostsOnlyTheFlooder(t *testing.T) {
-	small := indicators
+	small := indicatorKind
 	small.perCounty, small.perChild = 3, 8
 	p := newProvince(t)
 	in, n := must(p.newIntake(small, nil)), 0
@@ -208,7 +208,7 @@ func TestAFloodCostsOnlyTheFlooder(t *testing.T) {
 func FuzzItem(f *testing.F) {
 	f.Add(must(json.Marshal(address(1, 1))))
 	f.Add(must(json.Marshal(item{
-		ID:      lessons.id("440106-1"),
+		ID:      lessonKind.id("440106-1"),
 		Version: 1,
 		Lesson:  &Lesson{Case: "440106-1", Advice: "备份"},
 	})))
@@ -216,7 +216,7 @@ func FuzzItem(f *testing.F) {
 		if _, err := unpack("440106", identity.NewTrust(), text); err == nil {
 			t.Error("believed without a root of trust")
 		}
-		for _, k := range []kind{indicators, lessons} {
+		for _, k := range []kind{indicatorKind, lessonKind} {
 			var it item
 			if json.Unmarshal(text, &it) == nil && it.check(k, "440106") == nil && !it.Withdrawn &&
 				(it.ID != k.id(it.key()) || it.Indicator != nil && it.Indicator.TLP == claim.Red) {

@@ -26,7 +26,7 @@ func (m *Module) openSharing(intelCfg threatintel.Config, decisions *sharing.Dec
 		Tree:          &m.Lineage,
 		Docs:          intelCfg.Docs,
 		Decisions:     decisions,
-		Documents:     intelCfg.Documents,
+		Policies:      intelCfg.Documents,
 		Logger:        intelCfg.Logger,
 		Intel:         m.Service,
 		Ledger:        sharingLedger{m},
