@@ -17,7 +17,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Rules by which a candidate is adopted automatically: enough independent sites report it, or a trusted site does.
+// These name the rules by which a candidate (see SharingRules) is adopted automatically: enough independent sites
+// report it, or a trusted site does.
 const (
 	RuleSites   = "sites"
 	RuleTrusted = "trusted"
@@ -40,9 +41,12 @@ func (k kind) adoptionLimits() (total, byRules, byOneChild int) {
 // sites below.
 type SharingRules struct {
 	// Sites is the number of independent sites that must report an indicator before it is adopted. Sites below the same
-	// direct child count as one.
-	Sites    int      `json:"sites" minimum:"0" maximum:"100" doc:"adopt what so many independent sites report: at least 2, or 0 for never"`
-	Trusted  []string `json:"trusted,omitempty" maxItems:"200" doc:"adopt what one of these sites reports; its alerts trigger no automatic response"`
+	// direct child count as one. It must be at least 2, or 0 to turn this rule off.
+	Sites int `json:"sites" minimum:"0" maximum:"100" doc:"adopt what so many independent sites report: at least 2, or 0 for never"`
+	// Trusted lists the sites whose report alone is enough for an adoption. Alerts on an indicator that was adopted in
+	// this way trigger no automatic response.
+	Trusted []string `json:"trusted,omitempty" maxItems:"200" doc:"adopt what one of these sites reports; its alerts trigger no automatic response"`
+	// Withhold lists the kinds of this site's own findings that are not shared automatically.
 	Withhold []string `json:"withhold,omitempty" maxItems:"3" doc:"findings that are not shared automatically: alert, honeypot, file"`
 }
 
@@ -89,14 +93,15 @@ func (s *Service) SetRules(ctx context.Context, r SharingRules) error {
 	})
 }
 
-// decision is the adoption or rejection of a candidate. It is stored under the ID of the candidate's item.
+// decision is the adoption or rejection of a candidate. It is stored under the candidate's ID. By names the user who
+// decided. For an automatic adoption, Rule names the rule instead.
 type decision struct {
 	docstore.Head
 	Rejected  bool          `json:"rejected,omitempty"`
 	By        string        `json:"by,omitempty"`
 	Rule      string        `json:"rule,omitempty"`
-	Via       identity.Site `json:"via,omitempty"`    // the child whose trusted site has reported it
-	Origin    identity.Site `json:"origin,omitempty"` // set for a lesson
+	Via       identity.Site `json:"via,omitempty"`    // for RuleTrusted, the direct child whose subtree has the trusted site
+	Origin    identity.Site `json:"origin,omitempty"` // for a lesson, the site that reported it
 	Indicator *claim.Claim  `json:"indicator,omitempty"`
 	Lesson    *Lesson       `json:"lesson,omitempty"`
 	// Added is the time of the decision, and is strictly increasing across decisions. A node searches its stored events
@@ -129,7 +134,8 @@ func OpenDecisions(docs *docstore.Store) *Decisions {
 // Watch implements threatintel.Adoptions.
 func (d *Decisions) Watch() <-chan struct{} { return d.all.Watch() }
 
-// Indicators implements threatintel.Adoptions.
+// Indicators implements threatintel.Adoptions. It returns the adopted indicators, oldest first, and the revision of the
+// decisions. The list is cached until that revision changes.
 func (d *Decisions) Indicators() ([]threatintel.Adopted, uint64, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -217,7 +223,8 @@ func isWideNetwork(c *claim.Claim) bool {
 	return p.Bits() < 24
 }
 
-// decideByRules returns the adoption that the rules call for, or nil.
+// decideByRules returns the adoption that the rules call for, or nil. All reports concern the same candidate. Reports
+// of an indicator with less than medium confidence are ignored.
 func (s *snapshot) decideByRules(rules SharingRules, reports []*report) *decision {
 	reports = slices.DeleteFunc(reports, func(r *report) bool {
 		return r.Item.Indicator != nil && r.Item.Indicator.Confidence < claim.Medium
@@ -251,11 +258,12 @@ func (s *snapshot) decideByRules(rules SharingRules, reports []*report) *decisio
 	if isWideNetwork(d.Indicator) || s.guard(d.Indicator) != "" {
 		return nil
 	}
-	d.Indicator.Platform = "" // an affected product would trigger a notice to every organization that runs it
+	d.Indicator.Platform = "" // Platform lists affected products; it would trigger a notice to every organization that runs one
 	return d
 }
 
-// quota counts adoptions against their limits.
+// quota counts adoptions against their limits. used holds the counters; see count for their keys. latestAdded is the
+// time after which the next decision is dated.
 type quota struct {
 	used        map[string]int
 	latestAdded time.Time
@@ -272,8 +280,11 @@ func (s *snapshot) quota() *quota {
 	return q
 }
 
-// count adds n to the counters of an adoption: those for its kind, for adoptions by rule, and for its child. The first
-// character of an ID is the prefix of its kind.
+// count adds n to the counters of an adoption. It ignores nil and rejections.
+//
+// Each counter's key begins with the prefix of the adoption's kind, which is the first character of its ID. The prefix
+// alone counts all adoptions. With " rules" it counts the automatic ones, and with " via CHILD" the automatic ones from
+// one child.
 func (q *quota) count(d *decision, n int) {
 	if d != nil && !d.Rejected {
 		q.used[d.ID[:1]] += n
@@ -284,7 +295,8 @@ func (q *quota) count(d *decision, n int) {
 	}
 }
 
-// replace timestamps d and counts it instead of old, which may be nil. It returns false if that would exceed a limit.
+// replace counts d instead of old, which may be nil, and sets d.Added. It returns false, and changes nothing, if d
+// would exceed a limit.
 func (q *quota) replace(k kind, old, d *decision) bool {
 	q.count(old, -1)
 	total, byRules, byOneChild := k.adoptionLimits()
@@ -314,8 +326,8 @@ func (l *leader) applyRules(ctx context.Context) error {
 	if err != nil || len(snap.byID)+len(snap.decisions) == 0 {
 		return err
 	}
-	// The array lists all inputs of the rules, and the step is skipped if none has changed. The last element changes at
-	// regular intervals, so that expired reports are noticed.
+	// The array holds a value for each input of the rules, and runIfChanged skips the function if none has changed. The
+	// last element changes at regular intervals, so that expired reports are noticed.
 	return l.runIfChanged("rules", [...]any{
 		snap.changes, snap.decisionsChange, changed,
 		l.cfg.Tree.Document(), fmt.Sprint(rules, snap.children), expiryCheckTick(),
@@ -324,8 +336,9 @@ func (l *leader) applyRules(ctx context.Context) error {
 	})
 }
 
-// ruleChanges returns the changes that bring the decisions in line with the rules. It removes adoptions without support
-// and the oldest excess rejections, and then adds or updates adoptions by rule.
+// ruleChanges returns the changes that bring the decisions in line with the rules. It first removes the adoptions that
+// have lost their reports or their rule, and the oldest rejections beyond rejectedMax. It then adds or updates
+// automatic adoptions.
 func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 	quotas, store := s.quota(), s.service.decisions
 	var rejected []*decision

@@ -38,6 +38,7 @@ type index struct {
 	prefixLengths []int // prefix lengths of the reported networks
 }
 
+// currentIndex returns the cached index, after rebuilding it if the reports or the outbox have changed.
 func (s *Service) currentIndex() (*index, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -81,10 +82,11 @@ type snapshot struct {
 	decisions       map[string]*decision
 	decisionsChange uint64 // change counter of the decisions
 	children        []identity.Site
-	// childOf maps a site to the direct child that is responsible for it, or to "" if the site is not below this one.
-	// guard returns the reason why an indicator must not be used, or "".
+	// childOf maps a site to the direct child that is responsible for it. It maps this site to itself, and a site
+	// outside this site's subtree to "".
 	childOf func(identity.Site) identity.Site
-	guard   func(*claim.Claim) string
+	// guard returns the reason why an indicator must not be used, or "".
+	guard func(*claim.Claim) string
 }
 
 func (s *Service) takeSnapshot() (snap *snapshot, err error) {
@@ -122,6 +124,7 @@ func (s *snapshot) countIndependent(list []*report) int {
 	return len(branches)
 }
 
+// candidate combines the reports on one indicator, and this site's decision about it, into a Candidate.
 func (s *snapshot) candidate(list []*report) threatintel.Candidate {
 	first := list[0].Item.Indicator
 	c := threatintel.Candidate{
@@ -179,8 +182,10 @@ func matches(query string, texts ...string) bool {
 	})
 }
 
-// CandidatePage is a page of candidates. Those with the most independent reports come first; after that the origins
-// take turns, newest first.
+// CandidatePage is a page of candidates. Those with the most independent reports come first. Among candidates with
+// equally many, the reporting sites take turns, each with its newest candidate first.
+//
+// Total counts the candidates that match the filter. States counts all candidates by state, regardless of the filter.
 type CandidatePage struct {
 	Rows    []threatintel.Candidate `json:"rows"`
 	Total   int                     `json:"total" doc:"that fit the filter"`
@@ -244,8 +249,8 @@ func sortFairly(list []threatintel.Candidate) {
 	interleaveBy(func(r threatintel.Report) identity.Site { return r.Via })
 }
 
-// refusals sums the counts of refused reports for each child. They are stored with the bookmarks, which record how far
-// each kind of report has been read.
+// refusals sums, for each child, the counts of its reports that were refused as forged, invalid or over the limit
+// (Full). The counts are stored in the bookmarks, which record how far each kind of report has been read.
 func (s *Service) refusals() ([]RefusedReports, error) {
 	bookmarks, err := s.bookmarks.All()
 	sums := map[identity.Site]RefusedReports{}

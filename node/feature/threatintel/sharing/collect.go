@@ -27,7 +27,7 @@ type report struct {
 	docstore.Head
 	Origin   identity.Site `json:"origin"`
 	Item     item          `json:"item"`
-	Received time.Time     `json:"received"` // arrival of its first version since the last withdrawal
+	Received time.Time     `json:"received"` // when the item first arrived; reset if it is withdrawn and then shared again
 }
 
 // RefusedReports counts the refused records and items from one direct child and the sites below it.
@@ -38,14 +38,17 @@ type RefusedReports struct {
 	Full    int           `json:"full" doc:"items over the limit"`
 }
 
-// responsibleChildren returns the direct children, and a function that maps a site to the child that is responsible for it. The
-// function maps this site to itself, and a site outside this site's subtree to "".
+// responsibleChildren returns childOf, a function that maps a site to the direct child that is responsible for it. It
+// also returns the list of direct children. childOf maps this site to itself, and a site that the tree does not place
+// below this one to "".
 //
-// A child can certify any site whose code begins with the child's own code. Such a child is therefore responsible for
-// the site, even if the site has since moved to another child. If no code matches, the responsible child is the one
-// that has the site below it in the tree.
+// Site codes are hierarchical: a site's code begins with the code of its original parent. A child can issue
+// certificates for, and so sign in the name of, any site whose code begins with the child's own. Such a child is
+// therefore responsible for the site, even if the site has since been moved below another child. Otherwise the
+// responsible child is the one that has the site below it in the tree.
 func (s *Service) responsibleChildren() (func(identity.Site) identity.Site, []identity.Site, error) {
 	children, err := s.cfg.Children()
+	// Put shorter code prefixes first. If the codes of several children cover a site, the broadest one is then chosen.
 	slices.SortFunc(children, func(a, b identity.Site) int {
 		return cmp.Or(len(a.Prefix())-len(b.Prefix()), cmp.Compare(a, b))
 	})
@@ -72,8 +75,8 @@ func (s *Service) responsibleChildren() (func(identity.Site) identity.Site, []id
 	}, children, err
 }
 
-// collect reads the new ledger records from the sites below, and stores the items in them as reports. k selects either
-// indicators or lessons.
+// collect reads the new records from the sites below, and stores the items in them as reports. The records come from
+// the ledger, the site's replicated database. k selects either indicators or lessons.
 func (l *leader) collect(ctx context.Context, k kind) error {
 	bookmarkID := "read " + k.class.Word() // Word returns the name of the record class
 	for {
@@ -86,8 +89,8 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			body   []byte
 		}
 		var records []record
-		// The bookmark holds the read position as of the last commit. l.positions is kept in memory, and is further
-		// ahead if the records since then needed no commit.
+		// The bookmark is a stored document that holds the read position as of the last commit. l.positions is kept in
+		// memory. It is further ahead if all records since that commit were this site's own, which need no commit.
 		from := max(progress.Position, l.positions[bookmarkID], 1)
 		next, err := l.cfg.Ledger.Read(ctx, k.class, from, collectBatchSize, func(origin identity.Site, body []byte) {
 			if origin != l.cfg.Site {
@@ -154,8 +157,9 @@ func (s *Service) newIntake(k kind, refused []RefusedReports) (*intake, error) {
 func (in *intake) quotaKeys(origin identity.Site) (countyKey, childKey quotaKey) {
 	child := in.childOf(origin)
 	if child == "" {
-		// The site is outside this site's subtree, and only relays through it. Count it under its city, whose code is
-		// the first four digits of the site's code, padded with zeros.
+		// No child is responsible for the site. That happens if its records are routed through this site although it is
+		// not under this site's authority. Count it under its city, whose code is the first four digits of the site's
+		// code, padded with zeros.
 		const cityDigits = 4
 		child = origin[:min(len(origin), cityDigits)] + "00"
 	}
@@ -216,7 +220,7 @@ func (in *intake) addItem(origin identity.Site, it item) bool {
 	if stored := in.stored[r.ID]; stored != nil {
 		r.Head = stored.Head
 	}
-	if c := it.Indicator; c != nil && c.Seen.After(in.now) { // a time in the future would never age
+	if c := it.Indicator; c != nil && c.Seen.After(in.now) { // with a future time, the indicator would not age
 		c.Seen = in.now
 	}
 	in.pending[r.ID] = r

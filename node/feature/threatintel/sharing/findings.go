@@ -34,8 +34,8 @@ type Finding struct {
 }
 
 // BasisOf returns the basis of a detector's findings, or "" if its findings are not shared. The basis tells other sites
-// how a finding was obtained. The detector names are literals, so that a build may leave out either detector's package.
-// The first name is that of the honeypot detector.
+// how a finding was obtained. "decoy" is the name of the honeypot detector. The names are literals rather than imported
+// constants, so that a build may leave out either detector's package.
 func BasisOf(detector string) string {
 	return map[string]string{"decoy": BasisHoneypot, "file": BasisFile}[detector]
 }
@@ -55,7 +55,7 @@ func (f *Finding) indicator() (claim.Claim, error) {
 }
 
 // outgoingFromFinding converts a finding to an outbox item. It returns an error if the finding must not leave the site.
-// guard returns the reason why an indicator (a Claim) must not be shared, or "" if it may be.
+// withholdReason returns the reason why an indicator (a Claim) must not be shared, or "" if it may be.
 func (s *Service) outgoingFromFinding(
 	f *Finding, basis string, withholdReason func(*claim.Claim) string,
 ) (o outgoing, err error) {
@@ -90,7 +90,8 @@ func (s *Service) outgoingFromFinding(
 }
 
 // addFinding adds an automatic finding to the outbox. It never overrides a user's decision. An existing item for the
-// same indicator is live if it is neither withdrawn nor expired.
+// same indicator is live if it is neither withdrawn nor expired. On entry, o.Since is the time of the finding. In a
+// stored item, Since is when the item was first shared.
 func (e *outboxEdit) addFinding(o outgoing) {
 	old := e.get(indicatorKind.id(o.Item.key()))
 	basis := o.Item.Evidence.Basis
@@ -114,6 +115,7 @@ func (e *outboxEdit) addFinding(o outgoing) {
 		// Refresh the existing item, but keep the times at which it was first shared and first seen.
 		o.Since = old.Since
 		o.Item.Evidence.First = oldEvidence.First
+	// The item is new and there is no space for it. Unshared counts the findings that were dropped over quota.
 	case e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] >= findingsMax:
 		e.s.Unshared.Add(1)
 		return
@@ -124,8 +126,8 @@ func (e *outboxEdit) addFinding(o outgoing) {
 }
 
 // advanceBookmark continues reading from the named bookmark, which is a stored position in the alerts or the triage
-// actions. It calls read with that position, and read returns the next position. If read wants to change the outbox, it
-// calls its second argument, which begins an edit on first use.
+// actions. It runs on the site's Raft leader. It calls read with that position, and read returns the next position. To
+// change the outbox, read calls openEdit, which begins an edit on first use.
 //
 // The changes are committed together with the new position. If there are no changes, the position is committed only
 // once it has advanced by more than rereadMax/2. Until then it is kept in memory.
@@ -172,6 +174,7 @@ func (l *leader) gatherFindings(ctx context.Context) error {
 	return l.advanceBookmark(ctx, "findings", func(from uint64, openEdit func() (*outboxEdit, error)) (uint64, error) {
 		var editErr error
 		withholdReason := l.cfg.Intel.GuardFunc()
+		// A limit of 0 reads all alerts after the position.
 		limit := uint64(0)
 		if from == 0 { // on the first run, read only the newest alerts instead of the site's whole history
 			limit = rereadMax

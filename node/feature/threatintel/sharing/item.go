@@ -36,7 +36,9 @@ type Lesson struct {
 	Advice   string `json:"advice" minLength:"1" maxLength:"2000" doc:"what others should do"`
 }
 
-// item is the wire format of one version of an indicator or a lesson. Fields may only be added.
+// item is the wire format of one version of an indicator or a lesson. An indicator is a value that is claimed to be
+// malicious, such as an address, and has the type claim.Claim. Evidence says how the site obtained it. Fields may only
+// be added to this format.
 type item struct {
 	// ID is the prefix of the item's kind followed by a digest of its key. A withdrawal can therefore identify an
 	// indicator without containing the indicator's value.
@@ -88,6 +90,7 @@ func (it *item) isLive(now time.Time) bool {
 	if it.Lesson != nil {
 		return true
 	}
+	// Freshness declines with an indicator's age, and is 0 once the indicator has expired.
 	return it.Indicator != nil && it.Indicator.Freshness(now) > 0
 }
 
@@ -98,8 +101,8 @@ func sameJSON(a, b any) bool {
 	return errA == nil && errB == nil && bytes.Equal(x, y)
 }
 
-// rewriteTexts passes each text through f, and truncates it to its limit. It first copies the indicator or lesson,
-// which may be shared.
+// rewriteTexts passes each text of the item through f, trims it, and truncates it to its limit in bytes. It keeps at
+// most four tags. It first copies the indicator or lesson, because other values may point to the same one.
 func (it *item) rewriteTexts(f func(string) string) {
 	rewrite := func(maxBytes int, texts ...*string) {
 		for _, text := range texts {
@@ -145,6 +148,7 @@ func (it *item) check(k kind, origin identity.Site) (err error) {
 		it.Indicator = nil
 		it.Evidence = threatintel.Evidence{}
 		it.rewriteTexts(strings.Clone)
+		// The number of an incident begins with the code of its site.
 		if !strings.HasPrefix(it.Lesson.Case, origin.String()+"-") || len(it.Lesson.Case) > 100 {
 			err = fmt.Errorf("%.100q is not an incident of %s", it.Lesson.Case, origin)
 		} else if it.Lesson.Advice == "" {
@@ -180,6 +184,7 @@ func (it *item) checkIndicator() error {
 	case !slices.Contains([]string{BasisManual, BasisImport, BasisAlert, BasisHoneypot, BasisFile}, evidence.Basis):
 		return fmt.Errorf("%.40q is not a valid basis", evidence.Basis)
 	}
+	// A missing or unknown threat type is not an error. It is derived from the family and the name.
 	if !slices.Contains(claim.Types(), indicator.Type) {
 		indicator.Type = claim.Classify(indicator.Family, indicator.Name)
 	}

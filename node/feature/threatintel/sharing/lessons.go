@@ -21,8 +21,12 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Kind and name of the policy in which a site passes lessons to the sites below. A lesson records the lessons learned
-// from a closed incident. The policy holds the site's own lessons, and those that it has adopted from the sites below.
+// Kind and name of the policy in which a site passes lessons to the sites below. A policy is a signed, versioned
+// document that a site issues to its subtree. A lesson records what was learned from a closed incident, and is
+// identified by that incident's number (Lesson.Case).
+//
+// A site submits its own lessons to the sites above, where a person adopts or rejects each of them. The policy holds
+// the site's own lessons, and those that it has adopted.
 const (
 	DocumentKind = "lessons"
 	DocumentName = "adopted"
@@ -35,13 +39,16 @@ type publishedLesson struct {
 	Added  time.Time     `json:"added"`
 }
 
-// lessonDocument is a parsed lessons policy from a site above.
+// lessonDocument is a parsed lessons policy that applies to this site. status tells the policy's issuer whether this
+// node has applied or refused it.
 type lessonDocument struct {
 	status  issue.Report
 	lessons []publishedLesson
 }
 
-// LessonEntry is a lesson with its state at this site.
+// LessonEntry is a lesson with its state at this site. Origin is the site that wrote the lesson. From is the site above
+// whose policy contains it, if there is one. Revised means that Origin has changed the text since it was adopted. The
+// new text is passed down only after it is adopted again.
 type LessonEntry struct {
 	Lesson
 	Origin  identity.Site `json:"origin"`
@@ -64,8 +71,8 @@ func (s *Service) AddLesson(ctx context.Context, lesson Lesson) error {
 	return docstore.Retry(func() error {
 		e, err := s.beginEdit()
 		if err == nil {
-			// lessons is the kind of shared item; the other kind is indicators. put stages the item for the outbox,
-			// which holds the items that this site shares.
+			// The argument lessons selects the kind of shared item; the other kind is indicators. put stages the item
+			// for the outbox, the collection of the items that this site shares.
 			err = e.put(lessonKind, outgoing{Item: item{Lesson: &lesson}, Since: e.now, ByUser: true})
 		}
 		if err != nil {
@@ -113,8 +120,8 @@ func (s *Service) Lesson(number string) (LessonEntry, error) {
 	return l, err
 }
 
-// allLessons returns the lessons by incident number. A report from below replaces a lesson from above, and this site's
-// own replaces both.
+// allLessons returns the lessons by incident number. A submission from below replaces a lesson from above, and this
+// site's own lesson replaces both.
 func (s *Service) allLessons() (map[string]LessonEntry, error) {
 	above, documentsErr := s.receivedDocuments()
 	own, outboxErr := s.outbox.All()
@@ -134,11 +141,13 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 			}
 		}
 	}
+	// snap holds the submissions (reports) of both kinds of items, and this site's decisions on them. Skip indicators,
+	// and lessons without a currently valid submission from below.
 	for id := range snap.byID {
 		if !lessonKind.ownsID(id) || snap.activeReports(id) == nil {
 			continue
 		}
-		// A report is a site's submission of the lesson.
+		// activeReports lists the submissions from below before this site's own.
 		submission := snap.activeReports(id)[0]
 		l := LessonEntry{
 			Lesson: *submission.Item.Lesson,
@@ -173,11 +182,13 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 }
 
 // receivedDocuments returns the lessons policies that apply to this site, including its own, with the nearest issuer
-// last.
+// last. It caches them in s.received, and parses a policy again only if its version has changed.
 func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
-	// A policy's terms are its issuer's conditions on where and when it is in force. here is the site and time for
-	// which they are evaluated. Terms may require another policy to be in force first. Runs answers 0 (not in force)
-	// for every policy, so such a requirement is never met.
+	// A policy's terms are its issuer's conditions on where and when it is in force. They are evaluated for this site
+	// and the current time.
+	//
+	// Terms may also require another policy to be in force first. Runs returns the version of a policy that is in
+	// force. It returns 0 (none) for every policy here, so such a requirement is never met.
 	here := issue.Place{
 		Site: s.cfg.Site,
 		Tree: s.cfg.Tree,
@@ -195,6 +206,7 @@ func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 		if !issue.AppliesTo(s.cfg.Tree, evaluated.Newest, s.cfg.Site) || len(evaluated.Versions) == 0 {
 			continue
 		}
+		// Versions lists the versions that the terms allow at this site. The first is the preferred one.
 		d := s.parsedLessons[evaluated.Key]
 		if version := evaluated.Versions[0].GetHeader().GetVersion(); d == nil || d.status.Version != version {
 			d = &lessonDocument{
@@ -204,7 +216,8 @@ func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 			if err != nil {
 				d.status.State, d.status.InForce, d.status.Reason = wire.StateRefused, 0, fmt.Sprintf("%.300s", err)
 			}
-			// this site's own policy: its lessons are read from the document store, which has them sooner
+			// Ignore the lessons in this site's own policy. allLessons reads them from the outbox and the submissions,
+			// which are more up to date.
 			if evaluated.Issuer == s.cfg.Site {
 				d.lessons = nil
 			}
@@ -213,6 +226,7 @@ func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 		list = append(list, d)
 	}
 	s.parsedLessons = parsed
+	// A site lower in the tree has a longer code prefix, so the nearest issuer sorts last.
 	slices.SortFunc(list, func(a, b *lessonDocument) int {
 		return len(a.status.Issuer.Prefix()) - len(b.status.Issuer.Prefix())
 	})
@@ -240,19 +254,20 @@ func (s *Service) readLessons(d *wire.StoredDocument) (list []publishedLesson, e
 		return nil, fmt.Errorf("it has %d lessons, at most %d", len(list), maxLessons)
 	}
 	for i, l := range list {
-		// Validate the lesson like an item that was reported from below. Its time must also be encodable as JSON.
+		// Validate the lesson like an item that was submitted from below. Its time must also be encodable as JSON.
 		it := item{ID: lessonKind.id(l.Case), Version: 1, Lesson: &l.Lesson}
 		_, marshalErr := l.Added.MarshalJSON()
 		if err := errors.Join(it.check(lessonKind, l.Origin), marshalErr); err != nil {
 			return nil, fmt.Errorf("lesson %d: %w", i+1, err)
 		}
+		// Keep the normalized lesson, whose texts check has trimmed and truncated.
 		list[i].Lesson = *it.Lesson
 	}
 	return list, nil
 }
 
-// acknowledge reports to the issuers whether this node has applied their policies. reported holds the reports that were
-// already sent, so that only changes are sent.
+// acknowledge tells the issuers whether this node has applied their policies. sent holds the last status that was sent
+// for each policy, so that only changes are sent.
 func (s *Service) acknowledge(ctx context.Context, sent map[issue.Key]issue.Report) error {
 	list, err := s.receivedDocuments()
 	for _, d := range list {
@@ -267,14 +282,15 @@ func (s *Service) acknowledge(ctx context.Context, sent map[issue.Key]issue.Repo
 	return err
 }
 
-// publish issues the lessons policy when the lessons have changed.
+// publish issues the lessons policy when the lessons have changed. It runs only on the site's Raft leader.
 //
 // It also repairs the effects of a restore from a backup. The sites below may then hold later versions of this site's
 // policies than this site does, and those versions may list adoptions that have since ended. Each such policy is issued
 // again. This applies to the lessons policy and to the catalogue, the policy that lists this site's indicators.
 func (l *leader) publish(ctx context.Context) error {
-	// ledgerChanged, decisionsChange and outboxChange serve as change markers. runIfChanged skips a step if its markers
-	// are the same as at its last successful run.
+	// runIfChanged skips a step if its inputs equal those of its last successful run. ledgerChanged is a channel that
+	// is replaced whenever the stored policies change, so it is only compared, not waited on. decisionsChange and
+	// outboxChange are the numbers of the latest changes to those collections.
 	ledgerChanged := l.cfg.Policies.Ledger.Watch()
 	reports, _, reportsErr := l.reports.Read()
 	_, decisionsChange, decisionsErr := l.decisions.Read()
@@ -282,7 +298,7 @@ func (l *leader) publish(ctx context.Context) error {
 	if err := errors.Join(reportsErr, decisionsErr, outboxErr); err != nil {
 		return err
 	}
-	if len(reports) == 0 && outboxChange == 0 { // nothing has been reported from below or shared by this site
+	if len(reports) == 0 && outboxChange == 0 { // Nothing has been submitted from below or shared by this site.
 		return nil
 	}
 	return l.runIfChanged("publish", [...]any{ledgerChanged, decisionsChange, outboxChange, len(reports) > 0},
@@ -318,14 +334,15 @@ func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool)
 	if err != nil {
 		return err
 	}
-	// First means that the policy has no earlier version.
+	// stored.Versions is sorted newest first. First means that the policy has no earlier version. With First or
+	// Replaces, Issue fails if another version was issued in the meantime.
 	draft := issue.Draft{Kind: key.Kind, Name: key.Name, First: len(stored.Versions) == 0}
 	previousText := "[]"
 	if !draft.First {
 		draft.Replaces = stored.Newest().GetVersion()
 		previousText, _ = s.documentText(stored.Versions[0]) // an unreadable version is replaced
 	}
-	own, outboxErr := s.outbox.All() // read after the policy, so that an older list cannot replace a newer one
+	own, outboxErr := s.outbox.All() // Read the lessons only after the policy's version. In the opposite order, an outdated list could replace a version that was issued in between.
 	decisions, decisionsErr := s.decisions.All()
 	all := map[string]publishedLesson{}
 	for _, d := range decisions {

@@ -25,7 +25,8 @@ const (
 )
 
 // outgoing is an item in this site's outbox, the collection of intelligence that it shares with the sites above. An
-// item is an indicator or a lesson. It is live until it is withdrawn or expires.
+// item is either an indicator, or a lesson (the write-up of a closed incident). It is live until it is withdrawn or
+// expires.
 type outgoing struct {
 	docstore.Head
 	Item   item      `json:"item"`
@@ -38,7 +39,7 @@ type outboxEdit struct {
 	s               *Service
 	now             time.Time
 	stored, pending map[string]*outgoing
-	liveCounts      map[string]int // live items, counted by kind (its ID prefix) and by basis (manual, import, ...)
+	liveCounts      map[string]int // live items, both by ID prefix and by basis, such as BasisManual
 }
 
 func (s *Service) beginEdit() (*outboxEdit, error) {
@@ -84,6 +85,8 @@ func (e *outboxEdit) set(old *outgoing, o outgoing) {
 func (e *outboxEdit) put(k kind, o outgoing) error {
 	old := e.get(k.id(o.Item.key()))
 	o.Item.ID = old.ID
+	// Use the old version for now, so that an unchanged item compares equal below. check requires a version of at least
+	// 1. set assigns the new version.
 	o.Item.Version = max(old.Item.Version, 1)
 	if c := o.Item.Indicator; c != nil && c.Kind == threat.URL && e.s.cfg.Mask(c.Value) != c.Value {
 		return docstore.Invalidf("the URL holds personal data or a secret, and stays at this site")
@@ -118,10 +121,10 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// Run only if the outbox or the intelligence store has changed, or at least once an hour. expiryCheckTick counts
-	// minutes, so the last input changes hourly.
+	// Run only if the outbox or the intelligence store has changed, or if a new hour has begun. expiryCheckTick counts
+	// minutes, so the third value changes hourly.
 	return l.runIfChanged("marked", [...]any{latestChange, l.cfg.Intel.Changed(), expiryCheckTick() / 60}, func() error {
-		e, err := l.beginEdit() // read before the intelligence store, because writers change that store first
+		e, err := l.beginEdit() // writers change the intelligence store first, so read the outbox first
 		marked, unreadableSources, readErr := l.cfg.Intel.Marked()
 		if err = errors.Join(err, readErr); err != nil {
 			return err
@@ -146,14 +149,15 @@ func outgoingOf(m threatintel.Marked) outgoing {
 	return outgoing{Item: item{Indicator: &m.Claim, Evidence: evidence}, Since: evidence.Last}
 }
 
-// withdrawUnmarked withdraws the manual and imported indicators that are no longer marked for sharing. It withdraws
-// other unmarked indicators only if they have become private, or if the guard forbids sharing them. The guard returns
-// the reason why a value must not be shared, or "" if it may be.
+// withdrawUnmarked withdraws the indicators that are no longer marked for sharing. A manual or imported indicator is
+// withdrawn for that reason alone. An indicator with any other basis is withdrawn only if it has also become private,
+// or if sharing its value is forbidden.
 func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSources []string) {
 	markedKeys := map[string]bool{}
 	for _, m := range marked {
 		markedKeys[m.Key()] = true
 	}
+	// forbiddenReason returns the reason why a value must not be shared, or "" if it may be.
 	forbiddenReason := e.s.cfg.Intel.GuardFunc()
 	for id, o := range e.stored {
 		c := o.Item.Indicator
@@ -161,7 +165,7 @@ func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSou
 		switch {
 		case c == nil || !o.Item.isLive(e.now) || markedKeys[c.Key()]:
 			continue // a lesson, already inactive, or still marked
-		// The source could not be read, so the indicator may still be marked.
+		// Keep the indicator. Its source could not be read, so it may still be marked.
 		case basis == BasisImport && slices.Contains(unreadableSources, o.Item.Evidence.Source):
 		case basis == BasisManual || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) || forbiddenReason(c) != "":
 			// This withdrawal is automatic, not by a user.
@@ -185,9 +189,9 @@ func (e *outboxEdit) pruneInactive() (list []docstore.Change) {
 	return list
 }
 
-// send appends the outbox's changes to the ledger, which delivers them to the sites above. A bookmark records the
-// number of the last change sent. The whole outbox is sent again after the parent or this site's key has changed, and
-// after resendInterval.
+// send appends the outbox's changes to the ledger, which delivers them to the sites above. The outbox numbers its
+// changes from 1, and a stored bookmark records the number of the last change sent. The whole outbox is sent again
+// after the parent or this site's key has changed, and after resendInterval.
 func (l *leader) send(ctx context.Context) error {
 	progress, err := l.bookmark("sent")
 	_, latestChange, readErr := l.outbox.Read()
@@ -290,7 +294,8 @@ type SharedPage struct {
 	Total int               `json:"total"`
 	// Parent is empty if the site has no parent. The indicators are then sent once it has one.
 	Parent string `json:"parent,omitempty" doc:"none: they are sent when the site has one"`
-	// LeftOut is a lower bound on the number of indicators that are marked for sharing but not shared.
+	// LeftOut is a lower bound on the number of indicators that are marked for sharing but not shared. Such an
+	// indicator is over the limit, is a URL with personal data, or has not been processed yet.
 	LeftOut int `json:"left_out,omitempty" doc:"at least so many are marked and not shared: over the limit, a URL with personal data, or not processed yet"`
 }
 

@@ -25,23 +25,28 @@ import (
 
 // Intel gives access to the site's threat intelligence.
 type Intel interface {
-	// Marked lists the indicators that are marked for sharing, and the sources that could not be read.
+	// Marked lists the indicators that are marked for sharing. unread names the sources that could not be read.
 	Marked() (list []threatintel.Marked, unread []string, err error)
+	// Mark sets whether the indicator with the given key is shared.
 	Mark(ctx context.Context, key string, shared bool) error
+	// IsPrivate reports whether an indicator must stay at this site.
 	IsPrivate(key string) bool
 	// GuardFunc returns a function that gives the reason why an indicator must not be used, or "".
 	GuardFunc() func(*claim.Claim) string
 	Sightings(key string) []threatintel.Sighting
 	Changed() <-chan struct{}
+	// Republish signs the site's catalogue of sources again, even if it has not changed. After a restore, the sites
+	// below may hold a version that this site has lost.
 	Republish(context.Context) error
 }
 
-// Ledger gives access to the site's records.
+// Ledger gives access to the site's replicated log of records. A record travels from the site that wrote it (its
+// origin) to the sites above. Each class of records has its own log, in which a position is a record's index.
 type Ledger interface {
 	// Append commits the records, and returns when they are committed.
 	Append(ctx context.Context, class wire.Class, records [][]byte) error
-	// Read calls visit for up to limit records of RecordType from a position on, and returns the position at which to
-	// continue.
+	// Read calls visit for up to limit sharing records (those of RecordType), starting at position from. It returns the
+	// position at which to continue.
 	Read(
 		ctx context.Context,
 		class wire.Class,
@@ -57,25 +62,30 @@ type Ledger interface {
 
 // Triage gives access to users' decisions about alerts.
 type Triage interface {
+	// Verdicts returns the verdicts on the alert groups that users have acted on after the given log position. It also
+	// returns the position at which to continue.
 	Verdicts(after uint64) ([]triage.Verdict, uint64, error)
 	Group(context.Context, triage.ID) (triage.Group, []triage.Act, error)
 	Changed() <-chan struct{}
 }
 
-// Config holds the dependencies of a Service. Docs is the site's document store, which holds this package's
-// collections. Documents holds the signed policies that sites issue to the sites below them.
+// Config holds the dependencies of a Service.
 type Config struct {
-	Site      identity.Site
-	Tree      *topology.Lineage
-	Docs      *docstore.Store
+	Site identity.Site
+	Tree *topology.Lineage
+	// Docs is the site's document store, which holds this package's collections.
+	Docs *docstore.Store
+	// Decisions records which reported items this site has adopted or rejected.
 	Decisions *Decisions
-	Policies  issue.Store
-	Intel     Intel
-	Ledger    Ledger
-	Triage    Triage
-	Signer    journal.Signer
-	Trust     journal.Verifier
-	Logger    *slog.Logger
+	// Policies holds the signed policies that sites issue to the sites below them. Package issue calls them documents.
+	Policies issue.Store
+	Intel    Intel
+	Ledger   Ledger
+	Triage   Triage
+	// Signer signs the records that this site sends. Trust verifies the signatures of received records.
+	Signer journal.Signer
+	Trust  journal.Verifier
+	Logger *slog.Logger
 
 	IsLeader      func() bool
 	LeaderChanged func() <-chan struct{}
@@ -83,13 +93,14 @@ type Config struct {
 	Children      func() ([]identity.Site, error) // the approved direct children
 	Mask          func(string) string             // hides personal data in a text that leaves the site
 	Raise         func(*alert.Alert)
-	Issue         func(context.Context, issue.Draft) (*wire.Document, error)
-	Report        func(context.Context, ...issue.Report) error
+	// Issue issues a policy to the sites below. Report tells an issuing site whether its policy was applied here.
+	Issue  func(context.Context, issue.Draft) (*wire.Document, error)
+	Report func(context.Context, ...issue.Report) error
 }
 
-// Service implements sharing on one node. A site sends the items in its outbox, which are indicators and lessons
-// learned from incidents, to the sites above. It collects the reports of the sites below, and publishes the items that
-// it adopts.
+// Service implements sharing on one node. The shared items are indicators, and lessons learned from incidents. A site
+// sends the items in its outbox to the sites above. An item that arrives from a site below is stored as a report. If
+// this site adopts a reported item, it publishes the item to the sites below.
 type Service struct {
 	// Counters since this node started. Forged counts records with an invalid signature. Refused counts signed items
 	// that were invalid or over quota. Unshared counts this site's own findings that were over quota.
@@ -102,8 +113,10 @@ type Service struct {
 	rules     *docstore.Collection[*storedRules]
 	bookmarks *docstore.Collection[*bookmark]
 
-	mu            sync.Mutex
-	index         *index
+	mu sync.Mutex
+	// index caches the reports, grouped by item.
+	index *index
+	// parsedLessons caches the parsed policies in which the sites above publish their lessons.
 	parsedLessons map[issue.Key]*lessonDocument
 }
 
@@ -123,12 +136,15 @@ func New(cfg Config) *Service {
 type bookmark struct {
 	docstore.Head
 	Position uint64 `json:"position,omitempty"`
-	// the parent and the certificate when the whole outbox was last sent
-	Route        string           `json:"route,omitempty"`
-	LastFullSend time.Time        `json:"began,omitzero"` // when the whole outbox was last sent
-	Refused      []RefusedReports `json:"refused,omitempty"`
+	// Route identifies the parent site and this site's certificate at the time of LastFullSend. If either changes, the
+	// whole outbox is sent again.
+	Route        string    `json:"route,omitempty"`
+	LastFullSend time.Time `json:"began,omitzero"` // when the whole outbox was last sent
+	// Refused counts the refused records and items from each direct child.
+	Refused []RefusedReports `json:"refused,omitempty"`
 }
 
+// bookmark returns a copy of the bookmark with the given ID, or an empty bookmark if none is stored.
 func (s *Service) bookmark(id string) (bookmark, error) {
 	all, err := s.bookmarks.All()
 	return *cmp.Or(all[id], &bookmark{Head: docstore.Head{ID: id}}), err
@@ -149,7 +165,7 @@ func (s *Service) commit(ctx context.Context, object, action string, changes []d
 // from the bookmarks.
 type leader struct {
 	*Service
-	positions  map[string]uint64 // by bookmark ID: position reached without finding anything to commit
+	positions  map[string]uint64 // by bookmark ID: progress that is not stored, because it found nothing to commit
 	lastInputs map[string]any    // by step: the inputs of its last successful run
 }
 
@@ -165,8 +181,8 @@ func (l *leader) runIfChanged(step string, inputs any, run func() error) error {
 	return err
 }
 
-// work runs one round. It fills the outbox and sends it upward, collects the reports from below, adopts candidates
-// according to the rules, and publishes the result to the sites below.
+// work runs one round. It fills the outbox and sends it upward, and collects the reports from below. It then adopts the
+// reported items that meet the site's rules, and publishes the result to the sites below.
 func (l *leader) work(ctx context.Context) error {
 	return errors.Join(
 		l.gatherMarked(ctx), l.gatherFindings(ctx), l.gatherVerdicts(ctx), l.send(ctx),
@@ -192,11 +208,13 @@ func (s *Service) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		leaderChanged := s.cfg.LeaderChanged()
 		policiesChanged := s.cfg.Policies.Ledger.WatchTopic(issue.TopicDocuments)
+		// These channels stay nil unless this node is the leader, so that they never wake a follower.
 		var recordsChanged, docStoreChanged, intelChanged, verdictsChanged, treeChanged, policyStateChanged <-chan struct{}
-		// Every node tells the issuing sites whether it has applied their policies. The watch channel serves as the
-		// input, because it is replaced whenever the documents change.
+		// Every node tells the issuing sites whether it has applied their policies. The channel policiesChanged is
+		// replaced whenever a policy changes. Passing it as the input therefore repeats the step only after a change.
 		err := l.runIfChanged("acknowledge", policiesChanged, func() error { return s.acknowledge(ctx, reported) })
 		if s.cfg.IsLeader() {
+			// The records, the document store and the policies each have a ledger that is watched separately.
 			recordsChanged = s.cfg.Ledger.Watch()
 			docStoreChanged = s.cfg.Docs.Ledger.Watch()
 			intelChanged = s.cfg.Intel.Changed()
