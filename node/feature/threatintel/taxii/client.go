@@ -54,7 +54,7 @@ func Poll(
 			return "", fmt.Errorf("the response is not a TAXII 2.1 envelope: %w", err)
 		}
 		enough, err := handle(fmt.Appendf(nil, `{"type":"bundle","objects":%s}`, cmp.Or(string(page.Objects), "[]")))
-		last, dateErr := time.Parse(time.RFC3339Nano, header.Get(addedLast))
+		last, dateErr := time.Parse(time.RFC3339Nano, header.Get(headerAddedLast))
 		// Stopping early requires a timestamp from which to resume, and matters only if there are more pages. An error
 		// from handle is returned below, with the updated cursor.
 		stopEarly := enough && dateErr == nil && page.More

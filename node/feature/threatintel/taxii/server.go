@@ -20,13 +20,13 @@ import (
 const Discovery = "/taxii2/"
 
 const (
-	root        = Discovery + "intel/"
-	mediaType   = "application/taxii+json;version=2.1"
-	stixType    = "application/stix+json;version=2.1"
-	addedFirst  = "X-TAXII-Date-Added-First"
-	addedLast   = "X-TAXII-Date-Added-Last"
-	pageMax     = 1000
-	pageTimeout = 30 * time.Second
+	apiRoot          = Discovery + "intel/"
+	mediaType        = "application/taxii+json;version=2.1"
+	stixType         = "application/stix+json;version=2.1"
+	headerAddedFirst = "X-TAXII-Date-Added-First"
+	headerAddedLast  = "X-TAXII-Date-Added-Last"
+	pageMax          = 1000
+	pageTimeout      = 30 * time.Second
 )
 
 // Collection identifies a TAXII collection.
@@ -74,14 +74,14 @@ func Handler(store Store, title string) http.Handler {
 		Refuse(w, http.StatusNotFound, "begin at "+Discovery)
 	})
 	mux.HandleFunc(Discovery+"{$}", func(w http.ResponseWriter, _ *http.Request) {
-		writeJSON(w, http.StatusOK, resource{"title": title, "default": root, "api_roots": []string{root}})
+		writeJSON(w, http.StatusOK, resource{"title": title, "default": apiRoot, "api_roots": []string{apiRoot}})
 	})
 	// This is the API root. The standard requires a positive max_content_length, although this server accepts no
 	// uploads.
-	mux.HandleFunc(root+"{$}", func(w http.ResponseWriter, _ *http.Request) {
+	mux.HandleFunc(apiRoot+"{$}", func(w http.ResponseWriter, _ *http.Request) {
 		writeJSON(w, http.StatusOK, resource{"title": title, "versions": []string{mediaType}, "max_content_length": 1})
 	})
-	mux.HandleFunc(root+"collections/{$}", func(w http.ResponseWriter, _ *http.Request) {
+	mux.HandleFunc(apiRoot+"collections/{$}", func(w http.ResponseWriter, _ *http.Request) {
 		var list []any
 		for _, c := range slices.SortedFunc(slices.Values(store.Collections()), func(a, b Collection) int {
 			return cmp.Compare(a.ID, b.ID)
@@ -91,12 +91,12 @@ func Handler(store Store, title string) http.Handler {
 		writeJSON(w, http.StatusOK, listResource("collections", list))
 	})
 	// name is the JSON member that holds the list. The standard calls it "objects" in a manifest too.
-	objects := listing{store: store, name: "objects", render: func(o threat.Object, _ time.Time) any { return o }}
-	manifest := listing{store: store, name: "objects", render: manifestRecord}
+	objects := listing{store: store, memberName: "objects", render: func(o threat.Object, _ time.Time) any { return o }}
+	manifest := listing{store: store, memberName: "objects", render: manifestRecord}
 	versions := listing{
-		store:  store,
-		name:   "versions",
-		render: func(o threat.Object, _ time.Time) any { return o["modified"] },
+		store:      store,
+		memberName: "versions",
+		render:     func(o threat.Object, _ time.Time) any { return o["modified"] },
 	}
 	// These are the endpoints of one collection, by their path below it.
 	endpoints := map[string]func(http.ResponseWriter, *http.Request, Collection){
@@ -109,7 +109,7 @@ func Handler(store Store, title string) http.Handler {
 		"objects/{object}/versions/": versions.serve,
 	}
 	for path, serve := range endpoints {
-		mux.HandleFunc(root+"collections/{id}/"+path+"{$}", func(w http.ResponseWriter, r *http.Request) {
+		mux.HandleFunc(apiRoot+"collections/{id}/"+path+"{$}", func(w http.ResponseWriter, r *http.Request) {
 			all := store.Collections()
 			if i := slices.IndexFunc(all, func(c Collection) bool { return c.ID == r.PathValue("id") }); i >= 0 {
 				serve(w, r, all[i])
@@ -168,9 +168,9 @@ func listResource(name string, list []any) resource {
 
 // listing is a paged endpoint that returns one value for each object.
 type listing struct {
-	store  Store
-	name   string
-	render func(threat.Object, time.Time) any
+	store      Store
+	memberName string
+	render     func(threat.Object, time.Time) any
 }
 
 func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
@@ -195,13 +195,13 @@ func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
 		}
 		list = append(list, l.render(o, added))
 		if len(list) == 1 {
-			w.Header().Set(addedFirst, formatTimestamp(added))
+			w.Header().Set(headerAddedFirst, formatTimestamp(added))
 		}
-		w.Header().Set(addedLast, formatTimestamp(added))
+		w.Header().Set(headerAddedLast, formatTimestamp(added))
 		// A request for one object ends at its first match.
 		return objectID == ""
 	})
-	page := listResource(l.name, list)
+	page := listResource(l.memberName, list)
 	switch {
 	case err != nil:
 		Refuse(w, http.StatusServiceUnavailable,
@@ -210,7 +210,7 @@ func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
 		Refuse(w, http.StatusNotFound, "there is no such object")
 	default:
 		if more {
-			page["more"], page["next"] = true, w.Header().Get(addedLast)
+			page["more"], page["next"] = true, w.Header().Get(headerAddedLast)
 		}
 		writeJSON(w, http.StatusOK, page)
 	}
