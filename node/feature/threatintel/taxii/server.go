@@ -90,7 +90,7 @@ func Handler(store Store, title string) http.Handler {
 		}
 		writeJSON(w, http.StatusOK, listResource("collections", list))
 	})
-	// name is the JSON member that holds the list. The standard calls it "objects" in a manifest too.
+	// memberName is the JSON member that holds the list. The standard calls it "objects" in a manifest too.
 	objects := listing{store: store, memberName: "objects", render: func(o threat.Object, _ time.Time) any { return o }}
 	manifest := listing{store: store, memberName: "objects", render: manifestRecord}
 	versions := listing{
@@ -198,7 +198,7 @@ func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
 			w.Header().Set(headerAddedFirst, formatTimestamp(added))
 		}
 		w.Header().Set(headerAddedLast, formatTimestamp(added))
-		// A request for one object ends at its first match.
+		// Returning false ends the iteration. A request for one object ends at its first match.
 		return objectID == ""
 	})
 	page := listResource(l.memberName, list)
@@ -210,12 +210,16 @@ func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
 		Refuse(w, http.StatusNotFound, "there is no such object")
 	default:
 		if more {
+			// The cursor "next" is the time at which the page's last object was added. parseFilter treats it like
+			// added_after.
 			page["more"], page["next"] = true, w.Header().Get(headerAddedLast)
 		}
 		writeJSON(w, http.StatusOK, page)
 	}
 }
 
+// filter holds the query parameters of a request for a listing. It selects at most limit objects that were added later
+// than after.
 type filter struct {
 	url.Values
 	after time.Time
