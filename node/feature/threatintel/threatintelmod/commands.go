@@ -26,12 +26,12 @@ import (
 
 // importIntoNode sends each file to the node's intelligence store. Unless a source is given, each file goes to a source
 // named after it.
-func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) error {
+func (f *intelFlags) importIntoNode(ctx context.Context, options threatintel.Import) error {
 	switch {
 	// The flags --own, --warninglist and --private apply only to files that are read without a node.
-	case len(f.own)+len(f.warningLists) > 0 || f.guard.Private:
+	case len(f.ownValues)+len(f.warningLists) > 0 || f.guard.Private:
 		return command.Usagef("a node uses its own allowlists: `intel source set NAME own VALUE…` and `intel import --as warninglist FILE`")
-	case in.Source != "" && len(f.Args) > 1 && (in.Replace || in.As == threatintel.KindWarnings):
+	case options.Source != "" && len(f.Args) > 1 && (options.Replace || options.As == threatintel.KindWarnings):
 		return command.Usagef("each file would replace the one before: name one, or leave --source out")
 	}
 	c, err := f.Client()
@@ -43,12 +43,12 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 	progress := f.Env.Progress()
 	defer progress.Done()
 	for i, name := range f.Args {
-		request := in
+		request := options
 		request.File = filepath.Base(name)
 		// The default source name is the file name up to its first dot, with dashes for spaces, cut to 48 characters.
 		stem, _, _ := strings.Cut(strings.ReplaceAll(request.File, " ", "-"), ".")
-		request.Source = cmp.Or(in.Source, fmt.Sprintf("%.48s", stem))
-		if in.Replace && !in.DryRun {
+		request.Source = cmp.Or(options.Source, fmt.Sprintf("%.48s", stem))
+		if options.Replace && !options.DryRun {
 			if err := f.Confirm("The entries of source %s that are not in %s will be removed.", request.Source,
 				name); err != nil {
 				return err
@@ -57,11 +57,11 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 		progress.Show("importing %s (%d of %d) …", name, i+1, len(f.Args))
 		var folderReading feed.Reading
 		// Everything except a sample may be compressed for sending.
-		request.Content, folderReading, err = intelContent(f.Env, name, in.As != "sample")
+		request.Content, folderReading, err = intelContent(f.Env, name, options.As != "sample")
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
-		if in.Replace && folderReading.Incomplete {
+		if options.Replace && folderReading.Incomplete {
 			return fmt.Errorf("%s was not read completely, so it replaces nothing: %s", name,
 				folderReading.FirstFault())
 		}
@@ -72,7 +72,7 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 			if update.Refusal != "" {
 				return rowSummaryLines(f.Env, update.Account, update.Table)
 			}
-			return inteltext.For(f.Flags).Update(request.Source, update, in.DryRun) +
+			return inteltext.For(f.Flags).Update(request.Source, update, options.DryRun) +
 				rowSummaryLines(f.Env, update.Account, update.Table) +
 				LossLines(f.Env, update.Losses)
 		}); err != nil {
@@ -116,12 +116,12 @@ func intelContent(e command.Env, name string, compress bool) (content []byte, re
 // The action calls values after the flags have been parsed, so values may also fill in fields of d from the flags and
 // arguments.
 func intelDecisionAction(
-	f *command.Flags, d *threatintel.Decision, doneWord string, values func() []string,
+	f *command.Flags, d *threatintel.Decision, doneWord string, prepare func() []string,
 ) command.Action {
 	return func(ctx context.Context, c *api.Client) error {
 		f.Rows("")
 		// Each iteration stores the next value in d.
-		for _, d.Value = range values() {
+		for _, d.Value = range prepare() {
 			key, err := DecideIntel.Call(ctx, c, api.BodyOf(*d))
 			if err := command.Present(f, key, err, func(k IntelKey) string {
 				return inteltext.For(f).Line("%s %s", command.Word(doneWord), k.Key)

@@ -39,14 +39,14 @@ Sensors do not get networks as wide as 0.0.0.0/0, reserved and private addresses
 // intelFlags holds the flags of the commands that read intelligence files.
 type intelFlags struct {
 	*command.Flags
-	own, warningLists command.List
-	guard             guard.Guard
-	columns           table.Mapping
+	ownValues, warningLists command.List
+	guard                   guard.Guard
+	columns                 table.Mapping
 }
 
 func newIntelFlags(e command.Env) *intelFlags {
 	f := &intelFlags{Flags: command.NewFlags(e)}
-	f.Var(&f.own, "own", "")
+	f.Var(&f.ownValues, "own", "")
 	f.Var(&f.columns, "column", "")
 	f.Var(&f.warningLists, "warninglist", "")
 	f.BoolVar(&f.guard.Private, "private", false, "")
@@ -57,7 +57,7 @@ func newIntelFlags(e command.Env) *intelFlags {
 // user's own names and networks (--own), and lists of known benign values (--warninglist). The guard keeps these values
 // out of the indicator lists for sensors.
 func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Reading, error) {
-	for _, value := range f.own {
+	for _, value := range f.ownValues {
 		if err := f.guard.Protect(value); err != nil {
 			return nil, nil, command.Usagef("--own: %v", err)
 		}
@@ -92,9 +92,9 @@ func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Readi
 func (f *intelFlags) readWarningLists(ctx context.Context, path string) error {
 	names := []string{path}
 	if command.IsDir(path) {
-		here, _ := filepath.Glob(filepath.Join(path, "*.json")) // a bad pattern finds nothing
-		below, _ := filepath.Glob(filepath.Join(path, "*", "list.json"))
-		names = slices.Concat(here, below)
+		topLevel, _ := filepath.Glob(filepath.Join(path, "*.json")) // a bad pattern finds nothing
+		inSubfolders, _ := filepath.Glob(filepath.Join(path, "*", "list.json"))
+		names = slices.Concat(topLevel, inSubfolders)
 		if len(names) == 0 {
 			return fmt.Errorf("%s holds no warning list: want *.json or */list.json", path)
 		}
@@ -200,7 +200,7 @@ func runIntelConvert(ctx context.Context, e command.Env, args []string) error {
 		return command.Usagef("--to wants one of %s", strings.Join(formats, ", "))
 	case *to == feed.MISPFeed && *out == "":
 		return command.Usagef("--to misp-feed wants --out FOLDER")
-	case *to != feed.List && len(f.own)+len(f.warningLists) > 0:
+	case *to != feed.List && len(f.ownValues)+len(f.warningLists) > 0:
 		return command.Usagef(
 			"--own and --warninglist apply to --to list only: the other formats output the source unfiltered")
 	}

@@ -15,7 +15,7 @@ import (
 // listAction returns an action that calls the list endpoint, with the command's arguments as the search text. text
 // formats the resulting page for the terminal. withStateFlag adds a --state flag that filters the list.
 func listAction[T any](
-	f *command.Flags, list api.Endpoint[sharing.CandidateFilter, T], withStateFlag bool, text func(T) string,
+	f *command.Flags, list api.Endpoint[sharing.CandidateFilter, T], withStateFlag bool, format func(T) string,
 ) command.Action {
 	state := new(string)
 	limit := f.Int("limit", 50, "")
@@ -27,7 +27,7 @@ func listAction[T any](
 		f.Rows("rows")
 		filter := sharing.CandidateFilter{Text: strings.Join(f.Args, " "), State: *state, Limit: *limit}
 		page, err := list.Call(ctx, c, filter)
-		return command.Present(f, page, err, text)
+		return command.Present(f, page, err, format)
 	}
 }
 
@@ -58,9 +58,9 @@ func postEach[T any](
 // withdraws them. statusWord is printed for each indicator. The flag --alert names an alert group.
 func shareAction(f *command.Flags, withdraw bool, statusWord string) command.Action {
 	source := f.String("source", "", "")
-	group := new(string)
+	alertGroup := new(string)
 	if !withdraw {
-		f.StringVar(group, "alert", "", "")
+		f.StringVar(alertGroup, "alert", "", "")
 	}
 	return func(ctx context.Context, c *api.Client) error {
 		var requests []IntelShare
@@ -70,8 +70,8 @@ func shareAction(f *command.Flags, withdraw bool, statusWord string) command.Act
 		if *source != "" {
 			requests = append(requests, IntelShare{Source: *source, Withdraw: withdraw})
 		}
-		if *group != "" {
-			requests = append(requests, IntelShare{Alert: *group})
+		if *alertGroup != "" {
+			requests = append(requests, IntelShare{Alert: *alertGroup})
 		}
 		if requests == nil {
 			return command.Usagef("want a VALUE, or --source NAME")
@@ -213,8 +213,8 @@ func lessonShowCommand() command.Command {
 
     fengsui lesson show 440106-2026-0042`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				l, err := GetLesson.Call(ctx, c, LessonInput{Case: f.Args[0]})
-				return command.Present(f, l, err, inteltext.For(f).Lesson)
+				lesson, err := GetLesson.Call(ctx, c, LessonInput{Case: f.Args[0]})
+				return command.Present(f, lesson, err, inteltext.For(f).Lesson)
 			}
 		})
 }
@@ -227,22 +227,22 @@ func lessonAddCommand() command.Command {
 
     fengsui lesson add 440106-2026-0042 --cause '后台弱口令' --advice '后台限制来源地址，启用双因素认证'`,
 		func(f *command.Flags) command.Action {
-			var l sharing.Lesson
-			for name, to := range map[string]*string{
-				"title":    &l.Title,
-				"summary":  &l.Summary,
-				"cause":    &l.Cause,
-				"handling": &l.Handling,
-				"advice":   &l.Advice,
+			var lesson sharing.Lesson
+			for name, field := range map[string]*string{
+				"title":    &lesson.Title,
+				"summary":  &lesson.Summary,
+				"cause":    &lesson.Cause,
+				"handling": &lesson.Handling,
+				"advice":   &lesson.Advice,
 			} {
-				f.StringVar(to, name, "", "")
+				f.StringVar(field, name, "", "")
 			}
 			return func(ctx context.Context, c *api.Client) error {
-				l.Case = f.Args[0]
-				if l.Advice == "" {
+				lesson.Case = f.Args[0]
+				if lesson.Advice == "" {
 					return command.Usagef("say with --advice what others should do")
 				}
-				added, err := AddLesson.Call(ctx, c, api.BodyOf(l))
+				added, err := AddLesson.Call(ctx, c, api.BodyOf(lesson))
 				return command.Present(f, added, err, inteltext.For(f).Lesson)
 			}
 		})

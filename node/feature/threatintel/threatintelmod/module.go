@@ -172,15 +172,15 @@ func (m *Module) protectedHosts() (values []string) {
 
 // registeredHosts lists the addresses and names of registered websites and assets. If below is true, it lists those
 // that the sites below have registered. Otherwise it lists all the others.
-func (m *Module) registeredHosts(below bool) (values []string) {
-	for _, source := range m.OwnValueSources {
-		values = append(values, source(below)...)
+func (m *Module) registeredHosts(fromSitesBelow bool) (values []string) {
+	for _, listHosts := range m.OwnValueSources {
+		values = append(values, listHosts(fromSitesBelow)...)
 	}
 	views, _ := m.dispatch.Service.Directory.Views() // if the ledger is unreadable, the import itself fails
 	for site, v := range views {
 		// views holds the directory of this site and those of the sites below.
 		isSiteBelow := site != m.Site
-		if isSiteBelow == below {
+		if isSiteBelow == fromSitesBelow {
 			for _, a := range v.Assets {
 				values = append(values, a.IP)
 			}

@@ -67,9 +67,9 @@ func sharingRoutes(r *api.Router, m *Module) {
 		})
 }
 
-func (m *Module) share(ctx context.Context, s IntelShare) (string, error) {
+func (m *Module) share(ctx context.Context, req IntelShare) (string, error) {
 	fieldsSet := 0
-	for _, field := range []string{s.Key, s.Source, s.Alert} {
+	for _, field := range []string{req.Key, req.Source, req.Alert} {
 		if field != "" {
 			fieldsSet++
 		}
@@ -77,18 +77,18 @@ func (m *Module) share(ctx context.Context, s IntelShare) (string, error) {
 	switch {
 	case fieldsSet != 1:
 		return "", docstore.Invalidf("name one of an indicator, a source and a group of alerts")
-	case s.Source != "":
+	case req.Source != "":
 		// Share, or stop sharing, all present and future indicators of the source.
-		return s.Source, m.Service.MarkSource(ctx, s.Source, !s.Withdraw)
-	case s.Alert != "" && s.Withdraw:
+		return req.Source, m.Service.MarkSource(ctx, req.Source, !req.Withdraw)
+	case req.Alert != "" && req.Withdraw:
 		return "", docstore.Invalidf("name the indicator that is to be withdrawn")
-	case s.Alert != "":
+	case req.Alert != "":
 		// Confirm the alert group's attacker or file as malicious, and share it.
-		return m.Sharing.Confirm(ctx, triage.ID(s.Alert))
-	case s.Withdraw:
-		return m.Sharing.Unshare(ctx, s.Key)
+		return m.Sharing.Confirm(ctx, triage.ID(req.Alert))
+	case req.Withdraw:
+		return m.Sharing.Unshare(ctx, req.Key)
 	}
-	return m.Sharing.Share(ctx, s.Key)
+	return m.Sharing.Share(ctx, req.Key)
 }
 
 func lessonRoutes(r *api.Router, m *Module) {
@@ -116,13 +116,13 @@ func lessonRoutes(r *api.Router, m *Module) {
 }
 
 // addLesson stores the lesson of a closed incident of this site. Its title and class default to those of the incident.
-func (m *Module) addLesson(ctx context.Context, l sharing.Lesson) (none sharing.LessonEntry, err error) {
+func (m *Module) addLesson(ctx context.Context, lesson sharing.Lesson) (none sharing.LessonEntry, err error) {
 	caseAccess := m.cases.Port()
 	caller, err := caseAccess.Caller(ctx)
 	if err != nil {
 		return none, err
 	}
-	incident, err := caseAccess.View(ctx, caller, l.Case)
+	incident, err := caseAccess.View(ctx, caller, lesson.Case)
 	switch {
 	case err != nil:
 		return none, casesmod.CaseProblem(err)
@@ -131,11 +131,11 @@ func (m *Module) addLesson(ctx context.Context, l sharing.Lesson) (none sharing.
 	case incident.Closed.IsZero():
 		return none, docstore.Invalidf("%s is not closed yet", incident.Number)
 	}
-	l.Case = incident.Number
-	l.Title = cmp.Or(l.Title, incident.Title)
-	l.Class = cmp.Or(l.Class, incident.Class.ZH)
-	if err := m.Sharing.AddLesson(ctx, l); err != nil {
+	lesson.Case = incident.Number
+	lesson.Title = cmp.Or(lesson.Title, incident.Title)
+	lesson.Class = cmp.Or(lesson.Class, incident.Class.ZH)
+	if err := m.Sharing.AddLesson(ctx, lesson); err != nil {
 		return none, err
 	}
-	return m.Sharing.Lesson(l.Case)
+	return m.Sharing.Lesson(lesson.Case)
 }
