@@ -24,8 +24,9 @@ import (
 	"fengsui/node/module/command"
 )
 
-// importIntoNode sends each file to the node's intelligence store. Unless a source is given, each file goes to a source
-// named after it.
+// importIntoNode sends each file to the node's intelligence store. A source is a named collection of indicators in that
+// store. Unless options names a source, each file goes to a source named after the file. options.As says whether the
+// files are indicators (""), warning lists of harmless values, or malware samples.
 func (f *intelFlags) importIntoNode(ctx context.Context, options threatintel.Import) error {
 	switch {
 	// The flags --own, --warninglist and --private apply only to files that are read without a node.
@@ -38,7 +39,7 @@ func (f *intelFlags) importIntoNode(ctx context.Context, options threatintel.Imp
 	if err != nil {
 		return err
 	}
-	// Declare that the output is a list, in which each printed object is one row.
+	// Rows declares that the output is a list. The argument "" means that each printed object is one row.
 	f.Rows("")
 	progress := f.Env.Progress()
 	defer progress.Done()
@@ -67,7 +68,11 @@ func (f *intelFlags) importIntoNode(ctx context.Context, options threatintel.Imp
 		}
 		update, err := ImportIntel.Call(ctx, c, api.BodyOf(request))
 		progress.Done()
+		// Losses lists the entries that could not be imported. Include those lost here, while reading the folder.
 		update.Losses = append(folderReading.Losses, update.Losses...)
+		// Present returns err if it is set. Otherwise it prints the result as JSON, or as the text that the callback
+		// returns. update.Account counts the rows that were read. update.Refusal is set if a dry run shows that the
+		// import would be refused.
 		if err := command.Present(f.Flags, update, err, func(update threatintel.Update) string {
 			if update.Refusal != "" {
 				return rowSummaryLines(f.Env, update.Account, update.Table)
@@ -111,9 +116,9 @@ func intelContent(e command.Env, name string, compress bool) (content []byte, re
 }
 
 // intelDecisionAction returns the action of a command that adds, withdraws, dismisses or tags indicators; d holds that
-// decision. The action applies d to each indicator that values returns, and prints doneWord for each one.
+// decision. The action applies d to each indicator that prepare returns, and prints doneWord for each one.
 //
-// The action calls values after the flags have been parsed, so values may also fill in fields of d from the flags and
+// The action calls prepare after the flags have been parsed, so prepare may also fill in fields of d from the flags and
 // arguments.
 func intelDecisionAction(
 	f *command.Flags, d *threatintel.Decision, doneWord string, prepare func() []string,
@@ -366,6 +371,7 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 			for name, to := range map[string]*string{"user": &s.User, "header": &s.Header, "proxy": &s.Proxy} {
 				f.StringVar(to, name, "", "")
 			}
+			// These two flags name a file, whose content becomes the setting.
 			for name, to := range map[string]*string{"secret": &s.Secret, "roots": &s.Roots} {
 				f.Func(name, "", func(file string) error {
 					content, err := command.ReadText(f.Env, file, 1<<16)
@@ -411,8 +417,8 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 		})
 }
 
-// setIntelSource implements "intel source set NAME [KIND [URL | VALUE…]]". A source of KindOwn takes values instead of
-// a URL.
+// setIntelSource implements "intel source set NAME [KIND [URL | VALUE…]]". A source of KindOwn lists the site's own
+// addresses and names, so it takes values instead of a URL.
 func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s threatintel.Source) error {
 	if len(f.Args) > 2 {
 		s.Kind = f.Args[2]

@@ -53,9 +53,11 @@ func newIntelFlags(e command.Env) *intelFlags {
 	return f
 }
 
-// read loads the allowlists into the guard, and then reads every file into one collection. The allowlists are the
-// user's own names and networks (--own), and lists of known benign values (--warninglist). The guard keeps these values
-// out of the indicator lists for sensors.
+// read loads the allowlists into the guard, and then reads every file into one collection. It also returns a report
+// (feed.Reading) on each file.
+//
+// The allowlists are the user's own names and networks (--own), and lists of known benign values (--warninglist). The
+// guard keeps these values out of the indicator lists for sensors.
 func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Reading, error) {
 	for _, value := range f.ownValues {
 		if err := f.guard.Protect(value); err != nil {
@@ -224,13 +226,16 @@ func runIntelConvert(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
+// write converts c to format and writes it to the path out, or to standard output if out is empty. It returns the data
+// that was lost in the conversion.
 func (f *intelFlags) write(c *threat.Collection, format, out string) ([]document.Loss, error) {
 	if format == feed.MISPFeed {
 		files, losses, err := feed.WriteFolder(c)
 		if err == nil {
 			err = os.MkdirAll(out, 0o750)
 		}
-		// in sorted order, the feed's manifest is written after the events that it lists
+		// Write the files until the first error. In sorted order, the feed's manifest comes after the events that it
+		// lists.
 		for _, name := range slices.Sorted(maps.Keys(files)) {
 			if err == nil {
 				err = os.WriteFile(filepath.Join(out, name), files[name], 0o640)
@@ -258,7 +263,9 @@ func readingLines(e command.Env, readings []feed.Reading) string {
 	return b.String()
 }
 
-// rowSummaryLines reports how many rows were read, from which columns, and which were skipped.
+// rowSummaryLines reports how many rows were read, from which columns, and which were skipped. rows holds the counts,
+// and its Faults are the rows that could not be fully read, each with its position in the file (Place). summary
+// describes the columns, and may be nil.
 func rowSummaryLines(e command.Env, rows flat.Account, summary *table.Summary) string {
 	if rows.Rows == 0 {
 		return ""

@@ -12,8 +12,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// listAction returns an action that calls the list endpoint, with the command's arguments as the search text. text
-// formats the resulting page for the terminal. withStateFlag adds a --state flag that filters the list.
+// listAction returns an action that calls the list endpoint, with the command's arguments as the search text. format
+// renders the resulting page for the terminal. withStateFlag adds a --state flag that filters the list.
 func listAction[T any](
 	f *command.Flags, list api.Endpoint[sharing.CandidateFilter, T], withStateFlag bool, format func(T) string,
 ) command.Action {
@@ -55,7 +55,8 @@ func postEach[T any](
 }
 
 // shareAction returns the action that shares the named indicators with the sites above or, if withdraw is set,
-// withdraws them. statusWord is printed for each indicator. The flag --alert names an alert group.
+// withdraws them. statusWord is printed for each indicator. The flag --source shares all indicators of an imported
+// source. The flag --alert shares the attacker or file of an alert group.
 func shareAction(f *command.Flags, withdraw bool, statusWord string) command.Action {
 	source := f.String("source", "", "")
 	alertGroup := new(string)
@@ -80,8 +81,9 @@ func shareAction(f *command.Flags, withdraw bool, statusWord string) command.Act
 	}
 }
 
-// decideAction returns the action that adopts or rejects candidates, which are the indicators or lessons that sites
-// below have reported. verb is "adopt" or "reject".
+// decideAction returns the action that adopts or rejects candidates. A candidate is an indicator or a lesson that a
+// site below has reported. A lesson is a write-up of what was learned from a closed incident. verb is "adopt" or
+// "reject".
 func decideAction(
 	endpoint api.Endpoint[api.Body[CandidateDecision], IntelKey], verb string,
 ) func(*command.Flags) command.Action {
@@ -97,7 +99,9 @@ func decideAction(
 }
 
 func intelShareCommand() command.Command {
-	// The two numbers given to ForNode are the minimum and maximum number of arguments; -1 means no limit.
+	// Here and below, the arguments of ForNode are the command's name, its usage, the minimum and maximum number of
+	// arguments (-1 means no limit), its summary, its help text, and a function that declares its flags and returns its
+	// action.
 	return command.ForNode("intel share", "[VALUE…] [--source NAME] [--alert GROUP] [--json]", 0, -1,
 		"report indicators to the sites above",
 		`A VALUE must have been added by hand. --source shares an imported source, with its later imports. --alert confirms a group of "triage list", and shares its
@@ -169,12 +173,14 @@ no automatic response. --withhold names the findings that this site does not sha
 			sites := f.Int("sites", 0, "")
 			f.Var(&trusted, "trust", "")
 			f.Var(&withheld, "withhold", "")
+			// The user writes "none" to set an empty list.
 			withoutNone := func(list []string) []string {
 				return slices.DeleteFunc(list, func(s string) bool { return s == "none" })
 			}
 			return func(ctx context.Context, c *api.Client) error {
 				rules, err := GetSharingRules.Call(ctx, c, api.NoInput{})
 				changed := false
+				// Change only the rules whose flags were given. Without flags, the command just shows the rules.
 				f.Visit(func(given *flag.Flag) {
 					switch given.Name {
 					case "sites":

@@ -7,7 +7,8 @@ import (
 	"fengsui/node/feature/threatintel/reputation"
 )
 
-// Intel lists entries of the intelligence store.
+// Intel lists entries of the intelligence store, which the API summaries call the library. An entry holds all that is
+// known about one indicator, such as an address or a domain name.
 var Intel = api.Endpoint[threatintel.Filter, threatintel.Page]{
 	Method:  "GET",
 	Path:    RouteIntel,
@@ -16,14 +17,16 @@ var Intel = api.Endpoint[threatintel.Filter, threatintel.Page]{
 	Summary: "Entries of the library, and its counts",
 }
 
-// IntelEntryInput is the input of [IntelEntry].
+// IntelEntryInput is the input of [IntelEntry]. Scope is a site code, and selects the sites whose sightings count: that
+// site and those below it, or with a trailing "!" that site alone.
 type IntelEntryInput struct {
 	// Key is an entry's key (kind:value) or its bare value.
 	Key   string `query:"key" required:"true" maxLength:"4200" doc:"or a bare value"`
 	Scope string `query:"scope" pattern:"^([0-9]{6,12}!?)?$"`
 }
 
-// IntelEntry returns an entry with its sightings.
+// IntelEntry returns an entry with the sources that list it and its sightings, which record where the indicator was
+// seen.
 var IntelEntry = api.Endpoint[IntelEntryInput, threatintel.Details]{
 	Method:  "GET",
 	Path:    RouteIntel + "/entry",
@@ -54,7 +57,8 @@ var AskCloud = api.Endpoint[api.Body[IntelKey], []reputation.Answer]{
 	Summary:  "Ask the cloud services",
 }
 
-// DecideIntel adds, tags, dismisses or withdraws an indicator.
+// DecideIntel applies a user's decision about one indicator, for this site and the sites below. The decision adds, tags
+// or dismisses the indicator, or withdraws this site's earlier decision.
 var DecideIntel = api.Endpoint[api.Body[threatintel.Decision], IntelKey]{
 	Method:   "POST",
 	Path:     RouteIntel,
@@ -88,7 +92,7 @@ var ExportIntel = api.Endpoint[api.Body[threatintel.Export], threatintel.Exporte
 	Summary:  "The library as a file",
 }
 
-// IntelSources lists the sources.
+// IntelSources lists the sources of intelligence, such as feeds and imported files, each with its state.
 var IntelSources = api.Endpoint[api.NoInput, []threatintel.SourceState]{
 	Method:  "GET",
 	Path:    RouteIntelSources,
@@ -122,7 +126,7 @@ var SetIntelSource = api.Endpoint[api.Body[threatintel.Source], struct{}]{
 	Summary:  "Enter or change a source of intelligence",
 }
 
-// RemoveIntelSource removes a source.
+// RemoveIntelSource removes a source, and all the intelligence that it has supplied.
 var RemoveIntelSource = api.Endpoint[SourceInput, struct{}]{
 	Method:   "DELETE",
 	Path:     RouteIntelSource,

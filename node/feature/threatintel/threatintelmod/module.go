@@ -42,9 +42,9 @@ type Module struct {
 
 	Service *threatintel.Service
 	Sharing *sharing.Service
-	// OwnValueSources are functions that list further addresses and names of this organization. Modules that open later
-	// append their own. If below is true, a function lists those that the sites below have registered, and otherwise
-	// all the others.
+	// OwnValueSources holds functions that list further addresses and names of this organization. Modules that open
+	// later append their own. With below set, a function lists the hosts that the sites below have registered.
+	// Otherwise it lists the hosts that were not registered by a site below.
 	OwnValueSources []func(below bool) []string
 }
 
@@ -83,6 +83,8 @@ func (m *Module) open(h *module.Host) (err error) {
 	})
 	// decisions records which of the indicators that other sites share this site has adopted or rejected.
 	rules, decisions := m.detection.Rules, sharing.OpenDecisions(m.Documents())
+	// The service uses three stores. Documents holds the signed policies that sites issue, Docs is this site's general
+	// document store, and Observations holds data that is replicated to the sites above.
 	cfg := threatintel.Config{
 		Site:          m.Site,
 		Node:          m.Config.Node,
@@ -125,8 +127,8 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.Counter("fengsui_intel_patterns_skipped_total", "Times that a costly pattern has sat an event out.",
 		m.Service.Skipped)
 	// Order is the service's position in the node's start order, and Budget is the time allowed for stopping it. Why
-	// gives the reason for that position: the service proposes writes to the cluster, and stores its last sightings
-	// when it stops.
+	// documents the reason for that position. The service needs the cluster in order to propose writes, and needs the
+	// storage to save its last sightings when it stops.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "library",
 		Order:   300,
@@ -141,11 +143,13 @@ func (m *Module) open(h *module.Host) (err error) {
 func (m *Module) routes(r *api.Router) {
 	intelRoutes(r, m.Service, m.Sharing)
 	sharingRoutes(r, m)
+	// A lesson records what was learned from a closed incident.
 	lessonRoutes(r, m)
 	r.Mux.Handle(api.RouteTAXII, taxiiHandler(r, m.Service))
 }
 
 func commands() []command.Command {
+	// 200 is the position of these commands in the help.
 	return command.WithOrder(200, intelListCommand(), intelShowCommand(), intelLookupCommand(), intelAddCommand(),
 		intelRemoveCommand(), intelDismissCommand(),
 		intelTagCommand(), intelSourcesCommand(), intelSourceCommand(), intelExportCommand(), intelImportCommand(),
@@ -161,8 +165,8 @@ func (m *Module) fetchBlob(ctx context.Context, ref blob.Ref) ([]byte, error) {
 	return m.tree.Blobs.Bytes(ctx, ref)
 }
 
-// protectedHosts lists the addresses and names that no feed may mark as malicious: those of the neighbouring nodes, and
-// those of the websites and assets that were not registered by a site below.
+// protectedHosts lists the addresses and names that no feed may mark as malicious. They are the addresses of the
+// neighbouring nodes, and the websites and assets that were not registered by a site below.
 func (m *Module) protectedHosts() (values []string) {
 	for _, a := range m.tree.Protected() {
 		values = append(values, a.String())
@@ -170,13 +174,13 @@ func (m *Module) protectedHosts() (values []string) {
 	return append(values, m.registeredHosts(false)...)
 }
 
-// registeredHosts lists the addresses and names of registered websites and assets. If below is true, it lists those
-// that the sites below have registered. Otherwise it lists all the others.
+// registeredHosts lists the addresses and names of registered websites and assets. If fromSitesBelow is true, it lists
+// those that the sites below have registered. Otherwise it lists those that no site below has registered.
 func (m *Module) registeredHosts(fromSitesBelow bool) (values []string) {
 	for _, listHosts := range m.OwnValueSources {
 		values = append(values, listHosts(fromSitesBelow)...)
 	}
-	views, _ := m.dispatch.Service.Directory.Views() // if the ledger is unreadable, the import itself fails
+	views, _ := m.dispatch.Service.Directory.Views() // the error can be ignored: without a readable ledger, the import that needs this list fails anyway
 	for site, v := range views {
 		// views holds the directory of this site and those of the sites below.
 		isSiteBelow := site != m.Site

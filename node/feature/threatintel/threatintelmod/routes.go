@@ -36,8 +36,9 @@ type IntelKey struct {
 	Key string `json:"key" maxLength:"4200" doc:"or a bare value"`
 }
 
-// handleIntel registers an API operation under the tag "intel". It passes svc to the handler f, and reports the failure
-// of a feed as a refusal. declared is either an api.Operation or a predefined endpoint, such as Intel or LookUp.
+// handleIntel registers an API operation under the tag "intel". It passes svc to the handler f. If f fails because an
+// intelligence feed has failed, the caller gets the error code CodeRefused. declared is either an api.Operation or a
+// predefined endpoint, such as Intel or LookUp.
 func handleIntel[I, O any, D api.Declaration[I, O]](
 	r *api.Router,
 	svc *threatintel.Service,
@@ -58,6 +59,8 @@ func intelRoutes(r *api.Router, svc *threatintel.Service, shared *sharing.Servic
 		func(ctx context.Context, intel *threatintel.Service, in *threatintel.Filter) (threatintel.Page, error) {
 			return intel.List(ctx, *in)
 		})
+	// This route lists the indicators that policies have put into force. They are kept apart from the intelligence
+	// store, which the summary calls the library.
 	handleIntel(r, svc, api.Operation{
 		Method:  "GET",
 		Path:    RouteIntel + "/issued",
@@ -113,7 +116,8 @@ func intelSourceRoutes(r *api.Router, svc *threatintel.Service) {
 	handleIntel(r, svc,
 		SetIntelSource,
 		func(ctx context.Context, intel *threatintel.Service, in *api.Body[threatintel.Source]) (struct{}, error) {
-			// Local reports whether the caller is the node's operator, who connects over the local socket.
+			// The last argument is true if the caller is the node's operator, who connects over the local socket. Only
+			// the operator may point a source at the node's own machine.
 			return struct{}{}, intel.SetSource(ctx, in.Body, api.CallerOf(ctx).Local())
 		})
 	handleIntel(r, svc,
@@ -137,6 +141,7 @@ func intelSourceRoutes(r *api.Router, svc *threatintel.Service) {
 func taxiiHandler(router *api.Router, svc *threatintel.Service) http.Handler {
 	server := taxii.Handler(svc, "Fengsui "+router.Core.Site)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		// Refusal returns nil if the caller has the right that the operation needs.
 		if p := api.CallerOf(r.Context()).Refusal(&api.Operation{Need: user.RightPolicies}); p != nil {
 			taxii.Refuse(w, p.GetStatus(), p.Error())
 			return

@@ -40,6 +40,8 @@ type CandidateDecision struct {
 	Act string `json:"act" enum:"adopt,reject"`
 }
 
+// sharingRoutes registers the routes for sharing indicators. "intel" is their tag in the API description. HandleStored
+// converts errors of the document store into API problems.
 func sharingRoutes(r *api.Router, m *Module) {
 	api.HandleStored(r, "intel", ListShared,
 		func(_ context.Context, f *sharing.CandidateFilter) (sharing.SharedPage, error) {
@@ -67,6 +69,7 @@ func sharingRoutes(r *api.Router, m *Module) {
 		})
 }
 
+// share carries out an IntelShare request, and returns the key of the indicator or the name of the source.
 func (m *Module) share(ctx context.Context, req IntelShare) (string, error) {
 	fieldsSet := 0
 	for _, field := range []string{req.Key, req.Source, req.Alert} {
@@ -117,6 +120,7 @@ func lessonRoutes(r *api.Router, m *Module) {
 
 // addLesson stores the lesson of a closed incident of this site. Its title and class default to those of the incident.
 func (m *Module) addLesson(ctx context.Context, lesson sharing.Lesson) (none sharing.LessonEntry, err error) {
+	// An incident is a kind of case. Port gives access to the cases, and identifies the calling user.
 	caseAccess := m.cases.Port()
 	caller, err := caseAccess.Caller(ctx)
 	if err != nil {

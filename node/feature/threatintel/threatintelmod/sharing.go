@@ -73,6 +73,7 @@ func (l sharingLedger) Watch() <-chan struct{} { return l.m.records.Reader.Watch
 func (l sharingLedger) Read(
 	ctx context.Context, class wire.Class, from uint64, limit int, emit func(identity.Site, []byte),
 ) (uint64, error) {
+	// TypeReader returns a function that reads only the records of that class and type.
 	return l.m.records.Reader.TypeReader(class, sharing.RecordType)(ctx, from, limit, emit)
 }
 
@@ -97,14 +98,15 @@ func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]
 	return err
 }
 
-// Findings implements sharing.Ledger. It calls emit for each of this site's alerts, from the given position on, that
-// may be shared as intelligence, and returns the position at which to continue. If limit is positive, it skips all but
-// the newest limit positions. It reads only high and critical alerts, so a mere connection to a honeypot is not a
-// finding.
+// Findings implements sharing.Ledger. A finding is an alert of this site that may be shared as intelligence. Findings
+// calls emit for each one from the given position on, and returns the position at which to continue. If limit is
+// positive, it skips all but the newest limit positions. It reads only high and critical alerts, so a mere connection
+// to a honeypot is not a finding.
 func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, emit func(sharing.Finding)) (uint64, error) {
 	reader := l.m.records.Reader
 	// Alarms are the high and critical alerts. They have a journal of their own, and end is its current end position.
 	end := reader.AlarmSequence()
+	// Positions start at 1.
 	from = max(from, 1)
 	if limit > 0 && end > from+limit {
 		from = end - limit
