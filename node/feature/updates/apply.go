@@ -213,9 +213,9 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 		Shrink:   u.allowShrink,
 		Rollout:  u.Rollout,
 	}
-	if below, err := s.cfg.Policies.HasSitesBelow(ctx); err != nil {
+	if hasSitesBelow, err := s.cfg.Policies.HasSitesBelow(ctx); err != nil {
 		return err
-	} else if below && r.Rollout == nil {
+	} else if hasSitesBelow && r.Rollout == nil {
 		// By default, roll out to 25% of the sites first.
 		r.Rollout = &api.RolloutPlan{Shares: []int{25}}
 	}

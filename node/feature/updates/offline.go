@@ -44,11 +44,11 @@ func (s *Service) Trust(ctx context.Context, k UpdateKey, trusted bool) error {
 	}
 	k.Fingerprint = fingerprint.String()
 	return docstore.Retry(func() error {
-		p, err := s.loadPackageState()
+		state, err := s.loadPackageState()
 		if err != nil {
 			return err
 		}
-		keys := slices.DeleteFunc(slices.Clone(p.Keys), func(other UpdateKey) bool {
+		keys := slices.DeleteFunc(slices.Clone(state.Keys), func(other UpdateKey) bool {
 			return other.Fingerprint == k.Fingerprint
 		})
 		auditText := "no longer trusted"
@@ -58,11 +58,11 @@ func (s *Service) Trust(ctx context.Context, k UpdateKey, trusted bool) error {
 		case trusted:
 			keys = append(keys, k)
 			auditText = "trusted"
-		case len(keys) == len(p.Keys):
+		case len(keys) == len(state.Keys):
 			return fmt.Errorf("%w: the key %s", docstore.ErrUnknown, k.Fingerprint)
 		}
-		p.Keys = keys
-		return s.cfg.Docs.Commit(ctx, "update key "+k.Fingerprint, auditText, s.packageStates.Put(&p))
+		state.Keys = keys
+		return s.cfg.Docs.Commit(ctx, "update key "+k.Fingerprint, auditText, s.packageStates.Put(&state))
 	})
 }
 
@@ -102,24 +102,24 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 		return results, nil
 	}
 	return results, docstore.Retry(func() error {
-		p, err := s.loadPackageState()
-		if err != nil || !opened.Created.After(p.Created) {
+		state, err := s.loadPackageState()
+		if err != nil || !opened.Created.After(state.Created) {
 			return err
 		}
-		p.Created = opened.Created
-		return s.cfg.Docs.Commit(ctx, "update package of "+p.Created.Format(time.RFC3339),
-			"applied; signed by "+opened.Signer.String(), s.packageStates.Put(&p))
+		state.Created = opened.Created
+		return s.cfg.Docs.Commit(ctx, "update package of "+state.Created.Format(time.RFC3339),
+			"applied; signed by "+opened.Signer.String(), s.packageStates.Put(&state))
 	})
 }
 
 // openPackage verifies a package's signature, date and source names, and returns its updates.
 func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates []*update, err error) {
-	p, err := s.loadPackageState()
+	state, err := s.loadPackageState()
 	if err != nil {
 		return nil, nil, err
 	}
 	var trusted []string
-	for _, k := range p.Keys {
+	for _, k := range state.Keys {
 		trusted = append(trusted, k.Fingerprint)
 	}
 	opened, err = bundle.OpenUpdate(in.Content, trusted)
@@ -130,10 +130,10 @@ func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates 
 			"%v", err)
 	case err != nil:
 		return nil, nil, api.Problemf(api.CodeBadRequest, "copy it again", "%v", err)
-	case opened.Created.Before(p.Created):
+	case opened.Created.Before(state.Created):
 		return nil, nil, api.Problemf(api.CodeConflict, "to go back: fengsui policy rollback",
 			"the package is older than the one applied: made at %s, that one at %s",
-			beijing.Stamp(opened.Created), beijing.Stamp(p.Created))
+			beijing.Stamp(opened.Created), beijing.Stamp(state.Created))
 	case time.Until(opened.Created) > maxFutureSkew:
 		return nil, nil, api.Problemf(api.CodeRefused, "set the clock of the machine that made it",
 			"the package is dated in the future: %s", beijing.Stamp(opened.Created))

@@ -136,7 +136,7 @@ func (s *Service) pullIfDue(ctx context.Context, name string) error {
 
 // Pull updates a source immediately. shrink accepts an update that has far fewer entries than the previous one. A
 // failure of the source is reported in the result, and the error is for failures of the site itself.
-func (s *Service) Pull(ctx context.Context, name string, shrink bool) (zero UpdateResult, err error) {
+func (s *Service) Pull(ctx context.Context, name string, allowShrink bool) (zero UpdateResult, err error) {
 	unlock, err := s.lock(ctx)
 	if err != nil {
 		return zero, err
@@ -153,7 +153,7 @@ func (s *Service) Pull(ctx context.Context, name string, shrink bool) (zero Upda
 		return zero, api.Problemf(api.CodeRefused, "fengsui updates enable "+name,
 			"%s is turned off, and nothing is fetched from it", name)
 	}
-	return s.pull(ctx, &update{source: src, allowShrink: shrink})
+	return s.pull(ctx, &update{source: src, allowShrink: allowShrink})
 }
 
 func (s *Service) pull(ctx context.Context, u *update) (UpdateResult, error) {
@@ -231,7 +231,7 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 }
 
 func alertOf(r UpdateResult) *alert.Alert {
-	words := map[string][2]string{
+	reasons := map[string][2]string{
 		failUnreachable: {"it cannot be downloaded", "无法下载"},
 		failEmpty:       {"it is empty", "内容为空"},
 		failDamaged:     {"it is cut off or damaged", "文件不完整或已损坏"},
@@ -240,7 +240,7 @@ func alertOf(r UpdateResult) *alert.Alert {
 		failPaused:      {"the roll-out of the last update is paused", "上一次更新的下发已暂停"},
 		failOlder:       {"the package is older than what is in force", "离线包旧于现行版本"},
 	}[r.Failure]
-	english, chinese := words[0], words[1]
+	english, chinese := reasons[0], reasons[1]
 	return &alert.Alert{
 		Detector: alert.Collection,
 		Rule:     "update-failed",

@@ -196,16 +196,16 @@ func (s *Service) List() (out Updates, err error) {
 	for _, name := range names {
 		k := lookupKnown(name)
 		src := cmp.Or(all[name], &source{Head: docstore.Head{ID: name}, Kind: k.Kind})
-		shown := src.Endpoint.Redacted()
+		redacted := src.Endpoint.Redacted()
 		row := UpdateSource{
 			Name:          name,
 			Kind:          src.Kind,
 			Title:         k.Title,
 			Licence:       k.Licence,
 			Custom:        k.Name == "",
-			URL:           cmp.Or(shown.URL, k.URL),
-			OwnURL:        shown.URL != "",
-			Proxy:         shown.Proxy,
+			URL:           cmp.Or(redacted.URL, k.URL),
+			OwnURL:        redacted.URL != "",
+			Proxy:         redacted.Proxy,
 			Enabled:       src.Enabled,
 			IntervalHours: src.hours(),
 			SkipRollout:   src.SkipRollout,
@@ -220,9 +220,9 @@ func (s *Service) List() (out Updates, err error) {
 		}
 		out.Sources = append(out.Sources, row)
 	}
-	p, err := s.loadPackageState()
-	out.Keys = append([]UpdateKey{}, p.Keys...)
-	out.Package = p.Created
+	packages, err := s.loadPackageState()
+	out.Keys = append([]UpdateKey{}, packages.Keys...)
+	out.Package = packages.Created
 	return out, err
 }
 
@@ -278,31 +278,31 @@ func (s *source) apply(settings UpdateSettings) {
 		s.Rollout = settings.Rollout
 		s.SkipRollout = false
 	}
-	old := s.Endpoint
+	kept := s.Endpoint
 	if settings.DefaultURL {
-		old = client.Endpoint{}
+		kept = client.Endpoint{}
 	}
 	// With a new URL, proxy or root certificates, a different party could read the request, so drop the credentials.
-	proxyChanged := settings.Proxy != "" && settings.Proxy != old.Proxy
+	proxyChanged := settings.Proxy != "" && settings.Proxy != kept.Proxy
 	if settings.URL != "" || proxyChanged || settings.Roots != "" {
-		old = client.Endpoint{URL: old.URL, Proxy: old.Proxy, Roots: old.Roots}
+		kept = client.Endpoint{URL: kept.URL, Proxy: kept.Proxy, Roots: kept.Roots}
 	}
 	s.Endpoint = client.Endpoint{
-		URL:    cmp.Or(settings.URL, old.URL),
-		Proxy:  cmp.Or(settings.Proxy, old.Proxy),
-		Roots:  cmp.Or(settings.Roots, old.Roots),
-		Local:  settings.Local || old.Local,
-		User:   cmp.Or(settings.User, old.User),
-		Header: cmp.Or(settings.Header, old.Header),
-		Secret: cmp.Or(settings.Secret, old.Secret),
+		URL:    cmp.Or(settings.URL, kept.URL),
+		Proxy:  cmp.Or(settings.Proxy, kept.Proxy),
+		Roots:  cmp.Or(settings.Roots, kept.Roots),
+		Local:  settings.Local || kept.Local,
+		User:   cmp.Or(settings.User, kept.User),
+		Header: cmp.Or(settings.Header, kept.Header),
+		Secret: cmp.Or(settings.Secret, kept.Secret),
 	}
 }
 
 // Remove deletes a source's settings and results. Content already applied stays in force.
 func (s *Service) Remove(ctx context.Context, name string) error {
-	c, err := s.sources.Get(name)
+	src, err := s.sources.Get(name)
 	if err != nil {
 		return err
 	}
-	return s.cfg.Docs.Commit(ctx, "update source "+name, "removed", s.sources.Remove(c))
+	return s.cfg.Docs.Commit(ctx, "update source "+name, "removed", s.sources.Remove(src))
 }
