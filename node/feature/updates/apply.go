@@ -32,8 +32,9 @@ func (f failure) Error() string { return f.err.Error() }
 
 func failf(kind, format string, args ...any) error { return failure{kind, fmt.Errorf(format, args...)} }
 
-// update is one file of a source while it is being applied. The embedded source describes the previous update, and
-// result describes this one.
+// update is one file of a source while it is being applied. A source is a feed of rules or data that the site
+// subscribes to. The embedded source holds its settings and the outcome of the previous update, and result describes
+// this update.
 //
 // offline is set if the file came in an offline package, and scheduled if the schedule rather than a user started the
 // update. allowShrink accepts a file that has lost many entries.
@@ -104,6 +105,7 @@ func (s *Service) apply(ctx context.Context, u *update) error {
 	if u.Kind == policy.KindIndicators {
 		return s.importIndicators(ctx, u, body)
 	}
+	// Remove the rules that this node would refuse, so that the rest can be issued. A catalog has no rules.
 	if u.Kind != policy.KindCatalog {
 		body, u.result.Skipped, err = s.cfg.Policies.SkipRefused(ctx, u.Kind, u.ID, body)
 		if err != nil {
@@ -190,15 +192,19 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	case rolloutState == "paused":
 		return failf(failPaused, "the roll-out of version %d is paused: resume it or roll it back", newest.Version)
 	// The content is unchanged if it equals the newest version. In a scheduled update, it also counts as unchanged if
-	// it equals the version that this source issued last, so that content that was rolled back is not issued again.
+	// it equals the content that this source issued last (u.Digest). That keeps content that was rolled back from being
+	// issued again.
 	case digest == newest.Digest, digest == u.Digest && u.scheduled:
 		// Nothing is issued.
 		u.result.State = stateUnchanged
 		u.Digest = digest
 		return nil
+	// The schedule must not bring back a withdrawn policy. A policy with a roll-out is exempt, because a withdrawal is
+	// also one way in which a roll-out is rolled back.
 	case newest.Withdrawn && u.scheduled && newest.Rollout == nil:
 		return failf(failRefused,
 			"the policy %s %s was withdrawn: turn the source off, or update it by hand to bring it back", u.Kind, u.ID)
+	// Let the running roll-out finish first.
 	case rolloutState == "running" && u.scheduled:
 		u.result.State = stateWaiting
 		return nil

@@ -82,8 +82,8 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 	for _, u := range updates {
 		s.running.Store(u.ID, true)
 		var applyErr error
-		// Updated is when the content now in force was fetched, and fetchedAt is when the package was made. Refuse to
-		// replace newer content with older.
+		// u.Updated is when the content now in force was fetched, and u.fetchedAt is when the package was made. Refuse
+		// to replace newer content with older content.
 		if u.Updated.After(u.fetchedAt) {
 			applyErr = failf(failOlder, "what is in force was fetched at %s, after the package was made",
 				beijing.Stamp(u.Updated))
@@ -97,7 +97,8 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 		}
 		results = append(results, r)
 	}
-	// If every source failed, the package is not recorded as applied.
+	// If every source failed, the package is not recorded as applied. Otherwise its creation time is stored, so that
+	// older packages are refused from now on.
 	if !slices.ContainsFunc(results, func(r UpdateResult) bool { return r.State != stateFailed }) {
 		return results, nil
 	}
@@ -144,6 +145,7 @@ func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates 
 		if err != nil {
 			return nil, nil, err
 		}
+		// A source that is new to this site has no kind yet, and takes the kind that the package gives.
 		src.Kind = cmp.Or(src.Kind, kind)
 		if src.Kind != kind {
 			return nil, nil, docstore.Invalidf("the package has %s as %.40s, this site as %s", name, kind, src.Kind)
@@ -156,7 +158,7 @@ func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates 
 			content:   f.Content,
 			fetchedAt: opened.Created,
 			offline:   true,
-			// Shrink accepts content that is much smaller than the content it replaces.
+			// allowShrink accepts content that has far fewer entries than the content it replaces.
 			allowShrink: in.AllowShrink,
 		})
 	}

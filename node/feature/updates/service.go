@@ -21,24 +21,29 @@ const (
 	fetchTimeout        = 20 * time.Minute
 	fetchBytesMax       = 128 << 20
 	retryAfter          = time.Hour
-	alertRepeatInterval = 24 * time.Hour // while a source keeps failing in the same way
+	alertRepeatInterval = 24 * time.Hour // how often the alert is repeated while a source keeps failing in the same way
 	pollInterval        = time.Minute
 )
 
-// The states of a result, and the kinds of failure.
+// These are the states of an UpdateResult, and the kinds of failure.
 const (
 	stateUpdated   = "updated"
 	stateUnchanged = "unchanged"
-	stateWaiting   = "waiting"
-	stateFailed    = "failed"
+	// stateWaiting means that a scheduled update is postponed, because the previous version is still being rolled out.
+	stateWaiting = "waiting"
+	stateFailed  = "failed"
 
 	failUnreachable = "unreachable"
 	failEmpty       = "empty"
 	failDamaged     = "damaged"
-	failShrunk      = "shrunk"
-	failRefused     = "refused"
-	failPaused      = "paused"
-	failOlder       = "older"
+	// failShrunk means that the file has far fewer entries than the previous one.
+	failShrunk  = "shrunk"
+	failRefused = "refused"
+	// failPaused means that the roll-out of the previous version is paused, which blocks new versions.
+	failPaused = "paused"
+	// failOlder means that an offline package, which delivers the files of sources without a download, is older than
+	// the content in force.
+	failOlder = "older"
 )
 
 // Policies gives access to the policies that this site issues. Fetched rules are issued as the next version of the
@@ -48,7 +53,8 @@ type Policies interface {
 	Newest(ctx context.Context, kind, name string) (api.Policy, error)
 	// SkipRefused returns body without the rules that this node rejects, and a list of those rules.
 	SkipRefused(ctx context.Context, kind, name string, body []byte) ([]byte, *api.SkippedRules, error)
-	// CheckPlan returns an error if the waves of the roll-out cannot currently be planned.
+	// CheckPlan returns an error if plan cannot currently be carried out. A roll-out plan issues a version to the sites
+	// below in stages, called waves.
 	CheckPlan(ctx context.Context, kind, name string, plan *api.RolloutPlan) error
 	HasSitesBelow(ctx context.Context) (bool, error)
 	Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, error)
@@ -64,10 +70,13 @@ type Config struct {
 	Logger   *slog.Logger
 }
 
-// Service fetches updates for one site. A source is a named feed of rules, vulnerability catalogues or indicators.
+// Service fetches updates for one site. A source is a named feed of rules, vulnerability catalogues or indicators. To
+// pull a source is to fetch its file, apply the content and record the result.
 type Service struct {
-	cfg           Config
-	sources       *docstore.Collection[*source]
+	cfg     Config
+	sources *docstore.Collection[*source]
+	// packageStates holds a single document: the keys trusted to sign offline packages, and the creation time of the
+	// last package applied.
 	packageStates *docstore.Collection[*packageState]
 	updateLock    chan struct{} // held during an update
 	running       sync.Map      // names of the sources being updated
@@ -89,6 +98,7 @@ func (s *Service) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		changed := s.sources.Watch()
 		all, err := s.sources.All()
+		// While no source is enabled, timer stays nil, so the loop waits only for a change to the sources.
 		var timer <-chan time.Time
 		for _, name := range slices.Sorted(maps.Keys(all)) {
 			if all[name].Enabled {
@@ -188,7 +198,7 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 	r.At = time.Now()
 	r.Offline = u.offline
 	if updateErr != nil {
-		// An error that carries no kind of failure counts as failRefused.
+		// errors.As overwrites f if updateErr carries a kind of failure. Any other error counts as failRefused.
 		f := failure{failRefused, updateErr}
 		errors.As(updateErr, &f)
 		r.State, r.Failure, r.Error = stateFailed, f.kind, fmt.Sprintf("%.900s", f.err)
@@ -196,6 +206,7 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 	var shouldAlert bool
 	err := docstore.Retry(func() error {
 		src, err := s.loadSource(u.ID)
+		// A document that is not stored has version 0. Do not recreate a source that was removed during the update.
 		removedMeanwhile := src.Version == 0 && u.Version != 0
 		if err != nil || removedMeanwhile {
 			return err

@@ -135,19 +135,22 @@ func checkNameAndKind(name, kind string) error {
 // source is the stored document of one source. Its ID is the source's name.
 type source struct {
 	docstore.Head
-	Kind          string           `json:"kind"`
-	Enabled       bool             `json:"enabled,omitempty"`
-	IntervalHours int              `json:"hours,omitempty"`
-	Endpoint      client.Endpoint  `json:"endpoint"` // an empty URL selects the built-in source's URL
-	SkipRollout   bool             `json:"at_once,omitempty"`
-	Rollout       *api.RolloutPlan `json:"rollout,omitempty"`
+	Kind          string          `json:"kind"`
+	Enabled       bool            `json:"enabled,omitempty"`
+	IntervalHours int             `json:"hours,omitempty"`
+	Endpoint      client.Endpoint `json:"endpoint"` // an empty URL selects the built-in source's URL
+	// SkipRollout sends updates to all sites below at once. Otherwise they are sent in stages, according to Rollout or,
+	// if that is nil, to the default plan.
+	SkipRollout bool             `json:"at_once,omitempty"`
+	Rollout     *api.RolloutPlan `json:"rollout,omitempty"`
 
 	LastFetched time.Time     `json:"tried,omitzero"` // time of the last fetch; zero: a fetch is due
 	LastResult  *UpdateResult `json:"last,omitempty"`
-	Updated     time.Time     `json:"updated,omitzero"`
-	Entries     int           `json:"entries,omitempty"`
-	Digest      string        `json:"digest,omitempty"` // digest of the policy last issued
-	LastAlerted time.Time     `json:"alerted,omitzero"`
+	// Updated is when the content now in force was fetched, and Entries is its number of entries.
+	Updated     time.Time `json:"updated,omitzero"`
+	Entries     int       `json:"entries,omitempty"`
+	Digest      string    `json:"digest,omitempty"` // digest of the policy last issued
+	LastAlerted time.Time `json:"alerted,omitzero"`
 }
 
 func (s *source) endpoint() client.Endpoint {
@@ -177,8 +180,9 @@ func (s *Service) loadSource(name string) (source, error) {
 	return *cmp.Or(all[name], &source{Head: docstore.Head{ID: name}, Kind: lookupKnown(name).Kind}), err
 }
 
-// List returns the built-in sources, followed by those that the site has added. The result also has the keys that are
-// trusted to sign update packages, and the creation time of the last package applied.
+// List returns the built-in sources, followed by those that the site has added. The result also describes the offline
+// packages, which deliver updates without a download: it has the keys that are trusted to sign them, and the creation
+// time of the last package applied.
 func (s *Service) List() (out Updates, err error) {
 	all, err := s.sources.All()
 	if err != nil {
@@ -256,6 +260,7 @@ func (s *Service) Set(ctx context.Context, name string, settings UpdateSettings,
 				return err
 			}
 		}
+		// Make a fetch due at once if the endpoint has changed or the source was disabled.
 		if src.Endpoint != before.Endpoint || !before.Enabled {
 			src.LastFetched = time.Time{}
 		}
@@ -278,6 +283,7 @@ func (s *source) apply(settings UpdateSettings) {
 		s.Rollout = settings.Rollout
 		s.SkipRollout = false
 	}
+	// kept holds the parts of the current endpoint that stay, unless settings replaces them.
 	kept := s.Endpoint
 	if settings.DefaultURL {
 		kept = client.Endpoint{}
