@@ -37,7 +37,7 @@ func updatesListCommand() command.Command {
 				}, func(s updates.UpdateSource) []any {
 					schedule := f.T("off")
 					updated := ""
-					last := ""
+					lastResult := ""
 					if s.Enabled {
 						schedule = f.Sprintf("every %dh", s.IntervalHours)
 					}
@@ -45,17 +45,17 @@ func updatesListCommand() command.Command {
 						updated = command.FormatTime(s.Updated)
 					}
 					if s.Running {
-						last = f.T("updating")
+						lastResult = f.T("updating")
 					} else if s.Last != nil {
-						last = updateText(f, *s.Last)
+						lastResult = describeResult(f, *s.Last)
 					}
-					return []any{s.Name, s.Kind, schedule, s.Entries, updated, s.Licence, last}
+					return []any{s.Name, s.Kind, schedule, s.Entries, updated, s.Licence, lastResult}
 				})
 			}
 		})
 }
 
-func updateText(f *command.Flags, r updates.UpdateResult) string {
+func describeResult(f *command.Flags, r updates.UpdateResult) string {
 	switch r.State {
 	case "failed":
 		return f.Sprintf("failed: %s", f.Env.Message(r.Error))
@@ -107,36 +107,36 @@ set other waves, as in "policy issue"; --at-once uses none. Omitted settings are
     fengsui updates enable cert --kind ruleset --url https://mirror.example.gov.cn/cert.zip --hours 6`,
 		func(f *command.Flags) command.Action {
 			on := true
-			s := updates.UpdateSettings{Enabled: &on}
-			endpointFlags(f, &s.Endpoint)
+			settings := updates.UpdateSettings{Enabled: &on}
+			endpointFlags(f, &settings.Endpoint)
 			for name, to := range map[string]*string{
-				"url":    &s.URL,
-				"kind":   &s.Kind,
-				"user":   &s.User,
-				"header": &s.Header,
+				"url":    &settings.URL,
+				"kind":   &settings.Kind,
+				"user":   &settings.User,
+				"header": &settings.Header,
 			} {
 				f.StringVar(to, name, "", "")
 			}
-			f.Func("secret", "", readFileInto(f, &s.Secret))
-			f.IntVar(&s.IntervalHours, "hours", 0, "")
-			f.BoolVar(&s.Local, "local", false, "")
-			f.BoolVar(&s.DefaultURL, "default-url", false, "")
+			f.Func("secret", "", readFileInto(f, &settings.Secret))
+			f.IntVar(&settings.IntervalHours, "hours", 0, "")
+			f.BoolVar(&settings.Local, "local", false, "")
+			f.BoolVar(&settings.DefaultURL, "default-url", false, "")
 			atOnce := f.Bool("at-once", false, "")
-			plan := policymod.WaveFlags(f)
+			rollout := policymod.WaveFlags(f)
 			return func(ctx context.Context, c *api.Client) error {
 				// Send only the roll-out settings whose flags were given. The five listed flags are those that fill
 				// plan.
 				f.Visit(func(given *flag.Flag) {
 					if given.Name == "at-once" {
-						s.SkipRollout = atOnce
+						settings.SkipRollout = atOnce
 					} else if slices.Contains([]string{"canary", "share", "watch", "limit", "on-failure"}, given.Name) {
-						s.Rollout = plan
+						settings.Rollout = rollout
 					}
 				})
-				if *atOnce && s.Rollout != nil {
+				if *atOnce && settings.Rollout != nil {
 					return command.Usagef("updates go out --at-once or in waves, not both")
 				}
-				return setUpdateSource(ctx, c, f, s)
+				return setUpdateSource(ctx, c, f, settings)
 			}
 		})
 }
@@ -221,7 +221,7 @@ func printUpdates(f *command.Flags, results []updates.UpdateResult) error {
 	var failed []string
 	for _, r := range results {
 		if err := command.Present(f, r, nil, func(r updates.UpdateResult) string {
-			return r.Source + ": " + terminal.Clean(updateText(f, r)) + "\n"
+			return r.Source + ": " + terminal.Clean(describeResult(f, r)) + "\n"
 		}); err != nil {
 			return err
 		}
@@ -249,8 +249,8 @@ KIND:NAME=FILE adds one of your own. If one cannot be read, no package is made.
     fengsui updates pack et-open sigmahq cisa-kev epss --key updates.key --out updates.tar.zst`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
-			via := client.Endpoint{Local: true} // allow sources on this machine, since it is the caller's own
-			endpointFlags(f, &via)
+			endpoint := client.Endpoint{Local: true} // allow sources on this machine, since it is the caller's own
+			endpointFlags(f, &endpoint)
 			keyFile := f.String("key", "", "signing key")
 			passphrase := command.PassphraseFlag(f)
 			out := f.String("out", "", "file to write")
@@ -269,7 +269,7 @@ KIND:NAME=FILE adds one of your own. If one cannot be read, no package is made.
 				return err
 			}
 			var packed []updates.Packed
-			data, err := updates.Pack(ctx, f.Args, via, key, func(p updates.Packed) {
+			data, err := updates.Pack(ctx, f.Args, endpoint, key, func(p updates.Packed) {
 				packed = append(packed, p)
 				e.Notef("%s: %d entries, %d bytes\n", p.Name, p.Entries, p.Bytes)
 			})
