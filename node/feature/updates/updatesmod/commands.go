@@ -18,6 +18,8 @@ import (
 	"fengsui/node/site/policy/policymod"
 )
 
+// updatesListCommand returns the command that lists the update sources. A source is a publisher from which rules or
+// data are fetched.
 func updatesListCommand() command.Command {
 	// The two numbers are the minimum and maximum number of arguments. A maximum of -1, as used below, means no limit.
 	return command.ForNode("updates list", "[--json]", 0, 0,
@@ -55,6 +57,7 @@ func updatesListCommand() command.Command {
 		})
 }
 
+// describeResult returns a translated one-line description of the result of an update.
 func describeResult(f *command.Flags, r updates.UpdateResult) string {
 	switch r.State {
 	case "failed":
@@ -63,7 +66,7 @@ func describeResult(f *command.Flags, r updates.UpdateResult) string {
 		return f.T("waiting for the roll-out of the last update")
 	}
 	out := f.Sprintf("%s, %d entries", command.Word(r.State), r.Entries)
-	if r.State == "updated" { // needs its own text: "updated" alone is translated as a column heading
+	if r.State == "updated" { // needs its own format string, because the single word "updated" is translated as a column heading
 		out = f.Sprintf("updated, %d entries", r.Entries)
 	}
 	if r.Skipped != nil {
@@ -72,6 +75,7 @@ func describeResult(f *command.Flags, r updates.UpdateResult) string {
 	if r.Version != 0 {
 		out += f.Sprintf(", version %d", r.Version)
 	}
+	// A staged update is rolled out in waves, to one group of sites after another.
 	if r.Staged {
 		out += f.T(", going out in waves")
 	}
@@ -84,6 +88,7 @@ func endpointFlags(f *command.Flags, e *client.Endpoint) {
 	f.Func("roots", "file of certificates to trust instead of the system's", readFileInto(f, &e.Roots))
 }
 
+// readFileInto returns a flag handler that reads the named file, of up to 64 KiB, and stores its trimmed text in *to.
 func readFileInto(f *command.Flags, to *string) func(string) error {
 	return func(file string) error {
 		content, err := command.ReadText(f.Env, file, 1<<16)
@@ -109,6 +114,7 @@ set other waves, as in "policy issue"; --at-once uses none. Omitted settings are
 			on := true
 			settings := updates.UpdateSettings{Enabled: &on}
 			endpointFlags(f, &settings.Endpoint)
+			// These flags have empty usage strings, because the help text above describes them.
 			for name, to := range map[string]*string{
 				"url":    &settings.URL,
 				"kind":   &settings.Kind,
@@ -122,10 +128,11 @@ set other waves, as in "policy issue"; --at-once uses none. Omitted settings are
 			f.BoolVar(&settings.Local, "local", false, "")
 			f.BoolVar(&settings.DefaultURL, "default-url", false, "")
 			atOnce := f.Bool("at-once", false, "")
+			// WaveFlags declares the flags for a roll-out in waves, and returns the plan that they fill.
 			rollout := policymod.WaveFlags(f)
 			return func(ctx context.Context, c *api.Client) error {
-				// Send only the roll-out settings whose flags were given. The five listed flags are those that fill
-				// plan.
+				// Send the roll-out settings only if their flags were given, so that omitted settings are kept. The
+				// five listed flags are those that fill rollout.
 				f.Visit(func(given *flag.Flag) {
 					if given.Name == "at-once" {
 						settings.SkipRollout = atOnce
@@ -141,6 +148,7 @@ set other waves, as in "policy issue"; --at-once uses none. Omitted settings are
 		})
 }
 
+// setUpdateSource applies s to the source that the first argument names, and prints the source's new state.
 func setUpdateSource(ctx context.Context, c *api.Client, f *command.Flags, s updates.UpdateSettings) error {
 	if err := SetUpdateSource.Do(ctx, c, SetSourceInput{Name: f.Args[0], Body: s}); err != nil {
 		return err
@@ -187,6 +195,8 @@ func updatesRemoveCommand() command.Command {
 		})
 }
 
+// updatesPullCommand returns the command that updates sources immediately. Its flag --shrink accepts a source that is
+// much smaller than its previous version.
 func updatesPullCommand() command.Command {
 	return command.ForNode("updates pull", "SOURCE… [--shrink] [--json]", 1, -1, "update sources now",
 		`They must be enabled. A source that cannot be fetched, or is empty, truncated or much smaller than before, changes nothing, and the command fails.
