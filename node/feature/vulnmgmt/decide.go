@@ -42,8 +42,8 @@ func (d *Decision) apply(t *tracking) {
 // markFixed records a user's statement that the vulnerability was fixed at the given time, unless it has been seen
 // since.
 func (t *tracking) markFixed(at time.Time) {
-	if t.Fixed == 0 && t.LastSeen <= at.UnixMilli() {
-		t.Fixed = at.UnixMilli()
+	if t.FixedAt == 0 && t.LastSeen <= at.UnixMilli() {
+		t.FixedAt = at.UnixMilli()
 	}
 }
 
@@ -83,9 +83,9 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 	if err := svc.rebuild(func(t *tracking) {
 		// LastSeen is nonzero as long as a source reports the vulnerability. If such a vulnerability was marked as
 		// fixed, any verdict other than Fixed reopens it.
-		markedFixedButReported := t.Fixed != 0 && t.LastSeen != 0
+		markedFixedButReported := t.FixedAt != 0 && t.LastSeen != 0
 		if t.ID == id && v.State != Fixed && markedFixedButReported {
-			t.Fixed = 0
+			t.FixedAt = 0
 			t.Ticket = ""
 		}
 	}, row.Host); err != nil {

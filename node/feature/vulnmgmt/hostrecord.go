@@ -64,7 +64,7 @@ type tracking struct {
 	ID            string `json:"id"`
 	FirstSeen     int64  `json:"first"`
 	LastSeen      int64  `json:"seen"` // 0 once no source reports it; any later report then reopens it
-	Fixed         int64  `json:"mended,omitempty"`
+	FixedAt       int64  `json:"mended,omitempty"`
 	AcceptedUntil int64  `json:"accepted,omitempty"` // the risk is accepted until this time
 	FalsePositive bool   `json:"false,omitempty"`
 	Ticket        string `json:"ticket,omitempty"`
@@ -79,8 +79,8 @@ const (
 )
 
 // hashLetters hashes the strings to n lower-case letters.
-func hashLetters(n int, of ...string) string {
-	sum := gmcrypto.SM3([]byte(strings.Join(of, "\x00")))
+func hashLetters(n int, parts ...string) string {
+	sum := gmcrypto.SM3([]byte(strings.Join(parts, "\x00")))
 	for i := range n {
 		sum[i] = 'a' + sum[i]%26
 	}
@@ -248,13 +248,13 @@ func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time
 		prev, known := unmatched[e.ID]
 		delete(unmatched, e.ID)
 		// The old state continues, unless the vulnerability was fixed and has reappeared since. It then counts as new.
-		wasFixed := prev.Fixed != 0
-		seenAfterFix := e.LastSeen > prev.Fixed
+		wasFixed := prev.FixedAt != 0
+		seenAfterFix := e.LastSeen > prev.FixedAt
 		wasUnreported := prev.LastSeen == 0
 		reappeared := wasFixed && (seenAfterFix || wasUnreported)
 		if known && !reappeared {
 			e.FirstSeen = min(prev.FirstSeen, e.FirstSeen)
-			e.Fixed = prev.Fixed
+			e.FixedAt = prev.FixedAt
 			e.Ticket = prev.Ticket
 		} else {
 			out.New++
@@ -285,9 +285,9 @@ func (r *mergedReports) updateUnreported(
 	e *entry, productInstalled bool, cat *activeCatalog, now time.Time, out *Outcome,
 ) (keep bool) {
 	// An entry that is already fixed is kept for fixedRetention.
-	if e.Fixed != 0 {
+	if e.FixedAt != 0 {
 		e.LastSeen = 0
-		return now.Sub(time.UnixMilli(e.Fixed)) <= fixedRetention
+		return now.Sub(time.UnixMilli(e.FixedAt)) <= fixedRetention
 	}
 	// If the store has evicted the report that the entry came from, nothing shows that it was fixed.
 	if r.wasEvicted(*e) {
@@ -303,7 +303,7 @@ func (r *mergedReports) updateUnreported(
 	if cat.Canonical(e.Number) != e.Number {
 		return false
 	}
-	e.Fixed = now.UnixMilli()
+	e.FixedAt = now.UnixMilli()
 	e.LastSeen = 0
 	out.Fixed++
 	return true
@@ -320,7 +320,7 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 	now := time.Now()
 	changed := map[string]hostRecord{}
 	for _, host := range hosts {
-		old, had, errOld := svc.hostRecords.Get(svc.cfg.Site, host)
+		old, existed, errOld := svc.hostRecords.Get(svc.cfg.Site, host)
 		merged, err := svc.mergeReports(host, cat)
 		if err := cmp.Or(errOld, err); err != nil {
 			return fmt.Errorf("read what is known of %s: %w", host, err)
@@ -338,7 +338,7 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 			}
 		}
 		out.Dropped += merged.trimToFit()
-		if !had || merged.Name != old.Name || merged.Zone != old.Zone || merged.LastScanned != old.LastScanned ||
+		if !existed || merged.Name != old.Name || merged.Zone != old.Zone || merged.LastScanned != old.LastScanned ||
 			!slices.Equal(merged.Entries, old.Entries) {
 			changed[host] = merged.hostRecord
 		}
@@ -364,7 +364,7 @@ func (svc *Service) rebuild(edit func(*tracking), hosts ...string) error {
 func (r *hostRecord) trimToFit() (dropped int) {
 	slices.SortFunc(r.Entries, func(a, b entry) int {
 		// Fixed is a time, or 0. Capping it at 1 compares only whether the entries are fixed.
-		unfixedFirst := cmp.Compare(min(a.Fixed, 1), min(b.Fixed, 1))
+		unfixedFirst := cmp.Compare(min(a.FixedAt, 1), min(b.FixedAt, 1))
 		return cmp.Or(unfixedFirst, cmp.Compare(b.Severity, a.Severity), cmp.Compare(a.ID, b.ID))
 	})
 	// This many entries always fit, so their size need not be measured.

@@ -22,8 +22,8 @@ type Host struct {
 	Zone        string
 	LastScanned time.Time // when the host was last scanned for vulnerabilities
 
-	name  string
-	items []item
+	hostname string
+	items    []item
 }
 
 // IsBlank reports whether the host has no vulnerabilities and has never been scanned.
@@ -57,7 +57,7 @@ func (t *tracking) state(now int64) State {
 	switch {
 	case t.FalsePositive:
 		return FalsePositive
-	case t.Fixed != 0:
+	case t.FixedAt != 0:
 		return Fixed
 	case t.AcceptedUntil > now:
 		return Accepted
@@ -88,7 +88,7 @@ func (e *entry) isValid() bool {
 	// An ID is a prefix followed by letters that encode the port.
 	const idLength = idPrefixLetters + portLetters
 	return len(e.ID) == idLength && textBytes <= maxTextBytes && slices.Contains(kinds, e.Kind) &&
-		areValidTimes(e.FirstSeen, e.LastSeen, e.Fixed, e.AcceptedUntil)
+		areValidTimes(e.FirstSeen, e.LastSeen, e.FixedAt, e.AcceptedUntil)
 }
 
 // index holds the host records of this site and of the sites below in memory.
@@ -112,23 +112,23 @@ func (i *index) search(site identity.Site, host string) (int, bool) {
 func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	count := &i.belowCount
+	groupCount := &i.belowCount
 	if it.Origin == i.site {
-		count = &i.ownCount
+		groupCount = &i.ownCount
 	}
-	at, had := i.search(it.Origin, it.Key)
-	if had {
-		*count -= len(i.hosts[at].items)
+	at, exists := i.search(it.Origin, it.Key)
+	if exists {
+		*groupCount -= len(i.hosts[at].items)
 		i.countBySite[it.Origin] -= len(i.hosts[at].items)
 	}
 	record := it.Value
 	if it.Deleted || !isValidName(it.Key) || !areValidTimes(record.LastScanned) {
-		if had {
+		if exists {
 			i.hosts = slices.Delete(i.hosts, at, at+1)
 		}
 		return len(record.Entries)
 	}
-	limit := min(len(record.Entries), perHostMax, vulnerabilitiesMax-*count)
+	limit := min(len(record.Entries), perHostMax, vulnerabilitiesMax-*groupCount)
 	if it.Origin != i.site {
 		// The sites below share one limit. So that one site cannot use it up, a site may hold no more than the space
 		// that remains free afterwards. Each added item raises the site's count and lowers the free space by one,
@@ -140,7 +140,7 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 		Host:        it.Key,
 		Zone:        truncate(record.Zone, 200),
 		LastScanned: timeFromMillis(record.LastScanned),
-		name:        truncate(record.Name, 255),
+		hostname:    truncate(record.Name, 255),
 		items:       make([]item, 0, limit),
 	}
 	h.Addr, _ = netip.ParseAddr(it.Key) // fails for a host name, leaving Addr invalid
@@ -150,8 +150,8 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 		}
 	}
 	i.countBySite[it.Origin] += len(h.items)
-	*count += len(h.items)
-	if had {
+	*groupCount += len(h.items)
+	if exists {
 		i.hosts[at] = h
 	} else {
 		i.hosts = slices.Insert(i.hosts, at, h)
@@ -159,7 +159,7 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 	return len(record.Entries) - len(h.items)
 }
 
-func (i *index) full() bool {
+func (i *index) isFull() bool {
 	i.mu.RLock()
 	defer i.mu.RUnlock()
 	return i.ownCount >= vulnerabilitiesMax
@@ -201,8 +201,8 @@ func (i *index) resolver() func(string) string {
 	addresses := sync.OnceValue(func() map[string][]string {
 		byName := map[string][]string{}
 		for _, h := range i.localHosts() {
-			if h.name != "" {
-				byName[h.name] = append(byName[h.name], h.Host)
+			if h.hostname != "" {
+				byName[h.hostname] = append(byName[h.hostname], h.Host)
 			}
 		}
 		return byName

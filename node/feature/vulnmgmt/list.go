@@ -88,7 +88,7 @@ func (r *Ranked) facetMask() uint16 {
 	if r.State != Open {
 		state = facetBit(string(r.State))
 	}
-	mask := state | r.facets
+	mask := state | r.facetBits
 	if r.Exposed {
 		mask |= facetExposed
 	}
@@ -135,7 +135,7 @@ func newSearch(f Filter) *search {
 
 // matchesHost reports whether h passes the Host filter, by its address, its name or its network.
 func (s *search) matchesHost(h *Host) bool {
-	return s.Host == "" || s.Host == h.Host || s.Host == h.name || s.network.Contains(h.Addr)
+	return s.Host == "" || s.Host == h.Host || s.Host == h.hostname || s.network.Contains(h.Addr)
 }
 
 // missingWords returns the bits of the search words that occur in none of the texts.
@@ -159,7 +159,7 @@ func (svc *Service) List(f Filter) (Listing, error) {
 	}
 	out := Listing{Rows: []Row{}, Catalog: ranking.catalog.entryCount > 0}
 	s := newSearch(f)
-	top := topRanked{want: paging.End(f.Offset, f.Limit)}
+	top := topRanked{wanted: paging.End(f.Offset, f.Limit)}
 	// byFacetMask counts the vulnerabilities that have each combination of facets.
 	byFacetMask := make([]int, 1<<len(facets))
 	groups := grouper{by: f.By, indexByName: map[string]int{}}
@@ -177,7 +177,7 @@ func (svc *Service) List(f Filter) (Listing, error) {
 		if !zoneMatches || !systemMatches {
 			continue
 		}
-		hostMissing := s.missingWords(h.Host, h.name, label.Name, label.System, label.Unit)
+		missingFromHost := s.missingWords(h.Host, h.hostname, label.Name, label.System, label.Unit)
 		hostGroup := Group{Value: h.Host, Site: h.Site, Name: label.Name}
 		for ranked := range ranking.VulnerabilitiesOf(h, &asset) {
 			// The result is stored in the shared definition, so each definition is searched only once.
@@ -186,7 +186,7 @@ func (svc *Service) List(f Filter) (Listing, error) {
 					ranked.Component, ranked.Tools)
 			}
 			// Some search word occurs in neither the definition nor the host.
-			if ranked.missingWords&hostMissing != 0 {
+			if ranked.missingWords&missingFromHost != 0 {
 				continue
 			}
 			mask := ranked.facetMask()
@@ -194,7 +194,7 @@ func (svc *Service) List(f Filter) (Listing, error) {
 			if mask&s.stateMask != 0 && mask&s.onlyMask != 0 {
 				out.Total++
 				hostGroup.Hosts = 1
-				hostGroup.Levels[ranked.level-1]++
+				hostGroup.Levels[ranked.alertLevel-1]++
 				top.offer(&ranked)
 			}
 		}
@@ -204,15 +204,15 @@ func (svc *Service) List(f Filter) (Listing, error) {
 	for _, ranked := range top.page(f.Offset, f.Limit) {
 		out.Rows = append(out.Rows, ranking.Row(ranked))
 	}
-	out.Counts = s.count(byFacetMask)
+	out.Counts = s.countByFacet(byFacetMask)
 	out.Groups = groups.mostSevere()
 	return out, nil
 }
 
-// count returns the total for each facet, given the number of vulnerabilities with each combination of facets. The
+// countByFacet returns the total for each facet, given the number of vulnerabilities with each combination of facets. The
 // total of a state includes only the vulnerabilities that pass the Only filter. The total of any other facet includes
 // only those that pass the State filter.
-func (s *search) count(byFacetMask []int) map[string]int {
+func (s *search) countByFacet(byFacetMask []int) map[string]int {
 	counts := map[string]int{}
 	for i, name := range facets {
 		otherFilter, sum := s.stateMask, 0
@@ -232,13 +232,13 @@ func (s *search) count(byFacetMask []int) map[string]int {
 // topRanked keeps at least the want most urgent of the vulnerabilities offered to it. Equal priorities stay in the
 // order offered. count is the number that it holds, and priorities below minPriority have been discarded.
 type topRanked struct {
-	want, count, minPriority int
-	byPriority               [vuln.PriorityMax + 1][]Ranked
+	wanted, count, minPriority int
+	byPriority                 [vuln.PriorityMax + 1][]Ranked
 }
 
 func (r *topRanked) offer(ranked *Ranked) {
 	priority := ranked.Priority
-	if r.count >= r.want && priority <= r.minPriority {
+	if r.count >= r.wanted && priority <= r.minPriority {
 		return
 	}
 	r.byPriority[priority] = append(r.byPriority[priority], *ranked)
@@ -246,7 +246,7 @@ func (r *topRanked) offer(ranked *Ranked) {
 	// Discard the lowest priority for as long as the higher ones alone hold enough vulnerabilities.
 	for r.minPriority < vuln.PriorityMax {
 		heldAbove := r.count - len(r.byPriority[r.minPriority])
-		if heldAbove < r.want {
+		if heldAbove < r.wanted {
 			break
 		}
 		r.count = heldAbove
@@ -256,13 +256,13 @@ func (r *topRanked) offer(ranked *Ranked) {
 }
 
 func (r *topRanked) page(offset, limit int) (page []Ranked) {
-	place := 0
+	position := 0
 	for _, samePriority := range slices.Backward(r.byPriority[:]) {
 		for i := range samePriority {
-			if paging.Contains(place, offset, limit) {
+			if paging.Contains(position, offset, limit) {
 				page = append(page, samePriority[i])
 			}
-			place++
+			position++
 		}
 	}
 	return page

@@ -21,7 +21,7 @@ func (svc *Service) EachOpen(fn func(site identity.Site, unit string, level int)
 			// facetMask includes a bit for the vulnerability's state. needsFixMask has the bits of "open" and
 			// "ticketed".
 			if ranked.facetMask()&needsFixMask != 0 {
-				fn(h.Site, unit, int(ranked.level))
+				fn(h.Site, unit, int(ranked.alertLevel))
 			}
 		}
 	}

@@ -46,8 +46,8 @@ type EnrichedDefinition struct {
 	EPSS      float64 `json:"epss,omitempty"`
 
 	priorities [2][2]uint8 // indexed by [exposed][on an important asset]
-	level      uint8       // severity on the scale of alerts and tickets
-	facets     uint16      // one bit for each listing filter that the definition matches
+	alertLevel uint8       // severity on the scale of alerts and tickets
+	facetBits  uint16      // one bit for each listing filter that the definition matches
 	// missingWords has a bit for each word of a text search that the definition does not contain. It holds the
 	// special value unsearched until the search has examined this definition.
 	missingWords wordMask
@@ -99,12 +99,12 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 		}
 	}
 	// level is the severity on the scale of alerts and tickets, from 1 (critical) to 4 (low).
-	def.level = uint8(Level(def.Severity))
+	def.alertLevel = uint8(Level(def.Severity))
 	// A listing can be filtered by a facet: a severity, a kind, or "exploited". facets has a bit for each facet that
 	// the definition matches.
-	def.facets = facetBit(max(def.Severity, vuln.Low).String()) | facetBit(def.Kind)
+	def.facetBits = facetBit(max(def.Severity, vuln.Low).String()) | facetBit(def.Kind)
 	if def.Exploited {
-		def.facets |= facetBit("exploited")
+		def.facetBits |= facetBit("exploited")
 	}
 	r.enriched[handle] = def
 	return def
@@ -127,7 +127,7 @@ func (r *Ranked) ID() string { return r.tracking.ID }
 
 // FirstSeenAndFixed returns when the vulnerability was first seen, and when it was fixed.
 func (r *Ranked) FirstSeenAndFixed() (first, fixed time.Time) {
-	return timeFromMillis(r.tracking.FirstSeen), timeFromMillis(r.tracking.Fixed)
+	return timeFromMillis(r.tracking.FirstSeen), timeFromMillis(r.tracking.FixedAt)
 }
 
 // VulnerabilitiesOf yields the vulnerabilities of host h, ranked in the context of its asset a.
@@ -217,7 +217,7 @@ func (r *Ranking) Row(ranked Ranked) Row {
 		Ticket:             track.Ticket,
 		First:              timeFromMillis(track.FirstSeen),
 		Seen:               timeFromMillis(track.LastSeen),
-		Fixed:              timeFromMillis(track.Fixed),
+		Fixed:              timeFromMillis(track.FixedAt),
 		Until:              timeFromMillis(track.AcceptedUntil),
 	}
 }

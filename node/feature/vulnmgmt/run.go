@@ -89,8 +89,8 @@ func (svc *Service) Run(ctx context.Context) error {
 	}
 }
 
-// rebuildRecord records when all host records were last rebuilt, and with which catalogue edition.
-type rebuildRecord struct {
+// rebuildStamp records when all host records were last rebuilt, and with which catalogue edition.
+type rebuildStamp struct {
 	At      time.Time `json:"at"`
 	Edition uint64    `json:"edition"`
 }
@@ -99,7 +99,7 @@ type rebuildRecord struct {
 // repairs a record that two nodes wrote concurrently, each without the findings that the other had just stored.
 func (svc *Service) rebuildIfDue(ctx context.Context) error {
 	const key = "last"
-	current := rebuildRecord{At: time.Now(), Edition: svc.catalog.Load().edition}
+	current := rebuildStamp{At: time.Now(), Edition: svc.catalog.Load().edition}
 	if current.Edition == 0 {
 		return nil // the catalogue is not in force yet
 	}

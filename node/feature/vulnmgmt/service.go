@@ -54,7 +54,7 @@ type Service struct {
 	// hostRecords holds the vulnerabilities of each host, merged from its source reports.
 	hostRecords *lwwstore.Collection[hostRecord]
 	// rebuilds records when all host records were last rebuilt.
-	rebuilds              *lwwstore.Collection[rebuildRecord]
+	rebuilds              *lwwstore.Collection[rebuildStamp]
 	decisions             *docstore.Collection[*Decision]
 	index                 index
 	loadIndex             func() error
@@ -80,7 +80,7 @@ func New(cfg Config) *Service {
 			ReplicateUp:      true,
 			MaxKeysPerOrigin: hostsMax,
 		}),
-		rebuilds: lwwstore.NewCollection[rebuildRecord](cfg.Observations, lwwstore.Options{
+		rebuilds: lwwstore.NewCollection[rebuildStamp](cfg.Observations, lwwstore.Options{
 			Name:             "weakness-review",
 			MaxKeysPerOrigin: 1,
 		}),

@@ -56,33 +56,33 @@ func (svc *Service) find(id string) (Row, error) {
 func (svc *Service) Show(id string, withEvidence bool) (Detail, error) {
 	row, err := svc.find(id)
 	cat := svc.catalog.Load()
-	e := cat.Entry(row.Number)
+	catalogEntry := cat.Entry(row.Number)
 	d := Detail{
 		Row:           row,
 		Here:          row.Site == svc.cfg.Site,
-		Description:   e.Description,
-		DescriptionZH: e.DescriptionZH,
-		Solution:      e.Solution,
+		Description:   catalogEntry.Description,
+		DescriptionZH: catalogEntry.DescriptionZH,
+		Solution:      catalogEntry.Solution,
 	}
 	// This is the error from find. For another site's vulnerability, no findings or decision are available here.
 	if err != nil || !d.Here {
 		return d, err
 	}
 	decisions, errDecisions := svc.decisions.All()
-	all, err := svc.mergeReports(row.Host, cat)
-	if err := cmp.Or(errDecisions, err); err != nil || all == nil {
+	reports, err := svc.mergeReports(row.Host, cat)
+	if err := cmp.Or(errDecisions, err); err != nil || reports == nil {
 		return d, err
 	}
 	d.Decision = decisions[id]
-	for i, merged := range all.Entries {
+	for i, entry := range reports.Entries {
 		// The prefix of an ID stands for the site, the host and the vulnerability. The port is compared separately.
-		if merged.ID[:idPrefixLetters] != id[:idPrefixLetters] || merged.Port != row.Port {
+		if entry.ID[:idPrefixLetters] != id[:idPrefixLetters] || entry.Port != row.Port {
 			continue
 		}
 		const maxFindings = 20
-		indexes := all.findingIndexes[i]
-		for _, member := range indexes[:min(len(indexes), maxFindings)] {
-			f := all.findings[member]
+		indexes := reports.findingIndexes[i]
+		for _, findingIndex := range indexes[:min(len(indexes), maxFindings)] {
+			f := reports.findings[findingIndex]
 			f.Evidence = svc.cfg.Mask(f.Evidence)
 			// Only a scanner's evidence is withheld. Findings that were inferred from a software version (catalog.Tool)
 			// or observed in traffic (traffic.Source) keep theirs.

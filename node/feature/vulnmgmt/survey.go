@@ -33,11 +33,11 @@ type Outcome struct {
 	Hosts    int `json:"hosts"`
 	Findings int `json:"findings"`
 	// New counts new and reopened vulnerabilities.
-	New         int `json:"new" doc:"weaknesses, also those that are back"`
-	Fixed       int `json:"mended"`
-	Information int `json:"information" doc:"findings that are no weakness, such as an open port: only their products are kept"`
-	Stale       int `json:"stale" doc:"findings that are older than the last retest by the same tool"`
-	Dropped     int `json:"dropped" doc:"findings without a host, or beyond what one host may have"`
+	New           int `json:"new" doc:"weaknesses, also those that are back"`
+	Fixed         int `json:"mended"`
+	Informational int `json:"information" doc:"findings that are no weakness, such as an open port: only their products are kept"`
+	Stale         int `json:"stale" doc:"findings that are older than the last retest by the same tool"`
+	Dropped       int `json:"dropped" doc:"findings without a host, or beyond what one host may have"`
 }
 
 // hostsPerBatch is how many hosts are written with one disk flush.
@@ -94,22 +94,22 @@ func (svc *Service) splitSurvey(
 	// reportFor returns the report for a host, and creates it if necessary. For an invalid host it returns a report
 	// that is not stored.
 	reportFor := func(h vuln.Host) *sourceReport {
-		name := normalizeHost(h.String())
-		if !isValidName(name) {
+		reportedHost := normalizeHost(h.String())
+		if !isValidName(reportedHost) {
 			out.Dropped++
 			return &sourceReport{}
 		}
-		host := resolve(name)
+		hostKey := resolve(reportedHost)
 		// The key ends in a 12-letter hash of the scope and the host name, so that two websites on one machine get
 		// separate reports.
-		key := host + "\n" + s.Source + "\n" + hashLetters(12, s.Scope, name)
-		if reports[host] == nil {
-			reports[host] = map[string]*sourceReport{}
+		reportKey := hostKey + "\n" + s.Source + "\n" + hashLetters(12, s.Scope, reportedHost)
+		if reports[hostKey] == nil {
+			reports[hostKey] = map[string]*sourceReport{}
 		}
-		if reports[host][key] == nil {
-			reports[host][key] = &sourceReport{Source: s.Source, Name: truncate(normalizeHost(h.Name), 255), At: at}
+		if reports[hostKey][reportKey] == nil {
+			reports[hostKey][reportKey] = &sourceReport{Source: s.Source, Name: truncate(normalizeHost(h.Name), 255), At: at}
 		}
-		return reports[host][key]
+		return reports[hostKey][reportKey]
 	}
 	for _, h := range partlyScanned {
 		reportFor(h)
@@ -127,16 +127,16 @@ func (svc *Service) splitSurvey(
 		// A finding that is only informational, such as an open port, contributes nothing but its products. NeedsFix
 		// reports whether the finding's status means that it is still present.
 		if f.Severity == vuln.Info && len(f.IDs) == 0 && f.Status.NeedsFix() {
-			out.Information++
+			out.Informational++
 			continue
 		}
 		report := reportFor(f.Host)
 		report.Findings = append(report.Findings, trimFinding(f))
 	}
-	listed := map[vuln.Product]bool{}
+	seenProducts := map[vuln.Product]bool{}
 	for _, p := range products {
-		if report := reportFor(p.Host); !listed[p] {
-			listed[p] = true
+		if report := reportFor(p.Host); !seenProducts[p] {
+			seenProducts[p] = true
 			report.Products = append(report.Products, vuln.Product{
 				Port:     p.Port,
 				Protocol: normalizeProtocol(p.Port, p.Protocol),
@@ -189,8 +189,8 @@ func trimFinding(f vuln.Finding) vuln.Finding {
 func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*sourceReport, out *Outcome) error {
 	svc.hostRecordMu.Lock()
 	defer svc.hostRecordMu.Unlock()
-	all := map[string]sourceReport{}
-	grows := false
+	merged := map[string]sourceReport{}
+	addsFindings := false
 	for _, host := range hosts {
 		for key, update := range reports[host] {
 			report, _, err := svc.sourceReports.Get(svc.cfg.Site, key)
@@ -199,15 +199,15 @@ func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*
 			}
 			before := len(report.Findings)
 			report.merge(update, out)
-			all[key] = report
-			grows = grows || len(report.Findings) > before
+			merged[key] = report
+			addsFindings = addsFindings || len(report.Findings) > before
 		}
 	}
-	if grows && svc.index.full() {
+	if addsFindings && svc.index.isFull() {
 		return fmt.Errorf("%w: a site keeps %d vulnerabilities; forget hosts that are gone", docstore.ErrFull,
 			vulnerabilitiesMax)
 	}
-	if err := svc.sourceReports.PutAll(all); err != nil {
+	if err := svc.sourceReports.PutAll(merged); err != nil {
 		return err
 	}
 	return svc.rebuildLocked(hosts, nil /* edit */, out)
@@ -229,10 +229,10 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 		return
 	}
 	fullScan := !update.LastFullScan.IsZero()
-	inUpdate := map[string]bool{}
+	findingInUpdate := map[string]bool{}
 	storedIsNewer := map[string]bool{}
 	for i := range update.Findings {
-		inUpdate[findingKey(&update.Findings[i])] = true
+		findingInUpdate[findingKey(&update.Findings[i])] = true
 	}
 	// Keep the stored findings that are newer than the update. A full scan replaces all the other findings. A partial
 	// scan replaces only the findings that it reports again.
@@ -241,7 +241,7 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 			storedIsNewer[findingKey(&f)] = true
 			return false
 		}
-		return fullScan || inUpdate[findingKey(&f)]
+		return fullScan || findingInUpdate[findingKey(&f)]
 	})
 	for _, f := range update.Findings {
 		// Add the findings that are still present, unless a newer one is already stored.

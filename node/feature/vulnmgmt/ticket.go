@@ -83,17 +83,17 @@ func (svc *Service) CreateTicket(ctx context.Context, caller cases.Caller, reque
 // the severity of the most severe vulnerability, which is the lowest level number.
 func (svc *Service) draftTicket(list []Detail) cases.OpenRequest {
 	slices.SortStableFunc(list, func(a, b Detail) int { return b.Priority - a.Priority })
-	worst := list[0]
-	opening := cases.OpenRequest{
+	topPriority := list[0]
+	request := cases.OpenRequest{
 		Kind:     cases.KindTicket,
 		Source:   ticketSource,
-		Site:     worst.Site,
-		Address:  worst.Host,
-		Severity: Level(worst.Severity),
+		Site:     topPriority.Site,
+		Address:  topPriority.Host,
+		Severity: Level(topPriority.Severity),
 	}
-	opening.Title = cmp.Or(worst.Asset.Name, worst.Host) + "：" + cmp.Or(worst.TitleZH, worst.Title)
+	request.Title = cmp.Or(topPriority.Asset.Name, topPriority.Host) + "：" + cmp.Or(topPriority.TitleZH, topPriority.Title)
 	if len(list) > 1 {
-		opening.Title += fmt.Sprintf(" 等 %d 个漏洞", len(list))
+		request.Title += fmt.Sprintf(" 等 %d 个漏洞", len(list))
 	}
 	var lines []string
 	for _, d := range list {
@@ -104,25 +104,25 @@ func (svc *Service) draftTicket(list []Detail) cases.OpenRequest {
 		}
 		lines = append(lines, fmt.Sprintf("%s：%s，%s（%s）。", where, strings.TrimSpace(d.Component+" "+name),
 			severitiesZH[d.Severity], d.Tools))
-		opening.Tasks = append(opening.Tasks,
+		request.Tasks = append(request.Tasks,
 			fmt.Sprintf("%s：%s [%s]", name, cmp.Or(d.Advice(d.Solution), "按厂商公告修复"), d.ID))
-		opening.Severity = min(opening.Severity, Level(d.Severity))
+		request.Severity = min(request.Severity, Level(d.Severity))
 	}
-	opening.Text = strings.Join(lines, "\n")
+	request.Text = strings.Join(lines, "\n")
 
 	// A site's own plan may lack this class and this field. The ticket then waits for a user to complete it.
 	plan := svc.cfg.Cases.Plans.InForce()
 	if _, ok := plan.Class(ticketClass); ok {
-		opening.Class = ticketClass
+		request.Class = ticketClass
 	}
 	for _, form := range plan.Forms {
 		for _, field := range form.Fields {
 			if form.EN == "incident notice" && field.Name == impactField {
-				opening.Fields = map[string]string{impactField: impact(worst.Row)}
+				request.Fields = map[string]string{impactField: impact(topPriority.Row)}
 			}
 		}
 	}
-	return opening
+	return request
 }
 
 // impact describes a vulnerability's impact in Chinese: its severity, and whether it is exploited in the wild,
@@ -144,9 +144,9 @@ func impact(row Row) string {
 // linkTicket records the ticket number in those of a host's vulnerabilities that ids lists, unless they already have a
 // ticket.
 func (svc *Service) linkTicket(number, host string, ids []string) error {
-	return svc.rebuild(func(t *tracking) {
-		if slices.Contains(ids, t.ID) {
-			t.Ticket = cmp.Or(t.Ticket, number)
+	return svc.rebuild(func(vulnerability *tracking) {
+		if slices.Contains(ids, vulnerability.ID) {
+			vulnerability.Ticket = cmp.Or(vulnerability.Ticket, number)
 		}
 	}, host)
 }
@@ -186,7 +186,7 @@ type ticketState struct {
 	vulnIDs         []string
 	retestRequested time.Time // when the pending retest was requested; zero if there is none
 	retestPassed    bool
-	scanned         bool
+	rescanStarted   bool
 }
 
 func newTicketState(v cases.View) *ticketState {
@@ -250,7 +250,7 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 	for _, h := range svc.index.localHosts() {
 		for i := range h.items {
 			vulnerability := &h.items[i]
-			awaitsTicket := vulnerability.Ticket != "" && vulnerability.Fixed == 0
+			awaitsTicket := vulnerability.Ticket != "" && vulnerability.FixedAt == 0
 			if awaitsTicket && open[vulnerability.Ticket].Number == "" {
 				closedTickets[vulnerability.Ticket] = h.Host
 			}
@@ -281,7 +281,7 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 		case vulnerability.Ticket == "":
 			// The vulnerabilities are not linked to the ticket yet. Link them, and leave the rest to the next call.
 			return svc.linkTicket(t.row.Number, h.Host, t.vulnIDs)
-		case vulnerability.Fixed != 0:
+		case vulnerability.FixedAt != 0:
 			fixed = append(fixed, name)
 		case t.retestRequested.IsZero() || !vulnerability.state(time.Now().UnixMilli()).NeedsFix():
 			continue // no retest is pending, or the vulnerability needs no fix
@@ -291,7 +291,7 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 			ports = append(ports, def.Port)
 		}
 	}
-	result := func(outcome, text string, names []string) cases.Entry {
+	retestEntry := func(outcome, text string, names []string) cases.Entry {
 		return cases.Entry{
 			What:  retestedEvent,
 			Attrs: map[string]string{"result": outcome},
@@ -302,11 +302,11 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 	case len(fixed) == len(t.vulnIDs) && t.retestPassed:
 		return svc.addEntry(ctx, t, cases.Entry{What: "closed"})
 	case len(fixed) == len(t.vulnIDs):
-		return svc.addEntry(ctx, t, result("passed", "复测未再发现：", fixed))
+		return svc.addEntry(ctx, t, retestEntry("passed", "复测未再发现：", fixed))
 	case len(unfixed) > 0:
-		return svc.addEntry(ctx, t, result("failed", "复测仍然发现：", unfixed))
-	case len(ports) > 0 && !t.scanned:
-		t.scanned = true
+		return svc.addEntry(ctx, t, retestEntry("failed", "复测仍然发现：", unfixed))
+	case len(ports) > 0 && !t.rescanStarted:
+		t.rescanStarted = true
 		if err := svc.cfg.Rescan(ctx, h.Addr, ports); err != nil {
 			svc.cfg.Logger.Info("a retest must be done manually because the host was not scanned",
 				"ticket", t.row.Number,
@@ -346,12 +346,12 @@ func (svc *Service) unlinkTicket(ctx context.Context, number, host string) error
 	// Outcome is set if the ticket was dismissed, for example as a false alarm. The vulnerabilities count as fixed only
 	// if the ticket was closed normally and its retest passed.
 	passed := v.Outcome == "" && newTicketState(v).retestPassed
-	return svc.rebuild(func(t *tracking) {
-		if t.Ticket == number && passed {
-			t.markFixed(v.Closed)
+	return svc.rebuild(func(vulnerability *tracking) {
+		if vulnerability.Ticket == number && passed {
+			vulnerability.markFixed(v.Closed)
 		}
-		if t.Ticket == number && t.Fixed == 0 {
-			t.Ticket = ""
+		if vulnerability.Ticket == number && vulnerability.FixedAt == 0 {
+			vulnerability.Ticket = ""
 		}
 	}, host)
 }

@@ -302,7 +302,7 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all
 			}
 			return command.Present(f, imported, err, func(imported vulnmgmt.Imported) string {
 				return f.Sprintf("%s: %s, hosts: %d, findings: %d (%d information, %d older than the last retest, %d dropped)\n%sweaknesses: %d new, %d mended\n",
-					terminal.Clean(name), imported.Tool, imported.Hosts, imported.Findings, imported.Information,
+					terminal.Clean(name), imported.Tool, imported.Hosts, imported.Findings, imported.Informational,
 					imported.Stale, imported.Dropped,
 					tableSummary(f.Env, imported.Table)+lossSummary(f.Env, imported.Losses, all), imported.New,
 					imported.Fixed)
