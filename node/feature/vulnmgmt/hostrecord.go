@@ -15,7 +15,8 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// hostRecord holds the merged vulnerabilities of one host.
+// hostRecord holds the merged vulnerabilities of one host. Each source, such as a scanner, stores its own report about
+// a host. The record is rebuilt from all of those reports whenever one changes.
 type hostRecord struct {
 	Name string `json:"name,omitempty"`
 	Zone string `json:"zone,omitempty"`
@@ -24,6 +25,7 @@ type hostRecord struct {
 	Entries     []entry `json:"lines,omitempty"`
 }
 
+// entry is one vulnerability of one host.
 type entry struct {
 	Definition
 	tracking
@@ -39,7 +41,8 @@ const (
 	KindPassword      = vuln.TagPassword
 )
 
-// Definition is the part of a vulnerability that is shared by all hosts that have it.
+// Definition is the part of a vulnerability that is shared by all hosts that have it. Number is its public identifier,
+// if it has one. Local means that it gives an attacker no access over the network; see givesNoFoothold.
 type Definition struct {
 	Number    string        `json:"number,omitempty" doc:"CVE, CNVD or CNNVD"`
 	Title     string        `json:"title"`
@@ -59,11 +62,15 @@ type Definition struct {
 	Local   bool `json:"local,omitempty" doc:"it gives no foothold over the network"`
 }
 
-// tracking is the per-host state of a vulnerability. Times are Unix milliseconds.
+// tracking is the per-host state of a vulnerability. Times are Unix milliseconds. FixedAt is 0 while the vulnerability
+// is not fixed.
+//
+// An entry can be marked as fixed while an older report still lists it. LastSeen is reset to 0 only once no source
+// lists the entry any more.
 type tracking struct {
 	ID            string `json:"id"`
 	FirstSeen     int64  `json:"first"`
-	LastSeen      int64  `json:"seen"` // 0 once no source reports it; any later report then reopens it
+	LastSeen      int64  `json:"seen"` // time of the newest finding, or 0; see above
 	FixedAt       int64  `json:"mended,omitempty"`
 	AcceptedUntil int64  `json:"accepted,omitempty"` // the risk is accepted until this time
 	FalsePositive bool   `json:"false,omitempty"`
@@ -134,7 +141,8 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 		merged.products = append(merged.products, report.Products...)
 		for _, p := range report.Products {
 			for _, f := range cat.Affecting(p) {
-				// For a finding from the catalogue, Check holds the digest of the affected product.
+				// A finding's Check normally names the scanner's test. A finding from the catalogue has no test, so its
+				// Check carries the digest of the affected product to entryOf.
 				f.Check = productDigest(p)
 				f.Title = f.IDs[0]
 				f.Seen = report.At
@@ -149,6 +157,7 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 		}
 	}
 	for _, f := range merged.findings {
+		// One vulnerability may have several public IDs. Use the canonical one, so that its findings merge.
 		for i, id := range f.IDs {
 			f.IDs[i] = cat.Canonical(id)
 		}
@@ -310,7 +319,7 @@ func (r *mergedReports) updateUnreported(
 }
 
 // rebuildLocked rebuilds the records of hosts, calls edit on each entry if edit is not nil, and writes the records that
-// changed. The caller holds the writing mutex.
+// changed. It adds the numbers of new, fixed and dropped entries to out. The caller holds hostRecordMu.
 func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Outcome) error {
 	decisions, err := svc.decisions.All()
 	if err != nil {
@@ -331,7 +340,8 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 		merged.carryOver(old.Entries, cat, now, out)
 		for i := range merged.Entries {
 			tracked := &merged.Entries[i].tracking
-			// Apply a user's decision about this entry, if there is one.
+			// Apply a user's decision about this entry, such as accepting its risk. Without a decision, apply clears
+			// FalsePositive and AcceptedUntil.
 			decisions[tracked.ID].apply(tracked)
 			if edit != nil {
 				edit(tracked)
@@ -353,7 +363,7 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 	return svc.hostRecords.PutAll(changed)
 }
 
-// rebuild takes the writing mutex and calls rebuildLocked, for callers that store no source reports.
+// rebuild takes hostRecordMu and calls rebuildLocked, for callers that store no source reports.
 func (svc *Service) rebuild(edit func(*tracking), hosts ...string) error {
 	svc.hostRecordMu.Lock()
 	defer svc.hostRecordMu.Unlock()
@@ -363,7 +373,7 @@ func (svc *Service) rebuild(edit func(*tracking), hosts ...string) error {
 // trimToFit sorts the entries, unfixed and most severe first, and drops those beyond the count and size limits.
 func (r *hostRecord) trimToFit() (dropped int) {
 	slices.SortFunc(r.Entries, func(a, b entry) int {
-		// Fixed is a time, or 0. Capping it at 1 compares only whether the entries are fixed.
+		// FixedAt is a time, or 0. Capping it at 1 compares only whether the entries are fixed.
 		unfixedFirst := cmp.Compare(min(a.FixedAt, 1), min(b.FixedAt, 1))
 		return cmp.Or(unfixedFirst, cmp.Compare(b.Severity, a.Severity), cmp.Compare(a.ID, b.ID))
 	})
@@ -374,6 +384,7 @@ func (r *hostRecord) trimToFit() (dropped int) {
 	}
 	dropped = max(0, len(r.Entries)-perHostMax)
 	r.Entries = r.Entries[:len(r.Entries)-dropped]
-	// Leave an eighth of the store's size limit for the rest of the record.
+	// shrink drops entries from the end until their JSON fits. Leave an eighth of the store's size limit for the rest
+	// of the record.
 	return dropped + shrink(&r.Entries, lwwstore.ValueMax*7/8)
 }

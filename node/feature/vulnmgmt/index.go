@@ -16,12 +16,14 @@ import (
 
 // Host is the in-memory form of a host record.
 type Host struct {
-	Site        identity.Site
+	Site identity.Site
+	// Host is the key of the record: the host's address, or its name if no address is known.
 	Host        string
 	Addr        netip.Addr // invalid if the host is known only by name
 	Zone        string
 	LastScanned time.Time // when the host was last scanned for vulnerabilities
 
+	// hostname is the name that the record gives for the host, if any.
 	hostname string
 	items    []item
 }
@@ -53,6 +55,7 @@ func (s State) NeedsFix() bool { return s == Open || s == Ticketed }
 // Exists reports whether an attacker can still use the vulnerability, which includes an accepted one.
 func (s State) Exists() bool { return s != FalsePositive && s != Fixed }
 
+// state returns the state at the time now, in Unix milliseconds.
 func (t *tracking) state(now int64) State {
 	switch {
 	case t.FalsePositive:
@@ -112,6 +115,7 @@ func (i *index) search(site identity.Site, host string) (int, bool) {
 func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
+	// vulnerabilitiesMax applies once to this site, and once to all sites below together.
 	groupCount := &i.belowCount
 	if it.Origin == i.site {
 		groupCount = &i.ownCount
@@ -219,7 +223,8 @@ func (i *index) resolver() func(string) string {
 	}
 }
 
-// Level converts a severity to the scale of alerts and tickets, from 1 (critical) to 4 (low).
+// Level converts a severity to the scale of alerts and tickets, from 1 (critical) to 4 (low). Severities rise in the
+// opposite direction, and those below Low count as Low.
 func Level(s vuln.Severity) int { return 1 + int(vuln.Critical-max(s, vuln.Low)) }
 
 // CountAndWorstLevel returns the number of vulnerabilities that need a fix at an address, and the level of the most

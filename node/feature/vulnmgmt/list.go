@@ -12,21 +12,24 @@ import (
 	"fengsui/node/infra/paging"
 )
 
-// NoGroup is the zone or system of hosts that have none.
+// NoGroup stands for the network zone or business system of a host that has none.
 const NoGroup = "-"
 
 // Filter selects vulnerabilities. Empty fields do not filter.
 type Filter struct {
+	// Scope is a site code. It selects that site and all below it or, if followed by "!", that site alone.
 	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Text   string `query:"q" maxLength:"256" doc:"words that must all occur in number, title, component, tool, host, asset, system or unit"`
 	Host   string `query:"host" maxLength:"255" doc:"an address, a network or a name"`
 	Zone   string `query:"zone" maxLength:"256" doc:"- for none"`
 	System string `query:"system" maxLength:"256" doc:"- for none"`
-	// State defaults to the vulnerabilities that need a fix: open or ticketed. "mended" means fixed.
+	// State defaults to the vulnerabilities that need a fix: open or ticketed. "false" means a false positive, and
+	// "mended" means fixed.
 	State string `query:"state" enum:"open,ticketed,accepted,false,mended,all" doc:"without it, those that wait: open or ticketed"`
 	// Only selects one severity, one kind, or the vulnerabilities that are exploited, exposed or on an important asset.
 	Only string `query:"only" enum:"critical,high,medium,low,exploited,exposed,important,flaw,configuration,password"`
-	By   string `query:"by" enum:"asset,zone,system" doc:"also count them by this"`
+	// By requests Listing.Groups, which counts the vulnerabilities by asset, zone or system.
+	By string `query:"by" enum:"asset,zone,system" doc:"also count them by this"`
 	// To get beyond the maximum offset, narrow the filter or export the table.
 	Offset int `query:"offset" minimum:"0" maximum:"10000" doc:"who wants more narrows the filter, or takes the table"`
 	Limit  int `query:"limit" default:"100" minimum:"1" maximum:"1000"`
@@ -41,17 +44,21 @@ type Listing struct {
 	Counts map[string]int `json:"counts" doc:"the total for each value of state and of only, under the other filters"`
 	// Groups is ordered by severity, the most severe first.
 	Groups []Group `json:"groups,omitempty" doc:"the gravest first; they add up to the total"`
-	// Catalog reports whether a vulnerability catalogue is in force.
+	// Catalog reports whether a vulnerability catalogue is in force. Without one, no vulnerability is known to be
+	// exploited, and software versions are not matched against known vulnerabilities.
 	Catalog bool `json:"catalog" doc:"one is in force; without it nothing is known to be exploited, and no version is matched"`
 }
 
-// Group counts the vulnerabilities of an asset, a zone or a system.
+// Group counts the vulnerabilities of an asset, a zone or a system. Value is the asset's host, or the name of the zone
+// or system. It is empty in the final group that sums up all groups beyond groupsMax. Site and Name are set only for an
+// asset.
 type Group struct {
-	Value  string        `json:"value" doc:"empty: all beyond the first 200 groups"`
-	Site   identity.Site `json:"site,omitempty" doc:"of an asset"`
-	Name   string        `json:"name,omitempty" doc:"of an asset"`
-	Hosts  int           `json:"hosts"`
-	Levels [4]int        `json:"levels" doc:"critical first"`
+	Value string        `json:"value" doc:"empty: all beyond the first 200 groups"`
+	Site  identity.Site `json:"site,omitempty" doc:"of an asset"`
+	Name  string        `json:"name,omitempty" doc:"of an asset"`
+	Hosts int           `json:"hosts"`
+	// Levels counts the vulnerabilities by severity: critical, high, medium and low.
+	Levels [4]int `json:"levels" doc:"critical first"`
 }
 
 const groupsMax = 200
@@ -88,6 +95,7 @@ func (r *Ranked) facetMask() uint16 {
 	if r.State != Open {
 		state = facetBit(string(r.State))
 	}
+	// r.facets holds the facets that do not depend on the host, such as severity and kind.
 	mask := state | r.facetBits
 	if r.Exposed {
 		mask |= facetExposed
@@ -104,7 +112,8 @@ type wordMask uint32
 
 const (
 	wordsMax = 16
-	// unsearched marks a definition whose missing words have not been computed yet.
+	// unsearched is the initial mask of a definition. It means that missingWords has not been called for the definition
+	// yet.
 	unsearched wordMask = 1 << wordsMax
 )
 
@@ -180,7 +189,8 @@ func (svc *Service) List(f Filter) (Listing, error) {
 		missingFromHost := s.missingWords(h.Host, h.hostname, label.Name, label.System, label.Unit)
 		hostGroup := Group{Value: h.Host, Site: h.Site, Name: label.Name}
 		for ranked := range ranking.VulnerabilitiesOf(h, &asset) {
-			// The result is stored in the shared definition, so each definition is searched only once.
+			// ranked embeds a pointer to its definition, which this ranking shares between hosts. The assignment
+			// therefore caches the result, and each definition is searched only once.
 			if ranked.missingWords == unsearched {
 				ranked.missingWords = s.missingWords(ranked.Number, ranked.Alias, ranked.Title, ranked.TitleZH,
 					ranked.Component, ranked.Tools)
@@ -193,6 +203,8 @@ func (svc *Service) List(f Filter) (Listing, error) {
 			byFacetMask[mask]++
 			if mask&s.stateMask != 0 && mask&s.onlyMask != 0 {
 				out.Total++
+				// The host counts once, however many of its vulnerabilities match. level runs from 1 (critical) to 4
+				// (low).
 				hostGroup.Hosts = 1
 				hostGroup.Levels[ranked.alertLevel-1]++
 				top.offer(&ranked)
@@ -229,8 +241,9 @@ func (s *search) countByFacet(byFacetMask []int) map[string]int {
 	return counts
 }
 
-// topRanked keeps at least the want most urgent of the vulnerabilities offered to it. Equal priorities stay in the
-// order offered. count is the number that it holds, and priorities below minPriority have been discarded.
+// topRanked collects the most urgent of the vulnerabilities offered to it, and keeps at least wanted of them. Equal
+// priorities stay in the order offered. count is the number that it holds. Priorities below minPriority have been
+// discarded.
 type topRanked struct {
 	wanted, count, minPriority int
 	byPriority                 [vuln.PriorityMax + 1][]Ranked
@@ -277,6 +290,9 @@ type grouper struct {
 	indexByName map[string]int
 }
 
+// add adds the counts of one host to its group. Grouping by asset gives each host its own group, so the list is trimmed
+// whenever it reaches twice groupsMax. Severity is compared by Levels: first the critical count, then the high count,
+// and so on.
 func (g *grouper) add(host Group, zone, system string) {
 	name := zone
 	switch {

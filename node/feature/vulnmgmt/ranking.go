@@ -11,8 +11,8 @@ import (
 	"fengsui/node/feature/assets/lookup"
 )
 
-// Ranking is a snapshot of the vulnerabilities of a scope, which is a selection of sites. It is not safe for concurrent
-// use.
+// Ranking is a snapshot of the vulnerabilities at a selection of sites, called a scope. It computes the priority of
+// each vulnerability, so that callers can rank them. It is not safe for concurrent use.
 type Ranking struct {
 	Hosts  []*Host // sorted by site
 	Assets lookup.View
@@ -38,7 +38,8 @@ func (svc *Service) Ranking(scope string) (*Ranking, error) {
 }
 
 // EnrichedDefinition is a Definition, the part of a vulnerability that all affected hosts share, with additional data
-// from the catalogue of known vulnerabilities.
+// from the catalogue of known vulnerabilities. Alias is the number of the CVE in a Chinese national database. Exploited
+// means that the vulnerability has been exploited in the wild.
 type EnrichedDefinition struct {
 	Definition
 	Alias     string  `json:"alias,omitempty" doc:"the national number of a CVE"`
@@ -98,10 +99,9 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 			def.priorities[boolToInt(exposed)][boolToInt(important)] = uint8(def.points(exposed, important).Sum())
 		}
 	}
-	// level is the severity on the scale of alerts and tickets, from 1 (critical) to 4 (low).
+	// alertLevel runs from 1 (critical) to 4 (low).
 	def.alertLevel = uint8(Level(def.Severity))
-	// A listing can be filtered by a facet: a severity, a kind, or "exploited". facets has a bit for each facet that
-	// the definition matches.
+	// A listing can be filtered by a facet: a severity, a kind, or "exploited". A severity below low counts as low.
 	def.facetBits = facetBit(max(def.Severity, vuln.Low).String()) | facetBit(def.Kind)
 	if def.Exploited {
 		def.facetBits |= facetBit("exploited")
@@ -110,8 +110,11 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 	return def
 }
 
-// Ranked is one vulnerability with its priority in the context of its asset. A listing may create a million Ranked
-// values, so the type is kept small and is passed by value to stay off the heap.
+// Ranked is one vulnerability of one host, with its priority. The priority depends on whether the affected port is
+// exposed to the Internet, and on whether the host is an important asset. tracking holds the ID, times and ticket of
+// the vulnerability on that host.
+//
+// A listing may create a million Ranked values, so the type is kept small and is passed by value to stay off the heap.
 type Ranked struct {
 	*EnrichedDefinition
 	State              State
@@ -181,7 +184,8 @@ func (r *Ranking) HostsWith(wanted func(*EnrichedDefinition) bool) map[*Host]boo
 	return hosts
 }
 
-// Row is a vulnerability in a list.
+// Row is a vulnerability in a list. Priority, from 0 to 100, is the sum of Points. First and Seen are the times at
+// which the vulnerability was first and last seen. In State, "false" means a false positive and "mended" means fixed.
 type Row struct {
 	ID    string        `json:"id"`
 	Site  identity.Site `json:"site"`

@@ -14,19 +14,23 @@ const (
 	debounceDelay = 500 * time.Millisecond
 	// leaderPollInterval is how soon a node with vulnerabilities notices that it has become the leader.
 	leaderPollInterval = time.Minute
-	// expireInterval is how often the leader looks for expired vulnerabilities.
+	// expireInterval is how often the leader removes vanished hosts: hosts that are not known assets, and that no
+	// source has reported for a long time.
 	expireInterval = 6 * time.Hour
 )
 
 // Cycle is the interval at which host records are rebuilt and the site's security posture is recorded. A host record
 // merges the findings of all sources, such as scanners, for one host.
+//
+// The interval is shorter during a key period (重保), which is a declared time of heightened protection, or an exercise.
+// Period and Title then hold the case number and title under which it was declared.
 type Cycle struct {
 	Every  time.Duration `json:"every_ns"`
 	Period string        `json:"period,omitempty" doc:"the number of the key period (重保) or exercise that is in force"`
 	Title  string        `json:"title,omitempty"`
 }
 
-// Cycle returns the current cycle: a day, or an hour during a key period (a declared time of heightened protection).
+// Cycle returns the current cycle: a day, or an hour during a key period or exercise.
 func (svc *Service) Cycle(ctx context.Context) (Cycle, error) {
 	c := Cycle{Every: 24 * time.Hour}
 	err := svc.cfg.Cases.Each(ctx, systemCaller, cases.Filter{
@@ -44,8 +48,9 @@ func (svc *Service) Cycle(ctx context.Context) (Cycle, error) {
 	return c, err
 }
 
-// Run stores the findings from traffic until ctx ends. On the leader it also follows changes to tickets and to the
-// catalogue of known vulnerabilities. It sleeps while the site has no hosts.
+// Run stores the vulnerabilities found in network traffic until ctx ends. On the leader it also follows changes to
+// tickets and to the catalogue of known vulnerabilities. While the site has no hosts, it sleeps until svc.wake is
+// signalled.
 func (svc *Service) Run(ctx context.Context) error {
 	if err := svc.loadIndex(); err != nil {
 		svc.cfg.Logger.Error("the vulnerabilities of this node cannot be read", "error", err)
@@ -58,9 +63,11 @@ func (svc *Service) Run(ctx context.Context) error {
 			_, err := svc.Ingest(ctx, s)
 			errs = append(errs, err)
 		}
+		// Without hosts, both channels stay nil, so that the select below ignores them.
 		var changed <-chan struct{}
 		var poll <-chan time.Time
 		if len(svc.index.localHosts()) > 0 {
+			// Tickets are stored in this ledger, so wake up when it changes.
 			changed = svc.cfg.Cases.Log.Ledger.Watch()
 			poll = time.After(leaderPollInterval)
 			errs = append(errs, svc.rebuildIfDue(ctx))
@@ -89,7 +96,7 @@ func (svc *Service) Run(ctx context.Context) error {
 	}
 }
 
-// rebuildStamp records when all host records were last rebuilt, and with which catalogue edition.
+// rebuildStamp holds when all host records were last rebuilt, and with which catalogue edition.
 type rebuildStamp struct {
 	At      time.Time `json:"at"`
 	Edition uint64    `json:"edition"`

@@ -41,6 +41,7 @@ func (svc *Service) find(id string) (Row, error) {
 			if !slices.ContainsFunc(h.items, func(it item) bool { return it.ID == id }) {
 				continue
 			}
+			// The second argument points to the asset that is registered at the host's address.
 			for ranked := range ranking.VulnerabilitiesOf(h, new(ranking.Assets.At(h.Site, h.Addr))) {
 				if ranked.ID() == id {
 					return ranking.Row(ranked), nil
@@ -56,6 +57,7 @@ func (svc *Service) find(id string) (Row, error) {
 func (svc *Service) Show(id string, withEvidence bool) (Detail, error) {
 	row, err := svc.find(id)
 	cat := svc.catalog.Load()
+	// Number is the vulnerability's public identifier: its CVE, CNVD or CNNVD number.
 	catalogEntry := cat.Entry(row.Number)
 	d := Detail{
 		Row:           row,
@@ -64,11 +66,14 @@ func (svc *Service) Show(id string, withEvidence bool) (Detail, error) {
 		DescriptionZH: catalogEntry.DescriptionZH,
 		Solution:      catalogEntry.Solution,
 	}
-	// This is the error from find. For another site's vulnerability, no findings or decision are available here.
+	// Return now if find failed, or if the vulnerability belongs to another site. Only that site has the findings and
+	// the decision.
 	if err != nil || !d.Here {
 		return d, err
 	}
 	decisions, errDecisions := svc.decisions.All()
+	// Each entry of the merged reports combines the findings of several tools about one vulnerability. The result is
+	// nil if the host has no reports.
 	reports, err := svc.mergeReports(row.Host, cat)
 	if err := cmp.Or(errDecisions, err); err != nil || reports == nil {
 		return d, err
@@ -112,6 +117,8 @@ func (svc *Service) Table(f Filter) (spreadsheet.Table, error) {
 	// The export needs no counts by asset, zone or system.
 	f.By = ""
 	list, err := svc.List(f)
+	// The columns are priority, site, host, port, asset, business system, unit, number, title, severity, component,
+	// advice, tools, state, ticket and first seen.
 	t := spreadsheet.Table{
 		Name:    "漏洞清单",
 		Columns: strings.Fields("优先级 站点 主机 端口 资产 业务系统 单位 编号 名称 等级 组件 修复建议 发现者 状态 工单 首次发现"),
@@ -141,6 +148,7 @@ func (svc *Service) Table(f Filter) (spreadsheet.Table, error) {
 // Advice returns one line of remediation advice, based on the solution from a tool or the catalogue.
 func (d *Definition) Advice(solution string) string {
 	if solution == "" && d.FixedIn != "" {
+		// The text means "upgrade to VERSION or later".
 		return "升级到 " + d.FixedIn + " 或更高版本"
 	}
 	return truncate(strings.Join(strings.Fields(solution), " "), 200)

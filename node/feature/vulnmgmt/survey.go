@@ -29,6 +29,10 @@ type sourceReport struct {
 }
 
 // Outcome counts the changes made by a survey, which is a set of findings from one source.
+//
+// Informational counts the findings that are not vulnerabilities, such as open ports. Stale counts the findings that
+// were ignored because the source has since reported a newer full scan. Dropped counts the findings that have no valid
+// host, or that exceed the size limit of a host's report.
 type Outcome struct {
 	Hosts    int `json:"hosts"`
 	Findings int `json:"findings"`
@@ -48,7 +52,8 @@ func (svc *Service) Ingest(ctx context.Context, s vuln.Survey) (Outcome, error) 
 	return svc.ingest(ctx, s, nil)
 }
 
-// ingest is like Ingest. partlyScanned lists further hosts that were scanned, but not completely.
+// ingest is like Ingest. partlyScanned lists hosts whose scan was incomplete. Each gets a source report even if it has
+// no findings, but does not count as fully scanned.
 func (svc *Service) ingest(ctx context.Context, s vuln.Survey, partlyScanned []vuln.Host) (out Outcome, err error) {
 	if !isValidName(s.Source) {
 		return out, docstore.Invalidf("a scan result requires the name of its source")
@@ -83,7 +88,8 @@ func normalizeHost(s string) string {
 	return strings.ToLower(s)
 }
 
-// splitSurvey splits a survey into source reports, indexed by host and key.
+// splitSurvey splits a survey into source reports. The outer map is indexed by the key of the host record, and the
+// inner map by the key of the source report.
 func (svc *Service) splitSurvey(
 	s vuln.Survey, partlyScanned []vuln.Host, out *Outcome,
 ) map[string]map[string]*sourceReport {
@@ -100,8 +106,8 @@ func (svc *Service) splitSurvey(
 			return &sourceReport{}
 		}
 		hostKey := resolve(reportedHost)
-		// The key ends in a 12-letter hash of the scope and the host name, so that two websites on one machine get
-		// separate reports.
+		// The key ends in a 12-letter hash of the survey's scope and the host as reported. The scope says which part of
+		// the host was scanned, so two websites on one machine get separate reports.
 		reportKey := hostKey + "\n" + s.Source + "\n" + hashLetters(12, s.Scope, reportedHost)
 		if reports[hostKey] == nil {
 			reports[hostKey] = map[string]*sourceReport{}
@@ -171,6 +177,8 @@ func truncate(s string, bytes int) string {
 	return strings.ToValidUTF8(s[:bytes], "") + "…"
 }
 
+// trimFinding prepares a finding for storage, and limits the size of its texts and lists. It clears the host and the
+// CPEs, which the source report holds in its key and its products.
 func trimFinding(f vuln.Finding) vuln.Finding {
 	f.Host = vuln.Host{}
 	f.CPEs = nil
@@ -203,6 +211,7 @@ func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*
 			addsFindings = addsFindings || len(report.Findings) > before
 		}
 	}
+	// When the site has reached its limit of vulnerabilities, accept only updates that add no findings.
 	if addsFindings && svc.index.isFull() {
 		return fmt.Errorf("%w: a site keeps %d vulnerabilities; forget hosts that are gone", docstore.ErrFull,
 			vulnerabilitiesMax)
@@ -216,7 +225,8 @@ func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*
 // merge merges a new report from the same source. Reports may arrive in any order, and an older one neither fixes nor
 // reopens a vulnerability.
 func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
-	// the stored time came from a clock that was ahead; reset it, or all updates would look stale
+	// A stored time in the future came from a clock that was ahead. Reset the stored times, or all updates would look
+	// stale.
 	if time.Until(st.At) > 0 {
 		st.At = update.At
 		st.LastFullScan = time.Time{}
@@ -267,6 +277,7 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 	out.Dropped += st.trimToFit()
 }
 
+// findingKey identifies a finding among those of one source report.
 func findingKey(f *vuln.Finding) string {
 	return fmt.Sprintln(f.Port, f.Protocol, f.Check, f.Title, f.IDs, f.Path, f.URLs[:min(len(f.URLs), 1)], f.Component)
 }

@@ -18,7 +18,7 @@ import (
 )
 
 // TicketRequest is a request to create a ticket. A ticket asks a unit (the organization that owns a host) to fix
-// vulnerabilities.
+// vulnerabilities. IDs must name vulnerabilities of one host. Unit defaults to the owner of the host's address.
 type TicketRequest struct {
 	IDs  []string `json:"ids" minItems:"1" maxItems:"20" doc:"weaknesses of one host"`
 	Unit string   `json:"unit,omitempty" maxLength:"100" doc:"default: the owner of the address"`
@@ -71,16 +71,17 @@ func (svc *Service) CreateTicket(ctx context.Context, caller cases.Caller, reque
 			draft.Address)
 	}
 	v, err := svc.cfg.Cases.Open(ctx, caller, draft)
-	// Here means that the vulnerabilities belong to this site. Any other site links them to the ticket itself, in
-	// updateTicket.
+	// Here means that the vulnerabilities belong to this site. If they belong to a site below, that site links them to
+	// the ticket itself, in updateTicket.
 	if err == nil && list[0].Here {
 		err = svc.linkTicket(v.Number, draft.Address, request.IDs)
 	}
 	return v.Row, err
 }
 
-// draftTicket composes the request that opens a ticket. Its text is in Chinese, like all official documents. It takes
-// the severity of the most severe vulnerability, which is the lowest level number.
+// draftTicket composes the request that opens a ticket. Its text is in Chinese, like all official documents. The ticket
+// is named after the vulnerability with the highest priority. It takes the severity of the most severe vulnerability,
+// which is the lowest level number.
 func (svc *Service) draftTicket(list []Detail) cases.OpenRequest {
 	slices.SortStableFunc(list, func(a, b Detail) int { return b.Priority - a.Priority })
 	topPriority := list[0]
@@ -97,6 +98,7 @@ func (svc *Service) draftTicket(list []Detail) cases.OpenRequest {
 	}
 	var lines []string
 	for _, d := range list {
+		// A vulnerability's Number is its CVE, CNVD or CNNVD number, if it has one.
 		name := cmp.Or(d.Number, truncate(cmp.Or(d.TitleZH, d.Title), 90))
 		where := d.Host
 		if d.Port != 0 {
@@ -142,7 +144,7 @@ func impact(row Row) string {
 }
 
 // linkTicket records the ticket number in those of a host's vulnerabilities that ids lists, unless they already have a
-// ticket.
+// ticket. svc.rebuild applies the function to each of the host's vulnerabilities, and stores the result.
 func (svc *Service) linkTicket(number, host string, ids []string) error {
 	return svc.rebuild(func(vulnerability *tracking) {
 		if slices.Contains(ids, vulnerability.ID) {
@@ -245,7 +247,7 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 		errs = append(errs, svc.updateTicket(ctx, tickets[number]))
 	}
 	// Find the tickets that are no longer open but still have unfixed vulnerabilities. The map gives each ticket's
-	// host.
+	// host. A vulnerability's Fixed is the time of its fix, or 0 if it is unfixed.
 	closedTickets := map[string]string{}
 	for _, h := range svc.index.localHosts() {
 		for i := range h.items {
@@ -319,8 +321,8 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 func (svc *Service) addEntry(ctx context.Context, t *ticketState, e cases.Entry) error {
 	v, err := svc.cfg.Cases.Enter(ctx, systemCaller, t.row.Number, e)
 	if _, refused := errors.AsType[*cases.Refusal](err); refused {
-		// the emergency plan reserves this entry for a user; without IDs, updateTicket skips the ticket until it
-		// changes
+		// The emergency plan allows only a user to make this entry. Clearing the IDs makes updateTicket skip the ticket
+		// until the ticket changes.
 		t.vulnIDs = nil
 	}
 	if err != nil {
