@@ -116,7 +116,7 @@ var (
 func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, error) {
 	f.Offset = 0
 	f.Limit = reportAssetsMax
-	entries, errEntries := svc.Entries()
+	manualRisks, errEntries := svc.Entries()
 	assets, err := svc.Assets(ctx, f)
 	if err := errors.Join(errEntries, err); err != nil {
 		return nil, err
@@ -145,8 +145,8 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 			add(strings.TrimSpace(a.Name+" "+a.Host), "技术："+description, a.Rating, treatment, measure, a.Unit)
 		}
 	}
-	assetRisks := len(risks.Rows)
-	for _, r := range entries {
+	assetRiskCount := len(risks.Rows)
+	for _, r := range manualRisks {
 		if e := r.Entry; svc.cfg.Covers(f.Scope, svc.cfg.Site) && strings.Contains(e.Asset, f.Text) {
 			assets.Grades[r.Rating.Risk.Grade-1]++
 			description := fmt.Sprintf("%s：%s（%s威胁；已有措施：%s）", wordsZH[e.Kind], e.Vulnerability, wordsZH[e.Threat],
@@ -154,9 +154,9 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 			add(e.Asset, description, r.Rating, e.Treatment, e.Plan, e.Owner)
 		}
 	}
-	var grades []string
+	var gradeCounts []string
 	for i, n := range slices.Backward(assets.Grades[:]) {
-		grades = append(grades, fmt.Sprintf("%s %d 项", gradesZH[i], n))
+		gradeCounts = append(gradeCounts, fmt.Sprintf("%s %d 项", gradesZH[i], n))
 	}
 	// Describe the scope as the site followed by the filters. A "!" after the site's code means "this level only" (本级).
 	site := cmp.Or(strings.Replace(f.Scope, "!", " 本级", 1), svc.cfg.Name)
@@ -169,13 +169,13 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 		Title:   "信息安全风险评估报告",
 		Blocks: []printdoc.Block{
 			{Heading: "一、评估范围"},
-			{Text: fmt.Sprintf("%s：资产 %d 项，另有评估人员登记的风险 %d 项。", scope, assets.Total, len(risks.Rows)-assetRisks)},
+			{Text: fmt.Sprintf("%s：资产 %d 项，另有评估人员登记的风险 %d 项。", scope, assets.Total, len(risks.Rows)-assetRiskCount)},
 			{Heading: "二、评估方法"},
 			{
 				Text: "采用矩阵法，各项均分五级。资产价值取保密性、完整性、可用性中最高的一项；由威胁频率和脆弱性严重程度得出可能性，由资产价值和严重程度得出损失，再由二者得出风险值。无已知脆弱性的资产不评级，但不代表无风险。",
 			},
 			{Heading: "三、风险分析"},
-			{Text: fmt.Sprintf("风险等级为%s。下表列出风险最高的 %d 项资产和登记的风险。", strings.Join(grades, "、"), assetRisks)},
+			{Text: fmt.Sprintf("风险等级为%s。下表列出风险最高的 %d 项资产和登记的风险。", strings.Join(gradeCounts, "、"), assetRiskCount)},
 			{Table: risks},
 			{Heading: "四、风险处置计划"},
 			{Table: plan},

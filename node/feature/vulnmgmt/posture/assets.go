@@ -80,18 +80,18 @@ func (svc *Service) Assets(ctx context.Context, f Filter) (Assets, error) {
 	}
 	out := Assets{Rows: []Asset{}, At: snap.at, Method: risk.Matrices()}
 	text := strings.ToLower(strings.TrimSpace(f.Text))
-	for _, s := range snap.assets {
-		if !isSelected(s.marks) {
+	for _, state := range snap.assets {
+		if !isSelected(state.marks) {
 			continue
 		}
-		if text != "" && !s.matches(text) {
+		if text != "" && !state.matches(text) {
 			continue
 		}
-		if grade := s.rating.Risk.Grade; grade > 0 {
+		if grade := state.rating.Risk.Grade; grade > 0 {
 			out.Grades[grade-1]++
 		}
 		if paging.Contains(out.Total, f.Offset, f.Limit) {
-			out.Rows = append(out.Rows, snap.asset(s))
+			out.Rows = append(out.Rows, snap.asset(state))
 		}
 		out.Total++
 	}
@@ -105,15 +105,15 @@ func (s *assetState) matches(text string) bool {
 
 func (sn *snapshot) asset(s *assetState) Asset {
 	a := Asset{AssetRef: s.ref(), Rating: s.rating, Levels: s.levels, Alerts: len(s.alerts)}
-	if s.worst.EnrichedDefinition != nil {
-		a.Worst = new(sn.ranking.Row(s.worst))
+	if s.mostUrgent.EnrichedDefinition != nil {
+		a.Worst = new(sn.ranking.Row(s.mostUrgent))
 	}
 	if s.Machine != nil {
-		for _, open := range s.Machine.Services {
+		for _, service := range s.Machine.Services {
 			a.Services = append(a.Services, ExposedService{
-				Port:     open.Name(),
-				Software: open.Software(),
-				Exposed:  s.Exposed(open.Port),
+				Port:     service.Name(),
+				Software: service.Software(),
+				Exposed:  s.Exposed(service.Port),
 			})
 		}
 	}
@@ -153,7 +153,7 @@ func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 	if err != nil {
 		return Graph{}, err
 	}
-	g := Graph{
+	graph := Graph{
 		Paths:     [][]Step{},
 		Total:     len(snap.paths),
 		Important: snap.count(risk.Important),
@@ -185,9 +185,9 @@ func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 				}
 			}
 		}
-		g.Paths = append(g.Paths, steps)
+		graph.Paths = append(graph.Paths, steps)
 	}
-	return g, nil
+	return graph, nil
 }
 
 // count returns the number of assets that have the given risk marks. A census holds counts of assets by their marks.

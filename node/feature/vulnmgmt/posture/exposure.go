@@ -66,22 +66,22 @@ type Hour struct {
 	Fixed       int       `json:"mended"`
 }
 
-const exposedMax = 500
+const maxListedAssets = 500
 
 var publicNumber = regexp.MustCompile(`(CVE|CNVD|CNNVD)-\d{4,6}-\d{3,8}`)
 
-// exposureTarget holds the public IDs of vulnerabilities (numbers), and the rule IDs and indicators that detect attacks
+// exposureFilter holds the public IDs of vulnerabilities (numbers), and the rule IDs and indicators that detect attacks
 // on them (detectors).
-type exposureTarget struct{ numbers, detectors []string }
+type exposureFilter struct{ numbers, detectors []string }
 
-// targetOf collects the vulnerability numbers, rules and indicators that q refers to. Both lists are sorted.
-func (svc *Service) targetOf(ctx context.Context, q Query) (target exposureTarget, err error) {
+// filterOf collects the vulnerability numbers, rules and indicators that q refers to. Both lists are sorted.
+func (svc *Service) filterOf(ctx context.Context, q Query) (filter exposureFilter, err error) {
 	texts := []string{q.Text}
 	packageMissing := q.Package != "" // until the named package is found
 	if q.Warning != "" {
 		v, err := svc.cfg.Cases.View(ctx, staffCaller, q.Warning)
 		if err != nil {
-			return target, err
+			return filter, err
 		}
 		texts = append(texts, v.Title, v.Text)
 		for _, report := range v.Reports {
@@ -92,25 +92,25 @@ func (svc *Service) targetOf(ctx context.Context, q Query) (target exposureTarge
 	}
 	const maxNumbersInTexts = 1000
 	allText := strings.ToUpper(strings.Join(texts, " "))
-	target.numbers = append([]string{}, publicNumber.FindAllString(allText, maxNumbersInTexts)...)
+	filter.numbers = append([]string{}, publicNumber.FindAllString(allText, maxNumbersInTexts)...)
 	for _, p := range svc.cfg.Vulnerabilities.Packages() {
 		belongsToWarning := q.Warning != "" && p.Warning == q.Warning
 		if p.Name == q.Package || belongsToWarning {
 			packageMissing = false
-			target.detectors = slices.Concat(target.detectors, p.Rules, p.Indicators)
+			filter.detectors = slices.Concat(filter.detectors, p.Rules, p.Indicators)
 			// Flaws lists the package's vulnerabilities.
 			for _, f := range p.Flaws {
-				target.numbers = append(target.numbers, f.ID)
+				filter.numbers = append(filter.numbers, f.ID)
 			}
 		}
 	}
 	if packageMissing {
-		return target, fmt.Errorf("%w: no package %q is in force here", docstore.ErrUnknown, q.Package)
+		return filter, fmt.Errorf("%w: no package %q is in force here", docstore.ErrUnknown, q.Package)
 	}
-	slices.Sort(target.numbers)
-	slices.Sort(target.detectors)
-	target.numbers = slices.Compact(target.numbers)
-	return target, nil
+	slices.Sort(filter.numbers)
+	slices.Sort(filter.detectors)
+	filter.numbers = slices.Compact(filter.numbers)
+	return filter, nil
 }
 
 func containsAny(sorted []string, texts ...string) bool {
@@ -122,17 +122,17 @@ func containsAny(sorted []string, texts ...string) bool {
 
 // matchesAlert reports whether an alert group shows an attack on the vulnerabilities. Its rule, indicator or one of its
 // addresses must be among the detectors, or its message must name one of the numbers.
-func (t exposureTarget) matchesAlert(g *triage.Group) bool {
+func (f exposureFilter) matchesAlert(g *triage.Group) bool {
 	const maxNumbersInMessage = 8
-	return containsAny(t.detectors, g.Rule, g.Indicator, g.Source, g.Target) ||
-		containsAny(t.numbers, publicNumber.FindAllString(g.Msg, maxNumbersInMessage)...)
+	return containsAny(f.detectors, g.Rule, g.Indicator, g.Source, g.Target) ||
+		containsAny(f.numbers, publicNumber.FindAllString(g.Msg, maxNumbersInMessage)...)
 }
 
 // Exposure matches vulnerabilities against the assets of a scope.
 func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
-	target, err := svc.targetOf(ctx, q)
-	out := Exposure{Numbers: target.numbers, Assets: []Exposed{}, Hours: []Hour{}}
-	if err != nil || len(target.numbers) == 0 {
+	filter, err := svc.filterOf(ctx, q)
+	out := Exposure{Numbers: filter.numbers, Assets: []Exposed{}, Hours: []Hour{}}
+	if err != nil || len(filter.numbers) == 0 {
 		return out, err
 	}
 	snap, err := svc.getSnapshot(ctx, q.Scope)
@@ -140,10 +140,10 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 		return out, err
 	}
 	var timelines []Timeline
-	began := snap.at.Add(-day)
+	earliestAffected := snap.at.Add(-day)
 	affected := map[*assetState]bool{}
 	for h := range snap.ranking.HostsWith(func(def *vulnmgmt.EnrichedDefinition) bool {
-		return containsAny(target.numbers, def.Number, def.Alias)
+		return containsAny(filter.numbers, def.Number, def.Alias)
 	}) {
 		affected[snap.find(h.Site, h.Host)] = true
 	}
@@ -151,13 +151,13 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 		if !affected[s] && len(s.alerts) == 0 {
 			continue
 		}
-		timeline, worst := snap.timeline(s, target)
+		timeline, worst := snap.timeline(s, filter)
 		if timeline == (Timeline{}) {
 			continue
 		}
 		timelines = append(timelines, timeline)
-		began = earlier(began, earlier(timeline.Vulnerable, timeline.Attacked))
-		if len(timelines) <= exposedMax {
+		earliestAffected = earlier(earliestAffected, earlier(timeline.Vulnerable, timeline.Attacked))
+		if len(timelines) <= maxListedAssets {
 			e := Exposed{AssetRef: s.ref(), Timeline: timeline}
 			hasVulnerability := worst.EnrichedDefinition != nil // false if the asset was only attacked
 			if hasVulnerability {
@@ -168,7 +168,7 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	}
 	// Count hourly from when the first asset was affected, but no further back than alertWindow.
 	if len(timelines) > 0 {
-		span := min(snap.at.Sub(began), alertWindow)
+		span := min(snap.at.Sub(earliestAffected), alertWindow)
 		firstHour := snap.at.Add(-span).Truncate(time.Hour)
 		for at := firstHour; at.Before(snap.at); at = at.Add(time.Hour) {
 			out.Hours = append(out.Hours, countAt(timelines, at))
@@ -184,11 +184,11 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 
 // timeline returns an asset's Timeline, and worst, its most urgent matching vulnerability. Times are capped at the
 // snapshot's time, in case the clock of a site below is ahead.
-func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeline, worst vulnmgmt.Ranked) {
+func (sn *snapshot) timeline(s *assetState, filter exposureFilter) (times Timeline, worst vulnmgmt.Ranked) {
 	// capped limits a time to that of the snapshot, in case the clock of a site below is ahead.
 	capped := func(t time.Time) time.Time { return earlier(t, sn.at) }
 	for w := range sn.vulnerabilities(s) {
-		if w.State == vulnmgmt.FalsePositive || !containsAny(target.numbers, w.Number, w.Alias) {
+		if w.State == vulnmgmt.FalsePositive || !containsAny(filter.numbers, w.Number, w.Alias) {
 			continue
 		}
 		first, fixed := w.FirstSeenAndFixed()
@@ -209,7 +209,7 @@ func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeli
 		times.Fixed = time.Time{}
 	}
 	for _, g := range s.alerts {
-		if target.matchesAlert(g) {
+		if filter.matchesAlert(g) {
 			times.Attacked = earlier(times.Attacked, capped(g.First))
 		}
 	}

@@ -37,9 +37,9 @@ var staffCaller = cases.Caller{Staff: true}
 type assetState struct {
 	lookup.Asset
 	assetKey
-	marks  risk.Marks
-	levels [4]int // vulnerability counts by level, critical first
-	worst  vulnmgmt.Ranked
+	marks      risk.Marks
+	levels     [4]int // vulnerability counts by level, critical first
+	mostUrgent vulnmgmt.Ranked
 	// remoteAccessVulns lists the vulnerabilities that give remote access.
 	remoteAccessVulns []risk.Opening
 	hosts             []*vulnmgmt.Host
@@ -142,7 +142,7 @@ func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot,
 		rest = rest[n:]
 	}
 	slices.SortFunc(snap.assets, func(a, b *assetState) int {
-		if order := cmp.Or(b.rating.Risk.Value-a.rating.Risk.Value, b.worst.Priority-a.worst.Priority); order != 0 {
+		if order := cmp.Or(b.rating.Risk.Value-a.rating.Risk.Value, b.mostUrgent.Priority-a.mostUrgent.Priority); order != 0 {
 			return order
 		}
 		return a.compare(b.assetKey)
@@ -193,18 +193,18 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 			continue
 		}
 		s.levels[vulnmgmt.Level(vulnerability.Severity)-1]++
-		first, _ := vulnerability.FirstSeenAndFixed()
+		firstSeen, _ := vulnerability.FirstSeenAndFixed()
 		// risk.Vulnerable marks an asset with a severe vulnerability. Set never clears a mark, so one such
 		// vulnerability is enough.
 		s.marks.Set(risk.Vulnerable, vulnerability.IsSevere())
 		s.marks.Set(risk.Exploitable, vulnerability.Exploited)
 		s.marks.Set(risk.VulnUnticketed,
-			vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(first) > unticketedAfter)
+			vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(firstSeen) > unticketedAfter)
 		// If this is the most urgent vulnerability so far, it goes to the front of remoteAccessVulns.
 		insertAt := len(s.remoteAccessVulns)
-		isFirst := s.worst.EnrichedDefinition == nil
-		if isFirst || vulnerability.Priority > s.worst.Priority {
-			s.worst = vulnerability
+		isFirst := s.mostUrgent.EnrichedDefinition == nil
+		if isFirst || vulnerability.Priority > s.mostUrgent.Priority {
+			s.mostUrgent = vulnerability
 			insertAt = 0
 		}
 		if vulnerability.GivesRemoteAccess() {
@@ -295,9 +295,9 @@ func (sn *snapshot) evaluateSite(assets []*assetState) {
 		if s.Machine == nil {
 			continue
 		}
-		for _, open := range s.Machine.Services {
-			service := risk.Service{Port: open.Port}
-			for _, client := range open.Clients {
+		for _, openPort := range s.Machine.Services {
+			service := risk.Service{Port: openPort.Port}
+			for _, client := range openPort.Clients {
 				service.Clients = append(service.Clients, sn.ranking.Assets.At(s.site, client).Addr)
 			}
 			machines[i].Services = append(machines[i].Services, service)

@@ -107,6 +107,6 @@ func isPotentialThreat(vulnerability vulnmgmt.Ranked, s *assetState, signatures 
 	if !vulnerability.Exploited || !vulnerability.State.Exists() {
 		return false
 	}
-	target := exposureTarget{numbers: []string{vulnerability.Number}, detectors: signatures}
+	target := exposureFilter{numbers: []string{vulnerability.Number}, detectors: signatures}
 	return !slices.ContainsFunc(s.alerts, target.matchesAlert)
 }
