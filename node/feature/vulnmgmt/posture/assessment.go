@@ -18,13 +18,16 @@ import (
 
 const (
 	entriesMax = 2000
-	// ratingValidity is how long a rating stays current (requirement M-6.2.2).
+	// ratingValidity is how long a rating stays current. Each risk must be rated again weekly (M-6.2.2 in
+	// docs/requirements.md).
 	ratingValidity = 7 * day
 	// reportAssetsMax is how many assets a report lists.
 	reportAssetsMax = 50
 )
 
-// Entry is a risk entered by an assessor, such as a basement that floods or an untested backup.
+// Entry is a risk entered by an assessor, such as a basement that floods or an untested backup. Kind is the category of
+// the vulnerability. Factors holds the grades from which the rating is computed. Plan describes the measures by which
+// the treatment is carried out.
 type Entry struct {
 	docstore.Head
 	Asset         string `json:"asset" minLength:"1" maxLength:"100"`
@@ -39,7 +42,7 @@ type Entry struct {
 	Owner     string       `json:"owner,omitempty" maxLength:"100"`
 }
 
-// Rated is an entry with its risk rating.
+// Rated is an entry with its risk rating. Stale is set if the entry has not been saved within ratingValidity.
 type Rated struct {
 	Entry  *Entry      `json:"entry"`
 	Rating risk.Rating `json:"rating"`
@@ -70,6 +73,7 @@ func (svc *Service) Save(ctx context.Context, e Entry) (Rated, error) {
 	if e.Factors.Controls > 0 && strings.TrimSpace(e.Controls) == "" {
 		return Rated{}, docstore.Invalidf("name the controls that mitigate the vulnerability")
 	}
+	// Version 0 marks a new entry.
 	if e.Version == 0 {
 		e.ID = docstore.NewID()
 	} else if _, err := svc.manualRisks.Get(e.ID); err != nil {
@@ -95,6 +99,8 @@ func (svc *Service) Remove(ctx context.Context, id string) error {
 }
 
 var (
+	// gradesZH names the risk grades 1 to 5 in Chinese, from very low to very high. wordsZH translates the values of
+	// Entry.Threat, Entry.Kind and Entry.Treatment.
 	gradesZH = [...]string{"很低", "低", "中", "高", "很高"}
 	wordsZH  = map[string]string{
 		"people":      "人为",
@@ -140,6 +146,8 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 		plan.Rows = append(plan.Rows, []string{n, wordsZH[treatment], cmp.Or(measure, "待定"), cmp.Or(owner, "待定")})
 	}
 	for _, a := range assets.Rows {
+		// Grades start at 1, and an asset with the grade 0 has no rated risk. An asset's risk is always listed as
+		// technical (技术).
 		if a.Rating.Risk.Grade > 0 {
 			description, treatment, measure := a.riskTreatment()
 			add(strings.TrimSpace(a.Name+" "+a.Host), "技术："+description, a.Rating, treatment, measure, a.Unit)
@@ -148,6 +156,7 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	assetRiskCount := len(risks.Rows)
 	for _, r := range manualRisks {
 		if e := r.Entry; svc.cfg.Covers(f.Scope, svc.cfg.Site) && strings.Contains(e.Asset, f.Text) {
+			// assets.Grades counts the risks of each grade, the lowest first. Include this entry in it.
 			assets.Grades[r.Rating.Risk.Grade-1]++
 			description := fmt.Sprintf("%s：%s（%s威胁；已有措施：%s）", wordsZH[e.Kind], e.Vulnerability, wordsZH[e.Threat],
 				cmp.Or(e.Controls, "无"))
@@ -158,7 +167,8 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	for i, n := range slices.Backward(assets.Grades[:]) {
 		gradeCounts = append(gradeCounts, fmt.Sprintf("%s %d 项", gradesZH[i], n))
 	}
-	// Describe the scope as the site followed by the filters. A "!" after the site's code means "this level only" (本级).
+	// Describe the scope as the site followed by the filters: the search text (f.Text) and the selected risk flag
+	// (f.Only). A "!" after the site's code excludes the sites below, and is shown as 本级 (this level only).
 	site := cmp.Or(strings.Replace(f.Scope, "!", " 本级", 1), svc.cfg.Name)
 	scope := strings.Join(strings.Fields(site+" "+f.Text+" "+f.Only), "，")
 	// The sections are the scope, the method, the risk analysis and the treatment plan.
@@ -186,8 +196,9 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 // riskTreatment returns an asset's main risk, the kind of treatment, and the measure to take. The risk and the measure
 // are in Chinese, for the report.
 //
-// An asset's Marks are its risk flags, and "fallen" means that it is compromised. An asset that is neither compromised
-// nor vulnerable is in the report because it lies on an attack path.
+// An asset's Marks are its risk flags. The flag "fallen" means that it is compromised, which is handled as an incident.
+// Otherwise the main risk is Worst, the asset's most urgent vulnerability. An asset that is neither compromised nor
+// vulnerable is in the report because it lies on an attack path.
 func (a *Asset) riskTreatment() (description, treatment, measure string) {
 	worst := a.Worst
 	switch {
@@ -197,6 +208,8 @@ func (a *Asset) riskTreatment() (description, treatment, measure string) {
 		return "位于攻击路径上", "reduce", "修复路径入口的漏洞，收紧访问控制"
 	}
 	description = cmp.Or(worst.Number, worst.TitleZH, worst.Title)
+	// Without a solution text, Advice recommends upgrading to the fixed version, if that is known. The fallback is
+	// "fix, then retest".
 	measure = cmp.Or(worst.Advice(""), "修复后复测")
 	if worst.State == vulnmgmt.Accepted {
 		return description, "accept", "接受至 " + printdoc.Date(worst.Until)

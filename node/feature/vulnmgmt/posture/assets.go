@@ -15,12 +15,14 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Filter selects assets.
+// Filter selects assets. Scope is a site code. It includes the sites below that site, unless it ends in "!". Text is
+// searched for in each asset's address, name, system and unit (organisation).
 type Filter struct {
 	Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Text  string `query:"q" maxLength:"256" doc:"in address, name, system or unit"`
-	// Only selects the assets that have the named risk mark, or that the named input of the security posture score
-	// counts. A risk mark is a flag of an asset, such as "exposed" or "attacked".
+	// Only restricts the result to one group of assets. It may name a risk mark, which is a flag of an asset such as
+	// "exposed" or "attacked". It may instead name one of the measures from which the security posture score is
+	// computed. It then selects the assets that the measure counts.
 	Only   string `query:"only" maxLength:"32" doc:"a mark, or the name of an input of the posture"`
 	Offset int    `query:"offset" minimum:"0"`
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
@@ -38,7 +40,8 @@ func (s *assetState) ref() AssetRef {
 	return AssetRef{Site: s.site, Host: s.host(), Label: s.Label(), Marks: s.marks.Names()}
 }
 
-// Asset is an asset with its risk and its attack surface.
+// Asset is an asset with its risk and its attack surface. Worst is its most urgent vulnerability, and Alerts is the
+// number of its alert groups in the last 7 days.
 type Asset struct {
 	AssetRef
 	// Rating is zero if no risk is known.
@@ -57,7 +60,9 @@ type ExposedService struct {
 	Exposed  bool   `json:"exposed,omitempty"`
 }
 
-// Assets is a page of assets.
+// Assets is a page of assets, with the greatest risk first. Total and Grades cover all matching assets, not only this
+// page. Grades counts them by risk grade, from 1 to 5. Method holds the matrices with which risk is computed, for
+// display.
 type Assets struct {
 	Rows   []Asset     `json:"rows" doc:"the greatest risk first"`
 	Total  int         `json:"total"`
@@ -105,6 +110,7 @@ func (s *assetState) matches(text string) bool {
 
 func (sn *snapshot) asset(s *assetState) Asset {
 	a := Asset{AssetRef: s.ref(), Rating: s.rating, Levels: s.levels, Alerts: len(s.alerts)}
+	// s.worst is the zero value, without a definition, if the asset has no vulnerability.
 	if s.mostUrgent.EnrichedDefinition != nil {
 		a.Worst = new(sn.ranking.Row(s.mostUrgent))
 	}
@@ -120,7 +126,9 @@ func (sn *snapshot) asset(s *assetState) Asset {
 	return a
 }
 
-// Step is a machine on an attack path, and how the attacker gets there.
+// Step is a machine on an attack path, and how the attacker gets there. Vulnerability is the one through which the
+// attacker enters. OtherVulnerabilities counts the machine's further vulnerabilities that give remote access. Paths
+// counts the attack paths through the machine.
 type Step struct {
 	AssetRef
 	// How is the way in which the attacker reaches the machine: from "outside", as a "client" of a vulnerable service,
@@ -133,7 +141,8 @@ type Step struct {
 	Paths                int           `json:"paths" doc:"how many go through it"`
 }
 
-// Graph holds the attack paths to important assets.
+// Graph holds the attack paths to important assets. Total counts all paths, including those that are not listed.
+// Important counts all important assets, whether or not they are reachable.
 type Graph struct {
 	// Paths holds one shortest path to each reachable important asset, at most 100. Paths whose first machine lies on
 	// the most paths come first.
@@ -177,8 +186,7 @@ func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 		for i, h := range path {
 			steps[i] = Step{AssetRef: h.ref(), How: h.How, Port: h.Port, Paths: pathsThrough[h.assetState]}
 			for vulnerability := range snap.vulnerabilities(h.assetState) {
-				// h.Opening is the ID of the vulnerability through which the attacker enters this machine. h.openings
-				// lists all of the machine's vulnerabilities that give remote access.
+				// h.Opening is the ID of the vulnerability through which the attacker enters this machine.
 				if vulnerability.ID() == h.Opening {
 					steps[i].Vulnerability = new(snap.ranking.Row(vulnerability))
 					steps[i].OtherVulnerabilities = len(h.remoteAccessVulns) - 1
@@ -190,7 +198,8 @@ func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 	return graph, nil
 }
 
-// count returns the number of assets that have the given risk marks. A census holds counts of assets by their marks.
+// count returns the number of assets that have the given risk marks. Each of sn.censuses holds counts of assets by
+// their marks.
 func (sn *snapshot) count(marks risk.Marks) (n int) {
 	for _, c := range sn.censuses {
 		n += c.Count(marks)

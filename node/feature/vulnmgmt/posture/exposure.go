@@ -15,8 +15,13 @@ import (
 )
 
 // Query selects the vulnerabilities for an exposure report. The report covers every vulnerability that Package, Warning
-// or Text names. Scope is a site code, and selects the assets of that site and all sites below it. With a trailing "!",
-// it selects that site alone.
+// or Text names. Text is searched for CVE, CNVD and CNNVD numbers.
+//
+// A warning is a case that announces a threat to the sites below. Warning is the number of such a case. It selects the
+// vulnerabilities in that warning's packages, and those that the warning's text mentions.
+//
+// Scope is a site code, and selects the assets of that site and all sites below it. With a trailing "!", it selects
+// that site alone.
 type Query struct {
 	Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$"`
 	// Package names a warning package that is in force: a policy that lists vulnerabilities, and the rules and
@@ -57,7 +62,8 @@ type Timeline struct {
 	Fixed time.Time `json:"mended,omitzero" doc:"the last of the flaws"`
 }
 
-// Hour counts assets by their state at the end of an hour.
+// Hour counts assets by their state at the time At. That is a full hour, or the present for the last entry of a
+// history. Vulnerable excludes the assets that had been fixed by then.
 type Hour struct {
 	At          time.Time `json:"at"`
 	Vulnerable  int       `json:"weak" doc:"and not yet mended"`
@@ -70,8 +76,8 @@ const maxListedAssets = 500
 
 var publicNumber = regexp.MustCompile(`(CVE|CNVD|CNNVD)-\d{4,6}-\d{3,8}`)
 
-// exposureFilter holds the public IDs of vulnerabilities (numbers), and the rule IDs and indicators that detect attacks
-// on them (detectors).
+// exposureFilter selects the vulnerabilities and alerts of an exposure report. numbers holds the public IDs of the
+// vulnerabilities. detectors holds the rule IDs and indicators that detect attacks on them.
 type exposureFilter struct{ numbers, detectors []string }
 
 // filterOf collects the vulnerability numbers, rules and indicators that q refers to. Both lists are sorted.
@@ -79,6 +85,7 @@ func (svc *Service) filterOf(ctx context.Context, q Query) (filter exposureFilte
 	texts := []string{q.Text}
 	packageMissing := q.Package != "" // until the named package is found
 	if q.Warning != "" {
+		// staffCaller reads the case with the rights of the site's staff, regardless of which user asked.
 		v, err := svc.cfg.Cases.View(ctx, staffCaller, q.Warning)
 		if err != nil {
 			return filter, err
@@ -140,6 +147,7 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 		return out, err
 	}
 	var timelines []Timeline
+	// The history covers at least one day before the time of the snapshot.
 	earliestAffected := snap.at.Add(-day)
 	affected := map[*assetState]bool{}
 	for h := range snap.ranking.HostsWith(func(def *vulnmgmt.EnrichedDefinition) bool {
@@ -147,6 +155,7 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	}) {
 		affected[snap.find(h.Site, h.Host)] = true
 	}
+	// The assets are sorted by descending risk. All exposed assets are counted, but only the first ones are listed.
 	for _, s := range snap.assets {
 		if !affected[s] && len(s.alerts) == 0 {
 			continue
@@ -182,8 +191,8 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	return out, nil
 }
 
-// timeline returns an asset's Timeline, and worst, its most urgent matching vulnerability. Times are capped at the
-// snapshot's time, in case the clock of a site below is ahead.
+// timeline returns an asset's Timeline, and worst, its most urgent matching vulnerability. worst is the zero value if
+// no vulnerability matches.
 func (sn *snapshot) timeline(s *assetState, filter exposureFilter) (times Timeline, worst vulnmgmt.Ranked) {
 	// capped limits a time to that of the snapshot, in case the clock of a site below is ahead.
 	capped := func(t time.Time) time.Time { return earlier(t, sn.at) }
@@ -203,8 +212,8 @@ func (sn *snapshot) timeline(s *assetState, filter exposureFilter) (times Timeli
 			worst = w
 		}
 	}
-	// If any vulnerability still exists, worst is such a one. The asset therefore counts as fixed only if worst is
-	// fixed.
+	// The asset counts as fixed only if all its matching vulnerabilities are gone. Checking worst is enough, because
+	// the loop prefers a vulnerability that still exists.
 	if worst.State != vulnmgmt.Fixed {
 		times.Fixed = time.Time{}
 	}

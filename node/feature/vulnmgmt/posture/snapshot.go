@@ -29,18 +29,19 @@ const (
 
 const maxAlertGroups = 50_000
 
-// staffCaller is the identity under which this package reads tickets. As staff of the site's centre, it sees the
-// tickets of all units. The results are for any user who may read vulnerabilities.
+// staffCaller is the identity under which this package reads tickets. As a member of the site's staff, it sees the
+// tickets of all units (the monitored organizations). The results are for any user who may read vulnerabilities.
 var staffCaller = cases.Caller{Staff: true}
 
-// assetState is one asset with its vulnerabilities, alerts and risk.
+// assetState is one asset with its vulnerabilities, alerts and risk. Its marks only accumulate: marks.Set adds a mark
+// if the condition is true, and never clears it.
 type assetState struct {
 	lookup.Asset
 	assetKey
 	marks      risk.Marks
 	levels     [4]int // vulnerability counts by level, critical first
 	mostUrgent vulnmgmt.Ranked
-	// remoteAccessVulns lists the vulnerabilities that give remote access.
+	// remoteAccessVulns lists the vulnerabilities that give remote access. Package risk calls each of them an opening.
 	remoteAccessVulns []risk.Opening
 	hosts             []*vulnmgmt.Host
 	alerts            []*triage.Group
@@ -72,11 +73,13 @@ type snapshot struct {
 	scope           string
 	at, cachedUntil time.Time
 	partial         bool // the list of alerts is incomplete
-	// its cache already holds every vulnerability definition, so using it modifies nothing
-	ranking  *vulnmgmt.Ranking
-	assets   []*assetState // highest risk first
-	byKey    map[assetKey]*assetState
-	paths    [][]hop
+	// ranking holds the vulnerabilities and the assets of the scope. Its cache already holds every vulnerability
+	// definition, so reading from it modifies nothing.
+	ranking *vulnmgmt.Ranking
+	assets  []*assetState // highest risk first
+	byKey   map[assetKey]*assetState
+	paths   [][]hop
+	// censuses holds, for each site, the number of assets with each combination of marks.
 	censuses censuses
 }
 
@@ -121,6 +124,7 @@ func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot,
 		}
 	}
 	for _, h := range ranking.Hosts {
+		// A blank host has no vulnerabilities and has never been scanned.
 		if !h.IsBlank() {
 			snap.addVulnerabilities(h)
 		}
@@ -171,7 +175,8 @@ func (sn *snapshot) addAsset(key assetKey, a lookup.Asset) *assetState {
 	return s
 }
 
-// find returns the asset at an address or name; nil when there is none.
+// find returns the asset at an address or name, or nil if there is none. A machine with several addresses is listed
+// under one of them, which Assets.At returns for any of them.
 func (sn *snapshot) find(site identity.Site, host string) *assetState {
 	if addr, err := netip.ParseAddr(host); err == nil {
 		return sn.byKey[assetKey{site: site, addr: sn.ranking.Assets.At(site, addr).Addr}]
@@ -189,13 +194,13 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 	s.hosts = append(s.hosts, h)
 	s.marks.Set(risk.Scanned, sn.at.Sub(h.LastScanned) < scanValidity)
 	for vulnerability := range sn.ranking.VulnerabilitiesOf(h, &s.Asset) {
+		// Skip fixed vulnerabilities and false positives.
 		if !vulnerability.State.Exists() {
 			continue
 		}
 		s.levels[vulnmgmt.Level(vulnerability.Severity)-1]++
 		firstSeen, _ := vulnerability.FirstSeenAndFixed()
-		// risk.Vulnerable marks an asset with a severe vulnerability. Set never clears a mark, so one such
-		// vulnerability is enough.
+		// risk.Vulnerable marks an asset with at least one severe vulnerability.
 		s.marks.Set(risk.Vulnerable, vulnerability.IsSevere())
 		s.marks.Set(risk.Exploitable, vulnerability.Exploited)
 		s.marks.Set(risk.VulnUnticketed,
@@ -227,6 +232,7 @@ func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 		States: []string{"open", "taken", "handed", "done"},
 		Limit:  maxAlertGroups,
 	})
+	// The list is incomplete if it has a further page, or if the search marked it as partial.
 	snap.partial = list.Next != "" || !list.Partial.IsZero()
 	for i := range list.Groups {
 		g := &list.Groups[i]
