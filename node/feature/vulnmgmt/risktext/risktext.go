@@ -87,9 +87,9 @@ func title(row *vulnmgmt.Row) string {
 // be cut in a narrow terminal.
 func (te Text) Vulnerabilities(l vulnmgmt.Listing) string {
 	t := terminal.NewTable("priority>", "id", "site", "where…", "asset…", "what…", "tools", "state")
-	for _, w := range l.Rows {
-		t.Row(w.Priority, w.ID, w.Site, hostPort(w.Host, w.Port), w.Asset.Name, title(&w), w.Tools,
-			joinWords(te.T(string(w.State)), w.Ticket))
+	for _, row := range l.Rows {
+		t.Row(row.Priority, row.ID, row.Site, hostPort(row.Host, row.Port), row.Asset.Name, title(&row), row.Tools,
+			joinWords(te.T(string(row.State)), row.Ticket))
 	}
 	if l.Groups != nil {
 		t = terminal.NewTable("group…", "hosts>", "critical>", "high>", "medium>", "low>")
@@ -129,11 +129,11 @@ func (te Text) Vulnerability(d vulnmgmt.Detail) string {
 	}
 	line(te.T("first seen"), formatMinute(d.First))
 	line(te.T("last seen"), formatMinute(d.Seen))
-	about := cmp.Or(d.Description, d.DescriptionZH)
+	description := cmp.Or(d.Description, d.DescriptionZH)
 	if te.Lang() == "zh" {
-		about = cmp.Or(d.DescriptionZH, about)
+		description = cmp.Or(d.DescriptionZH, description)
 	}
-	line(te.T("about"), about)
+	line(te.T("about"), description)
 	line(te.T("fixed in"), d.FixedIn)
 	line(te.T("solution"), d.Solution)
 	for _, f := range d.Findings {
@@ -154,31 +154,31 @@ func (te Text) Posture(o posture.Overview) string {
 	if o.Score == nil {
 		return te.T("No asset is known, so there is no score: fengsui directory import assets FILE\n")
 	}
-	head := te.Sprintf("posture %d of 100, assets: %d, attack paths: %d\n", *o.Score, o.Assets, o.Paths)
+	heading := te.Sprintf("posture %d of 100, assets: %d, attack paths: %d\n", *o.Score, o.Assets, o.Paths)
 	// A key period is a declared time of heightened protection.
 	if o.Cycle.Period != "" {
-		head += joinWords(te.Sprintf("key period %s %s: reviewed every hour", o.Cycle.Period, o.Cycle.Title)) + "\n"
+		heading += joinWords(te.Sprintf("key period %s %s: reviewed every hour", o.Cycle.Period, o.Cycle.Title)) + "\n"
 	}
 	if o.Partial {
-		head += te.T("Some of the week's alerts could not be counted.\n")
+		heading += te.T("Some of the week's alerts could not be counted.\n")
 	}
 	// Each input measures a proportion of the assets (Count out of Among), which costs Lost of the input's Points.
 	inputs := terminal.NewTable("area", "score>", "input", "assets>", "among>", "lost>", "of>")
-	for _, p := range o.Parts {
-		for _, in := range p.Inputs {
-			inputs.Row(command.Word(p.Name), formatScore(p.Score), command.Word(in.Name), in.Count, in.Among,
+	for _, area := range o.Parts {
+		for _, in := range area.Inputs {
+			inputs.Row(command.Word(area.Name), formatScore(area.Score), command.Word(in.Name), in.Count, in.Among,
 				fmt.Sprintf("%.1f", in.Lost), in.Points)
 		}
 	}
 	sites := terminal.NewTable("site", "assets>", "score>", "threat>", "asset>", "vulnerability>", "data>", "response>")
 	for _, s := range o.Sites {
 		row := []any{s.Site, s.Assets, formatScore(s.Score)}
-		for _, p := range s.Parts {
-			row = append(row, formatScore(p.Score))
+		for _, area := range s.Parts {
+			row = append(row, formatScore(area.Score))
 		}
 		sites.Row(row...)
 	}
-	return head + te.render(inputs) + "\n" + te.render(sites)
+	return heading + te.render(inputs) + "\n" + te.render(sites)
 }
 
 // formatRisk returns a risk value with the name of its grade, or "" if the grade is not between 1 and 5.
