@@ -17,7 +17,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// Text formats output in the language of a command's user.
+// Text formats output in the language of a command's user. Its T and Sprintf methods translate a string, and
+// command.Word marks a table cell or an argument for translation.
 type Text struct{ command.Env }
 
 // For returns the Text of a command.
@@ -45,6 +46,7 @@ func hostPort(host string, port uint16) string {
 	return net.JoinHostPort(host, strconv.Itoa(int(port)))
 }
 
+// joinWords joins strings into one sanitized line, with single spaces between the words.
 func joinWords(list ...string) string {
 	return terminal.Clean(strings.Join(strings.Fields(strings.Join(list, " ")), " "))
 }
@@ -94,6 +96,7 @@ func (te Text) Vulnerabilities(l vulnmgmt.Listing) string {
 	if l.Groups != nil {
 		t = terminal.NewTable("group…", "hosts>", "critical>", "high>", "medium>", "low>")
 	}
+	// Levels counts a group's vulnerabilities by severity, from critical to low.
 	for _, g := range l.Groups {
 		t.Row(joinWords(g.Site.String(), cmp.Or(g.Value, te.T("(all others)")), g.Name), g.Hosts, g.Levels[0],
 			g.Levels[1], g.Levels[2], g.Levels[3])
@@ -122,6 +125,7 @@ func (te Text) Vulnerability(d vulnmgmt.Detail) string {
 	line(te.T("what"), title(&d.Row), d.Alias)
 	line(te.T("where"), d.Site.String(), hostPort(d.Host, d.Port), d.Asset.Name, d.Asset.Unit)
 	line(te.T("priority"), strconv.Itoa(d.Priority), "=", te.Reasons(d.Points.Reasons(d.Severity, d.EPSS)))
+	// The time is when the vulnerability was fixed or, for an accepted risk, when the acceptance ends.
 	line(te.T("state"), te.T(string(d.State)), d.Ticket, formatMinute(cmp.Or(d.Fixed, d.Until)))
 	if d.Decision != nil {
 		line(te.T("decided"),
@@ -162,7 +166,8 @@ func (te Text) Posture(o posture.Overview) string {
 	if o.Partial {
 		heading += te.T("Some of the week's alerts could not be counted.\n")
 	}
-	// Each input measures a proportion of the assets (Count out of Among), which costs Lost of the input's Points.
+	// The score consists of areas (Parts), and each area has several inputs. An input counts the assets that have some
+	// problem: Count out of the Among assets to which it applies. The input is worth Points, of which it has lost Lost.
 	inputs := terminal.NewTable("area", "score>", "input", "assets>", "among>", "lost>", "of>")
 	for _, area := range o.Parts {
 		for _, in := range area.Inputs {
@@ -189,8 +194,8 @@ func (te Text) formatRisk(c risk.Cell) string {
 	return fmt.Sprint(c.Value, " ", te.T([]string{"very low", "low", "medium", "high", "very high"}[c.Grade-1]))
 }
 
-// Assets formats the assets ranked by risk. An asset's Rating.Weakness rates the severity of its vulnerabilities, and
-// its Marks are labels for its risk factors.
+// Assets formats the assets ranked by risk. In an asset's Rating, Value is the asset's worth, Threat rates the threats
+// to it, and Weakness rates its vulnerabilities. Its Marks are labels for its risk factors.
 func (te Text) Assets(assets posture.Assets) string {
 	t := terminal.NewTable("risk", "value>", "threat>", "vulnerability>", "site", "asset…", "marks")
 	for _, a := range assets.Rows {
@@ -217,6 +222,7 @@ func (te Text) Threats(all posture.Threats) string {
 func (te Text) Paths(g posture.Graph) string {
 	t := terminal.NewTable("path>", "site", "how", "machine…", "by…", "id")
 	for i, path := range g.Paths {
+		// A step need not involve a vulnerability. Its last two cells are empty then.
 		for _, s := range path {
 			t.Row(i+1, s.Site, command.Word(s.How), joinWords(hostPort(s.Host, s.Port), s.Name),
 				title(s.Vulnerability), cmp.Or(s.Vulnerability, &vulnmgmt.Row{}).ID)
@@ -227,7 +233,9 @@ func (te Text) Paths(g posture.Graph) string {
 			g.Unscanned)
 }
 
-// Exposure formats the assets that a warning affects.
+// Exposure formats the assets that certain vulnerabilities affect. e.Numbers holds the public IDs of those
+// vulnerabilities, and e.Now counts the assets by their current state. In the summary, "fallen" means compromised and
+// "mended" means fixed.
 func (te Text) Exposure(e posture.Exposure) string {
 	if len(e.Numbers) == 0 {
 		return te.T("That names no vulnerability by a CVE, CNVD or CNNVD ID.\n")
