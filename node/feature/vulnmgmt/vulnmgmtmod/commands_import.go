@@ -52,9 +52,9 @@ content, and plain tables of vulnerabilities (CSV, XLSX). A file that cannot be 
 
 // scanFile is the result of reading one report.
 type scanFile struct {
-	File  string `json:"file"`
-	Error string `json:"error,omitempty"`
-	Count int    `json:"findings"`
+	File         string `json:"file"`
+	Error        string `json:"error,omitempty"`
+	FindingCount int    `json:"findings"`
 	*scan.Report
 }
 
@@ -100,11 +100,11 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 			if err != nil {
 				return err
 			}
-			file.Count = len(file.Findings)
+			file.FindingCount = len(file.Findings)
 			findings = append(findings, file.Findings...)
 			// Usable fails if a table's columns were not understood, or if no entry could be read.
 			if err := file.Usable(); err != nil {
-				if file.Count == 0 {
+				if file.FindingCount == 0 {
 					file.Report = nil // there is nothing to summarize
 				}
 				return err
@@ -160,10 +160,10 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 
 // lossSummary describes the losses, the parts of a report that were not imported. Unless all is set, the unread fields
 // are merged into one line.
-func lossSummary(e command.Env, list []document.Loss, all bool) string {
+func lossSummary(e command.Env, list []document.Loss, showAll bool) string {
 	var losses document.Losses
 	for _, l := range list {
-		if l.Why == document.NotRead && !all {
+		if l.Why == document.NotRead && !showAll {
 			l.What = "values"
 			l.Example = e.T("--all names their fields")
 		}
@@ -199,20 +199,20 @@ func tableSummary(e command.Env, s *table.Summary) string {
 }
 
 // summary returns the summary of one report for the terminal.
-func (f scanFile) summary(e command.Env, all bool) string {
+func (f scanFile) summary(e command.Env, showAll bool) string {
 	return e.Sprintf("%s: %s %s, %s, hosts: %d, findings: %d\n%s",
-		terminal.Clean(f.File), cmp.Or(f.Tool, e.T("empty")), f.Syntax, f.Encoding, len(f.Hosts), f.Count,
-		tableSummary(e, f.Table)+lossSummary(e, f.Losses, all))
+		terminal.Clean(f.File), cmp.Or(f.Tool, e.T("empty")), f.Syntax, f.Encoding, len(f.Hosts), f.FindingCount,
+		tableSummary(e, f.Table)+lossSummary(e, f.Losses, showAll))
 }
 
 // printVulnerabilities prints the result of a dry run: a summary of each report, the totals, and the 20 most urgent
 // vulnerabilities, or every one if all is set.
 func printVulnerabilities(
-	e command.Env, files []scanFile, findings []vuln.Finding, vulns []vuln.Vulnerability, all bool,
+	e command.Env, files []scanFile, findings []vuln.Finding, vulns []vuln.Vulnerability, showAll bool,
 ) error {
 	for _, f := range files {
 		if f.Report != nil {
-			e.Printf("%s", f.summary(e, all))
+			e.Printf("%s", f.summary(e, showAll))
 		}
 	}
 	statuses := map[string]int{}
@@ -223,7 +223,7 @@ func printVulnerabilities(
 	t := terminal.NewTable("priority>", "where…", "id", "title…", "tools", "why")
 	for i, vulnerability := range vulns {
 		severities[vulnerability.Severity.String()]++
-		if all || i < 20 {
+		if showAll || i < 20 {
 			t.Row(vulnerability.Priority, command.Endpoint(vulnerability.Host, vulnerability.Port), vulnerability.ID,
 				terminal.Cut(terminal.Clean(vulnerability.Title), 80),
 				strings.Join(vulnerability.Tools, ","), risktext.Text{Env: e}.Reasons(vulnerability.Reasons))
@@ -275,7 +275,7 @@ func compressReport(r io.Reader) ([]byte, error) {
 }
 
 // uploadReports sends each file to the node. A refused file does not stop the others.
-func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all bool) error {
+func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, showAll bool) error {
 	c, err := f.Client()
 	if err != nil {
 		return err
@@ -304,7 +304,7 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all
 				return f.Sprintf("%s: %s, hosts: %d, findings: %d (%d information, %d older than the last retest, %d dropped)\n%sweaknesses: %d new, %d mended\n",
 					terminal.Clean(name), imported.Tool, imported.Hosts, imported.Findings, imported.Informational,
 					imported.Stale, imported.Dropped,
-					tableSummary(f.Env, imported.Table)+lossSummary(f.Env, imported.Losses, all), imported.New,
+					tableSummary(f.Env, imported.Table)+lossSummary(f.Env, imported.Losses, showAll), imported.New,
 					imported.Fixed)
 			})
 		}))

@@ -78,7 +78,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	assets := &lookup.Context{
+	assetLookup := &lookup.Context{
 		Site:        m.Site,
 		Tree:        &m.Lineage,
 		Directories: m.dispatch.Service.Directory.Views,
@@ -87,7 +87,7 @@ func (m *Module) open(h *module.Host) error {
 	docs := m.Documents()
 	log := m.Log.With("part", "risk")
 	vulns := vulnmgmt.New(vulnmgmt.Config{
-		Context:       assets,
+		Context:       assetLookup,
 		Observations:  m.Observations,
 		Docs:          docs,
 		Cases:         m.cases.Engine,
@@ -106,7 +106,7 @@ func (m *Module) open(h *module.Host) error {
 	m.svc = vulns
 	// The posture service scores the site's overall security from its assets, vulnerabilities, alerts and tickets.
 	m.posture = posture.New(posture.Config{
-		Context:         assets,
+		Context:         assetLookup,
 		Name:            m.SiteName(),
 		Vulnerabilities: vulns,
 		Cases:           m.cases.Engine,

@@ -58,7 +58,7 @@ func handleRisk[I, O any, D api.Declaration[I, O]](
 	})
 }
 
-func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort) {
+func vulnerabilityRoutes(r *api.Router, casePort casesmod.CasesPort, risk RiskPort) {
 	vulns := risk.Vulnerabilities
 	handleRisk(r, Vulnerabilities,
 		func(_ context.Context, in *vulnmgmt.Filter) (vulnmgmt.Listing, error) { return vulns.List(*in) })
@@ -71,17 +71,17 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 		func(ctx context.Context, in *api.Body[vulnmgmt.Upload]) (vulnmgmt.Imported, error) {
 			return vulns.Import(ctx, in.Body)
 		})
-	type template struct {
+	type templateInput struct {
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 		Language string `query:"language" enum:"zh,en" default:"zh"`
 	}
-	casesmod.HandleFile(r, engine, api.Operation{
+	casesmod.HandleFile(r, casePort, api.Operation{
 		Path:    RouteVulnerabilities + "/template",
 		ID:      "weakness-template",
 		Need:    user.RightAlerts,
 		Summary: "An example table of vulnerabilities to fill in and import",
 	},
-		func(_ context.Context, _ cases.Caller, in *template) (string, []byte, error) {
+		func(_ context.Context, _ cases.Caller, in *templateInput) (string, []byte, error) {
 			// The second argument selects Chinese. The first row of the result holds the column names.
 			rows := table.Template(scan.TableFields(), in.Language == "zh")
 			t := spreadsheet.Table{
@@ -99,7 +99,7 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 		})
 	handleRisk(r, TicketVulnerabilities,
 		func(ctx context.Context, in *api.Body[vulnmgmt.TicketRequest]) (cases.Row, error) {
-			caller, err := engine.Caller(ctx)
+			caller, err := casePort.Caller(ctx)
 			if err != nil {
 				return cases.Row{}, err
 			}
@@ -107,7 +107,7 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 		})
 	handleRisk(r, DecideVulnerability,
 		func(ctx context.Context, in *DecideVulnerabilityInput) (vulnmgmt.Row, error) {
-			caller, err := engine.Caller(ctx)
+			caller, err := casePort.Caller(ctx)
 			if err != nil {
 				return vulnmgmt.Row{}, err
 			}
@@ -115,17 +115,17 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 		})
 	handleRisk(r, RetestVulnerability,
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Row, error) { return vulns.Retest(ctx, in.ID) })
-	type export struct {
+	type exportInput struct {
 		vulnmgmt.Filter
 		Format string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 	}
-	casesmod.HandleFile(r, engine, api.Operation{
+	casesmod.HandleFile(r, casePort, api.Operation{
 		Path:    RouteVulnerabilities + "/table",
 		ID:      "export-weaknesses",
 		Need:    user.RightAlerts,
 		Summary: "All vulnerabilities that a filter chooses, as a table",
 	},
-		func(_ context.Context, _ cases.Caller, in *export) (string, []byte, error) {
+		func(_ context.Context, _ cases.Caller, in *exportInput) (string, []byte, error) {
 			var file bytes.Buffer
 			t, err := vulns.Table(in.Filter)
 			if err == nil {
@@ -146,48 +146,50 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 		})
 }
 
-func riskRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort) {
-	postures := risk.Posture
+func riskRoutes(r *api.Router, casePort casesmod.CasesPort, risk RiskPort) {
+	postureSvc := risk.Posture
 	handleRisk(r, Posture,
 		func(ctx context.Context, in *ScopeInput) (posture.Overview, error) {
-			return postures.Overview(ctx, in.Scope)
+			return postureSvc.Overview(ctx, in.Scope)
 		})
 	handleRisk(r, RiskAssets,
 		func(ctx context.Context, in *posture.Filter) (posture.Assets, error) {
-			return postures.Assets(ctx, *in)
+			return postureSvc.Assets(ctx, *in)
 		})
 	handleRisk(r, RiskThreats,
 		func(ctx context.Context, in *ScopeInput) (posture.Threats, error) {
-			return postures.Threats(ctx, in.Scope)
+			return postureSvc.Threats(ctx, in.Scope)
 		})
 	handleRisk(r, AttackPaths,
-		func(ctx context.Context, in *ScopeInput) (posture.Graph, error) { return postures.Paths(ctx, in.Scope) })
+		func(ctx context.Context, in *ScopeInput) (posture.Graph, error) {
+			return postureSvc.Paths(ctx, in.Scope)
+		})
 	handleRisk(r, Exposure,
 		func(ctx context.Context, in *posture.Query) (posture.Exposure, error) {
-			return postures.Exposure(ctx, *in)
+			return postureSvc.Exposure(ctx, *in)
 		})
 	handleRisk(r, Risks,
-		func(context.Context, *api.NoInput) ([]posture.Rated, error) { return postures.Entries() })
+		func(context.Context, *api.NoInput) ([]posture.Rated, error) { return postureSvc.Entries() })
 	handleRisk(r, SaveRisk,
 		func(ctx context.Context, in *api.Body[posture.Entry]) (posture.Rated, error) {
-			return postures.Save(ctx, in.Body)
+			return postureSvc.Save(ctx, in.Body)
 		})
 	handleRisk(r, RemoveRisk,
 		func(ctx context.Context, in *api.PathID) (struct{}, error) {
-			return struct{}{}, postures.Remove(ctx, in.ID)
+			return struct{}{}, postureSvc.Remove(ctx, in.ID)
 		})
-	type printed struct {
+	type reportInput struct {
 		posture.Filter
 		Format string `query:"format" enum:"pdf,docx" default:"pdf"`
 	}
-	casesmod.HandleFile(r, engine, api.Operation{
+	casesmod.HandleFile(r, casePort, api.Operation{
 		Path:    RouteRisk + "/report",
 		ID:      "risk-report",
 		Need:    user.RightAlerts,
 		Summary: "The risk assessment with its plan of treatment",
 	},
-		func(ctx context.Context, _ cases.Caller, in *printed) (string, []byte, error) {
-			report, err := postures.Report(ctx, in.Filter)
+		func(ctx context.Context, _ cases.Caller, in *reportInput) (string, []byte, error) {
+			report, err := postureSvc.Report(ctx, in.Filter)
 			if err != nil {
 				return "", nil, api.StoreProblem(err)
 			}
