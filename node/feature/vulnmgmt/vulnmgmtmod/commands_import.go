@@ -62,6 +62,7 @@ type scanFile struct {
 // and prints the result.
 func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
+	// The flags have no usage strings, because the command's Help describes them.
 	dryRun := f.Bool("dry-run", false, "")
 	showAll := f.Bool("all", false, "")
 	retest := f.Bool("retest", false, "")
@@ -133,6 +134,7 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	}
 	findings = append(findings, matches...)
 	vulns := vuln.Merge(findings)
+	// Among returns the set of the findings' hosts that a list of addresses, networks and names covers.
 	isExposed := vuln.Among(exposed, findings)
 	isImportant := vuln.Among(important, findings)
 	vuln.Rank(vulns, func(vulnerability vuln.Vulnerability) vuln.Circumstances {
@@ -158,12 +160,13 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	return errors.Join(append(readErrs, err)...)
 }
 
-// lossSummary describes the losses, the parts of a report that were not imported. Unless all is set, the unread fields
-// are merged into one line.
+// lossSummary describes the losses, the parts of a report that were not imported. Unless showAll is set, the unread
+// fields are merged into one line.
 func lossSummary(e command.Env, list []document.Loss, showAll bool) string {
 	var losses document.Losses
 	for _, l := range list {
 		if l.Why == document.NotRead && !showAll {
+			// Merge combines losses with the same What, so give all unread fields the same one.
 			l.What = "values"
 			l.Example = e.T("--all names their fields")
 		}
@@ -206,7 +209,7 @@ func (f scanFile) summary(e command.Env, showAll bool) string {
 }
 
 // printVulnerabilities prints the result of a dry run: a summary of each report, the totals, and the 20 most urgent
-// vulnerabilities, or every one if all is set.
+// vulnerabilities, or every one if showAll is set.
 func printVulnerabilities(
 	e command.Env, files []scanFile, findings []vuln.Finding, vulns []vuln.Vulnerability, showAll bool,
 ) error {
@@ -220,6 +223,7 @@ func printVulnerabilities(
 	for _, f := range findings {
 		statuses[string(f.Status)]++
 	}
+	// In a heading, ">" aligns the column to the right, and "…" allows it to be shortened.
 	t := terminal.NewTable("priority>", "where…", "id", "title…", "tools", "why")
 	for i, vulnerability := range vulns {
 		severities[vulnerability.Severity.String()]++
@@ -281,8 +285,8 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, sho
 		return err
 	}
 	var errs []error
-	// With --json, each file's result is printed as an object of its own, and these objects form the rows of the
-	// output.
+	// With --json, each file's result is printed as an object of its own. Rows("") declares that these objects, and not
+	// a list inside them, are the rows of the output.
 	f.Rows("")
 	progress := f.Env.Progress()
 	for i, name := range f.Args {

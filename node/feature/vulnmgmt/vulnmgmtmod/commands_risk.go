@@ -16,6 +16,9 @@ import (
 
 // riskPostureCommand returns the "risk posture" command. In each call of command.ForNode in this file, the two numbers
 // are the minimum and maximum number of positional arguments, where -1 means no limit.
+//
+// The flag --site is an alias of --scope. command.Present returns a call's error, or else prints its result: as JSON
+// with --json, and otherwise as the text that risktext renders.
 func riskPostureCommand() command.Command {
 	return command.ForNode("risk posture", "[--site SITE] [--json]", 0, 0,
 		"score the security posture in five areas, and compare the sites",
@@ -40,6 +43,7 @@ important, exposed or unregistered, or an input of the posture. --out FILE.pdf o
 
     fengsui risk assets --only important`, func(f *command.Flags) command.Action {
 			scope := f.String("scope", "", "")
+			// --only selects assets by a property, such as "exposed", or by an input of the posture score.
 			only := f.String("only", "", "")
 			out := f.String("out", "", "")
 			f.Alias("site", "scope")
@@ -66,7 +70,7 @@ important, exposed or unregistered, or an input of the posture. --out FILE.pdf o
 		})
 }
 
-// fetchAs downloads and writes a file in the format given by its extension.
+// fetchAs downloads a file and writes it to name. The extension of name selects the format.
 func fetchAs(name string, fetch func(format string) ([]byte, error)) error {
 	content, err := fetch(strings.TrimPrefix(filepath.Ext(name), "."))
 	if err != nil {
@@ -86,7 +90,8 @@ func riskThreatsCommand() command.Command {
 			return func(ctx context.Context, c *api.Client) error {
 				all, err := RiskThreats.Call(ctx, c, ScopeInput{Scope: *scope})
 				if err == nil && f.Env.Format() != "" {
-					// The -o flag is set. Its formats need one flat list, and are converted from this JSON.
+					// The output format flag, -o, is set. Its formats need one flat list, and are converted from the
+					// JSON that is printed here.
 					return command.PrintJSON(f.Env.Stdout, threatRows(all))
 				}
 				return command.Present(f, all, err, risktext.For(f).Threats)

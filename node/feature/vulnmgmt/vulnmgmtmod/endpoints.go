@@ -16,7 +16,7 @@ var Vulnerabilities = api.Endpoint[vulnmgmt.Filter, vulnmgmt.Listing]{
 	Summary: "Vulnerabilities of this site and of those below, the most urgent first",
 }
 
-// Vulnerability returns the details of one vulnerability.
+// Vulnerability returns the details of one vulnerability, including the findings of each scanner that reported it.
 var Vulnerability = api.Endpoint[api.PathID, vulnmgmt.Detail]{
 	Method:  "GET",
 	Path:    RouteVulnerability,
@@ -24,14 +24,15 @@ var Vulnerability = api.Endpoint[api.PathID, vulnmgmt.Detail]{
 	Summary: "A vulnerability, and what each tool says of it",
 }
 
-// ImportVulnerabilities imports a scanner's report.
+// ImportVulnerabilities imports a scanner's report and stores its findings.
 var ImportVulnerabilities = api.Endpoint[api.Body[vulnmgmt.Upload], vulnmgmt.Imported]{
 	Method:      "POST",
 	Path:        RouteVulnerabilities + "/import",
 	ID:          "import-weaknesses",
 	Audited:     true,
 	LongRunning: true,
-	// The report is base64-encoded inside JSON.
+	// The report is base64-encoded inside JSON, which enlarges it by a third. 1 MiB is allowed for the rest of the
+	// body.
 	BodyMax: ScanBytesMax*4/3 + 1<<20,
 	Summary: "Keep what a scanner's report says",
 }
@@ -45,7 +46,7 @@ var ForgetVulnerabilities = api.Endpoint[api.Body[ForgottenHost], struct{}]{
 	Summary: "Forget all vulnerabilities of a host",
 }
 
-// TicketVulnerabilities opens a ticket for the unit that owns the vulnerabilities' host.
+// TicketVulnerabilities opens a ticket for the unit (the organisation) that owns the vulnerabilities' host.
 var TicketVulnerabilities = api.Endpoint[api.Body[vulnmgmt.TicketRequest], cases.Row]{
 	Method:  "POST",
 	Path:    RouteVulnerabilities + "/ticket",
@@ -59,7 +60,8 @@ type DecideVulnerabilityInput struct {
 	Body vulnmgmt.Verdict
 }
 
-// DecideVulnerability records a verdict on a vulnerability.
+// DecideVulnerability records a user's decision about a vulnerability. The user can accept the risk, mark the
+// vulnerability as a false positive or as fixed, or revoke an earlier decision.
 var DecideVulnerability = api.Endpoint[DecideVulnerabilityInput, vulnmgmt.Row]{
 	Method:  "POST",
 	Path:    RouteVulnerability + "/decision",
@@ -67,7 +69,7 @@ var DecideVulnerability = api.Endpoint[DecideVulnerabilityInput, vulnmgmt.Row]{
 	Summary: "Accept a vulnerability, call it false or fixed, or take that back",
 }
 
-// RetestVulnerability rescans the port of a vulnerability.
+// RetestVulnerability rescans the port of a vulnerability. The scan requires a stored authorisation.
 var RetestVulnerability = api.Endpoint[api.PathID, vulnmgmt.Row]{
 	Method:  "POST",
 	Path:    RouteVulnerability + "/retest",
@@ -76,12 +78,14 @@ var RetestVulnerability = api.Endpoint[api.PathID, vulnmgmt.Row]{
 	Summary: "Scan the port of a vulnerability again, under an authorisation on file",
 }
 
-// ScopeInput is the input of [Posture] and of similar endpoints.
+// ScopeInput is the input of [Posture] and of similar endpoints. A scope is a site code, and selects that site and all
+// sites below it. With a trailing "!", it selects that site alone.
 type ScopeInput struct {
 	Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 }
 
-// Posture returns the security posture score of a scope.
+// Posture returns the security posture score of a scope. The score has five parts: threats, assets, vulnerabilities,
+// data and response. The result also has the inputs of each part, the trend over time, and the score of each site.
 var Posture = api.Endpoint[ScopeInput, posture.Overview]{
 	Method:  "GET",
 	Path:    RouteRisk + "/posture",
@@ -98,7 +102,8 @@ var RiskAssets = api.Endpoint[posture.Filter, posture.Assets]{
 	Summary: "Assets by risk, with their attack surface",
 }
 
-// RiskThreats lists observed and potential threats.
+// RiskThreats lists the observed threats, which have hit an asset recently, and the potential threats, which have not
+// yet.
 var RiskThreats = api.Endpoint[ScopeInput, posture.Threats]{
 	Method:  "GET",
 	Path:    RouteRisk + "/threats",
@@ -114,13 +119,13 @@ var AttackPaths = api.Endpoint[ScopeInput, posture.Graph]{
 	Summary: "Possible paths of attack to important assets",
 }
 
-// Exposure lists the assets that the given vulnerabilities affect.
+// Exposure lists the assets that have the given vulnerabilities, such as those named in a security warning. It shows
+// which of these assets were attacked and which were compromised, with hourly counts.
 var Exposure = api.Endpoint[posture.Query, posture.Exposure]{
 	Method: "GET",
 	Path:   RouteRisk + "/exposure",
 	ID:     "exposure",
-	// The result shows which assets have the vulnerabilities named in a warning, and which were attacked or
-	// compromised.
+	// In the summary, "who" means which assets, and "fell" means was compromised.
 	Summary: "Who has the flaws of a warning, who was attacked and who fell, hour by hour",
 }
 
@@ -132,7 +137,8 @@ var Risks = api.Endpoint[api.NoInput, []posture.Rated]{
 	Summary: "The risks that assessors have entered",
 }
 
-// SaveRisk records a risk, or rates an existing one again.
+// SaveRisk records a new risk. If the entry has the ID and version of an existing risk, it updates that risk and rates
+// it again.
 var SaveRisk = api.Endpoint[api.Body[posture.Entry], posture.Rated]{
 	Method:  "POST",
 	Path:    RouteRisk + "/entries",

@@ -126,13 +126,14 @@ func (m *Module) open(h *module.Host) error {
 		"Findings and weaknesses that found no room, or came from below and made no sense.", vulns.Dropped)
 	// The service receives the vulnerability catalogues that are distributed as policies.
 	m.policy.Handle(policy.KindCatalog, m.svc)
-	// Traffic finds vulnerabilities in observed traffic. Set its limit, register its current usage (Held) for
-	// monitoring, and pass every event to it.
+	// Traffic finds vulnerabilities in observed traffic. Set its limit, and register the function (Held) that reports
+	// its current usage. Then pass every event to it through a tap, a detector that raises no alerts.
 	m.svc.Traffic.SetLimit(m.Limits.Value(limits.TrafficVulnerabilities))
 	m.Limits.Watch(limits.TrafficVulnerabilities, m.svc.Traffic.LimitUsage)
 	m.detection.Rules.Use("weaknesses", engine.Tap(m.svc.Traffic.Event))
-	// Services start in ascending Order and stop in reverse. Why is the reason for the Order, and Budget is the time
-	// that a service is given to stop.
+	// Services start in ascending Order and stop in reverse. Budget is the time that a service is given to stop. Why
+	// documents the reason for the Order: the first service records the results of retests in tickets, and the second
+	// reads cases and alerts.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name:    "weaknesses",
@@ -179,8 +180,8 @@ func (m *Module) rescan(ctx context.Context, a netip.Addr, ports []uint16) error
 }
 
 // listedByIntel reports whether host is an indicator in threat intelligence, and returns the indicator's name. A
-// suppressed indicator, which has a HoldReason, counts too, because indicators that name the site's own assets are
-// suppressed.
+// suppressed indicator, which has a HoldReason, counts too. Indicators that name the site's own assets are suppressed,
+// so those assets would otherwise never be reported as listed.
 func (m *Module) listedByIntel(host string) (name string, listed bool) {
 	for _, e := range m.intel.Service.Lookup(host) {
 		if e.Value == host && (e.InForce() || e.HoldReason != "") {

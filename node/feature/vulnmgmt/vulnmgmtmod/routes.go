@@ -17,7 +17,8 @@ import (
 	"fengsui/node/soc/cases/casesmod"
 )
 
-// Routes of vulnerabilities and of risk.
+// These are the routes of vulnerabilities and of risk. Paths and operation IDs use a different word for vulnerabilities
+// than the Go names do.
 const (
 	RouteVulnerabilities = api.Prefix + "/weaknesses"
 	RouteVulnerability   = RouteVulnerabilities + "/{id}"
@@ -27,8 +28,8 @@ const (
 // ScanBytesMax is the size limit of an imported report, as uploaded.
 const ScanBytesMax = 32 << 20
 
-// RiskPort holds the services behind these routes. The posture service assesses risk from the data of the vulnerability
-// service.
+// RiskPort holds the services behind these routes. The posture service assesses the site's overall security posture and
+// its risks, from the data of the vulnerability service.
 type RiskPort struct {
 	Vulnerabilities *vulnmgmt.Service
 	Posture         *posture.Service
@@ -39,8 +40,8 @@ type ForgottenHost struct {
 	Host string `json:"host" minLength:"1" maxLength:"255"`
 }
 
-// handleRisk registers a route whose handler is f. It converts errors from the document store and from cases into API
-// problems.
+// handleRisk registers a route whose handler is f. declared is an api.Operation, or a typed endpoint that is declared
+// in another file. handleRisk converts errors from the document store and from cases into API problems.
 //
 // It also sets Need, the right that a caller must have. A GET route needs the right to read alerts, unless it declares
 // another. All other routes need the triage right.
@@ -58,6 +59,8 @@ func handleRisk[I, O any, D api.Declaration[I, O]](
 	})
 }
 
+// vulnerabilityRoutes registers the routes that list, import, export and act on vulnerabilities. casePort identifies
+// the caller. casesmod.HandleFile registers an audited download, whose handler returns the file's name and content.
 func vulnerabilityRoutes(r *api.Router, casePort casesmod.CasesPort, risk RiskPort) {
 	vulns := risk.Vulnerabilities
 	handleRisk(r, Vulnerabilities,
@@ -111,6 +114,7 @@ func vulnerabilityRoutes(r *api.Router, casePort casesmod.CasesPort, risk RiskPo
 			if err != nil {
 				return vulnmgmt.Row{}, err
 			}
+			// Record the caller's decision on the vulnerability, such as to accept it, under the caller's name.
 			return vulns.Decide(ctx, cmp.Or(caller.FullName, caller.Name), in.ID, in.Body)
 		})
 	handleRisk(r, RetestVulnerability,
@@ -146,6 +150,8 @@ func vulnerabilityRoutes(r *api.Router, casePort casesmod.CasesPort, risk RiskPo
 		})
 }
 
+// riskRoutes registers the routes of the risk assessment. Risks, SaveRisk and RemoveRisk manage the risks that
+// assessors enter by hand.
 func riskRoutes(r *api.Router, casePort casesmod.CasesPort, risk RiskPort) {
 	postureSvc := risk.Posture
 	handleRisk(r, Posture,
