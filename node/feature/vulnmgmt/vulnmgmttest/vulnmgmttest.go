@@ -1,4 +1,5 @@
-// Package vulnmgmttest gives tests a site with a directory, cases and a register of vulnerabilities, without a node.
+// Package vulnmgmttest sets up vulnerability management for tests, without running a node. It provides one site with a
+// directory of assets, an engine for cases (such as tickets to fix a vulnerability) and the stores for vulnerabilities.
 package vulnmgmttest
 
 import (
@@ -32,15 +33,17 @@ import (
 
 // These are the addresses of the site's assets. All belong to the unit (organisation) whose ID is "school".
 const (
-	Portal   = "10.1.0.1" // on the Internet
-	Database = "10.1.0.2" // important, with data
+	Portal   = "10.1.0.1" // reachable from the Internet
+	Database = "10.1.0.2" // important, and holds sensitive data
 	Printer  = "10.1.9.3"
 )
 
-// Log4Shell is the body of a catalog policy that warns of the Log4Shell vulnerability.
+// Log4Shell is the body of a catalog policy, which is a document that lists known vulnerabilities. It warns of the
+// Log4Shell vulnerability.
 const Log4Shell = `{"title":"Log4Shell","rules":["9001"],"flaws":[{"id":"CVE-2021-44228","alias":"CNNVD-202112-799","title_zh":"Log4j 远程执行代码",
 "severity":"critical","exploited":true,"affects":[{"product":"log4j","from":"2.0","before":"2.15.0"}]}]}`
 
+// defaultPlans loads the built-in default response plan once. The case engine needs it.
 var defaultPlans = sync.OnceValues(func() (*activeplan.Service, error) { return activeplan.Open("") })
 
 // Must returns v, and panics if err is not nil.
@@ -59,7 +62,7 @@ func AssertPrints(t testing.TB, want string, got ...any) {
 	}
 }
 
-// Config returns the configuration for the leader of a site.
+// Config returns the configuration of vulnerability management for the leader node of a site.
 func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
 	docs := docstoretest.New(t)
 	log := slog.New(slog.DiscardHandler)
@@ -71,6 +74,8 @@ func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
 		Portal+",门户,server,学籍,cloud,lin,教育局,,,internet", Database+",学籍库,server,学籍,cloud,lin,教育局,important,sensitive",
 		Printer+",打印机,device,办公,office,lin,教育局"),
 		false /* dryRun */))
+	// The case engine stores acts, the actions that people take on cases. The "lasting" ledger table is the one whose
+	// acts never expire.
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
 	engine := cases.New(cases.Config{
 		Log:         &acts.Log{Site: site, Ledger: table.Handle, Sealer: docs.Sealer, Logger: log, Lasting: true},
@@ -125,6 +130,7 @@ func InstallCatalogs(t testing.TB, svc *vulnmgmt.Service, bodies ...string) {
 		docs = append(docs, policy.Document{Key: policy.Key{Name: fmt.Sprint(i)}, Body: []byte(body)})
 	}
 	install, refused := svc.Build(docs)
+	// No policy may be refused, so the map of errors must be empty.
 	AssertPrints(t, "map[]", refused)
 	Must(install(t.Context()))
 }
