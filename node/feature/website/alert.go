@@ -99,11 +99,11 @@ func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evid
 	for _, spec := range alertKinds() {
 		// i is the open episode of this kind, if any. It ends when a new one begins, or when no finding of the kind
 		// remains.
-		i := slices.IndexFunc(mo.Episodes, func(e Episode) bool { return e.Kind == spec.kind && e.Until.IsZero() })
+		openIndex := slices.IndexFunc(mo.Episodes, func(e Episode) bool { return e.Kind == spec.kind && e.Until.IsZero() })
 		signs := newSigns[spec.kind]
-		begins := len(signs) > 0 && (i < 0 || now.Sub(mo.Episodes[i].Since) >= time.Hour)
-		if i >= 0 && (begins || !mo.has(spec.kind)) {
-			mo.Episodes[i].Until = now
+		begins := len(signs) > 0 && (openIndex < 0 || now.Sub(mo.Episodes[openIndex].Since) >= time.Hour)
+		if openIndex >= 0 && (begins || !mo.has(spec.kind)) {
+			mo.Episodes[openIndex].Until = now
 		}
 		if !begins {
 			continue
@@ -141,7 +141,7 @@ func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evid
 		Metadata: map[string][]string{},
 	}
 	a.Dst, _ = netip.ParseAddrPort(s.Address) // empty if the website has never answered
-	label := func(name, value string) {
+	addLabel := func(name, value string) {
 		if value != "" {
 			a.Metadata[name] = append(a.Metadata[name], value)
 		}
@@ -157,12 +157,12 @@ func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evid
 		correlate.LabelStage:     string(spec.stage),
 		correlate.LabelTechnique: spec.technique,
 	} {
-		label(name, value)
+		addLabel(name, value)
 	}
 	const maxReasons = 3
 	for _, sign := range signs[:min(len(signs), maxReasons)] {
-		label("why", strings.TrimSuffix(sign.Why+": "+sign.Subject, ": "))
-		label("why_zh", strings.TrimSuffix(sign.WhyZH+"："+sign.Subject, "："))
+		addLabel("why", strings.TrimSuffix(sign.Why+": "+sign.Subject, ": "))
+		addLabel("why_zh", strings.TrimSuffix(sign.WhyZH+"："+sign.Subject, "："))
 	}
 	return a
 }

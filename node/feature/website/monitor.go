@@ -35,7 +35,7 @@ type baselines struct {
 	URL              string                `json:"url"`
 	Page             webpage.Baseline      `json:"page"`
 	SurroundingsPage webpage.Baseline      `json:"around"`
-	Browser          webpage.Baseline      `json:"browser"`
+	BrowserPage      webpage.Baseline      `json:"browser"`
 	Surroundings     checks.PageResources  `json:"surroundings"`
 	Addresses        checks.KnownAddresses `json:"whereabouts"`
 }
@@ -55,7 +55,7 @@ type monitor struct {
 	policies  *policySet
 	baselines *baselines // set only during a job
 
-	digest           uint32             // digest of the page in the last round; 0: no page was received
+	pageDigest       uint32             // digest of the page in the last round; 0: no page was received
 	urgent           map[CheckType]bool // checks that run without waiting for their interval
 	scanConsideredAt time.Time          // when it was last decided whether a vulnerability scan is due and allowed
 	evidenceTimes    []time.Time        // when evidence was stored during the last day
@@ -89,7 +89,7 @@ func (mo *monitor) applyPolicies(policies *policySet) {
 	// vulnerability scan.
 	if e.URL != mo.Entry.URL {
 		mo.Sighting = Sighting{}
-		mo.digest = 0
+		mo.pageDigest = 0
 	} else {
 		mo.markExpensiveChecksUrgent()
 		if e.RecheckCount != mo.Entry.RecheckCount {
@@ -108,7 +108,7 @@ func (mo *monitor) markUnpublished() { mo.publishedAt = time.Time{} }
 
 // awaitsRound reports whether the other jobs must wait for a round of the basic check. They wait if the last round
 // received no page, or if an urgent round is pending.
-func (mo *monitor) awaitsRound() bool { return mo.digest == 0 || mo.urgent[checkPage] }
+func (mo *monitor) awaitsRound() bool { return mo.pageDigest == 0 || mo.urgent[checkPage] }
 
 func (mo *monitor) markExpensiveChecksUrgent() {
 	mo.urgent[checkSurroundingsType] = true
@@ -116,11 +116,11 @@ func (mo *monitor) markExpensiveChecksUrgent() {
 }
 
 func (mo *monitor) checker() checks.Checker {
-	site, _ := fetch.ParseURL(mo.Entry.URL) // the entry has been validated
+	websiteURL, _ := fetch.ParseURL(mo.Entry.URL) // the entry has been validated
 	return checks.Checker{
-		Client:  fetch.Client{Network: &mo.watcher.Network, Website: site, Inside: mo.Entry.Internal},
+		Client:  fetch.Client{Network: &mo.watcher.Network, Website: websiteURL, Inside: mo.Entry.Internal},
 		Lexicon: mo.policies.lexicon().With(webpage.Lexicon{Trusted: mo.Entry.Trusted}),
-		Listed:  mo.watcher.Listed,
+		Listed:  mo.watcher.IsListed,
 		Parsers: mo.watcher.Parsers,
 	}
 }
@@ -157,7 +157,7 @@ func (mo *monitor) applyAccepted() {
 	mo.Findings = slices.DeleteFunc(slices.Clone(mo.Findings), func(f Finding) bool {
 		accepted := f.isAboutContent() && slices.Contains(mo.Entry.Accepted, f.ID)
 		if accepted {
-			for _, b := range []*webpage.Baseline{&base.Page, &base.SurroundingsPage, &base.Browser} {
+			for _, b := range []*webpage.Baseline{&base.Page, &base.SurroundingsPage, &base.BrowserPage} {
 				b.Accept(f.Sign)
 			}
 		}
@@ -185,7 +185,7 @@ func (mo *monitor) runRound(ctx context.Context) error {
 	}
 	mo.At = time.Now()
 	mo.urgent[checkPage] = false
-	mo.digest = 0
+	mo.pageDigest = 0
 	if mo.Entry.Paused {
 		return nil
 	}
@@ -203,11 +203,11 @@ func (mo *monitor) runRound(ctx context.Context) error {
 	view := checker.Read(ctx, response)
 	addresses := &mo.baselines.Addresses
 	original := view // kept as evidence, because detectPlaceholder may modify the view
-	notice, placeholder := mo.detectPlaceholder(checker, &mo.baselines.Page, &view)
+	notice, isPlaceholder := mo.detectPlaceholder(checker, &mo.baselines.Page, &view)
 	// An outline holds the features by which versions of a page are compared. The DNS check uses it to recognise the
 	// website at a new address.
 	addresses.Page = cmp.Or(mo.baselines.Page.Outline, view.Outline)
-	addresses.Declared, _ = mo.Entry.networks() // the entry has been validated
+	addresses.Declared, _ = mo.Entry.parseNetworks() // the entry has been validated
 	resolutions, signs := checker.CheckDNS(ctx, mo.Entry.Resolvers, addresses)
 	if ctx.Err() != nil {
 		return nil
@@ -222,7 +222,7 @@ func (mo *monitor) runRound(ctx context.Context) error {
 	// The website counts as down if it shows a placeholder, or lacks the expected text. Both signs have the highest
 	// weight, Sure.
 	var saveEvidence func([]webpage.Sign) string
-	if placeholder {
+	if isPlaceholder {
 		signs = append(signs,
 			webpage.NewSign(checks.Down, webpage.Sure, "a notice stands in for the website", "网站被维护或停用公告代替", notice))
 		saveEvidence = func(signs []webpage.Sign) string {
@@ -242,9 +242,9 @@ func (mo *monitor) runRound(ctx context.Context) error {
 	}
 	if response.OK() || mo.has(checks.ProbeRefused) { // a server that refuses this client may still admit a browser
 		// The low bit is set because 0 means that no page was received.
-		mo.digest = view.Page.Digest() | 1
+		mo.pageDigest = view.Page.Digest() | 1
 	}
-	complete := response.OK() && !placeholder
+	complete := response.OK() && !isPlaceholder
 	if changed := mo.evaluate(checkPage, &mo.baselines.Page, view, complete); changed {
 		mo.markExpensiveChecksUrgent()
 	}
@@ -303,7 +303,7 @@ func (mo *monitor) expensiveCheckDue(checkType CheckType, last Pass, period time
 		return time.Time{}
 	case mo.urgent[checkType]:
 		return dueImmediately()
-	case last.Digest != mo.digest ||
+	case last.Digest != mo.pageDigest ||
 		slices.ContainsFunc(mo.Findings, func(f Finding) bool { return f.Check == checkType }):
 		period = min(period, 3*mo.Entry.interval())
 	}
@@ -316,7 +316,7 @@ func (mo *monitor) surroundingsDue(time.Time) time.Time {
 
 // checkSurroundings checks the page for cloaking, and checks its files and links.
 func (mo *monitor) checkSurroundings(ctx context.Context) error {
-	mo.SurroundingsPass = Pass{At: time.Now(), Digest: mo.digest}
+	mo.SurroundingsPass = Pass{At: time.Now(), Digest: mo.pageDigest}
 	mo.urgent[checkSurroundingsType] = false
 	// longer than the timeout below, so that the first attachment gets its full time limit
 	attachmentCtx, stop := context.WithTimeout(ctx, 5*time.Minute)
@@ -324,24 +324,24 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
 	checker := mo.checker()
-	known := &mo.baselines.Surroundings
-	usual := checker.Read(ctx, checker.Get(ctx))
-	mo.detectPlaceholder(checker, &mo.baselines.Page, &usual)
-	if usual.Outline == nil {
+	resources := &mo.baselines.Surroundings
+	ordinaryView := checker.Read(ctx, checker.Get(ctx))
+	mo.detectPlaceholder(checker, &mo.baselines.Page, &ordinaryView)
+	if ordinaryView.Outline == nil {
 		return nil
 	}
-	v := checker.CheckCloaking(ctx, usual)
-	filesDigest := known.Digest
-	v.Signs = slices.Concat(v.Signs, checker.Files(ctx, usual.Page, known), checker.CheckLinks(ctx, usual.Page, known))
+	cloakedView := checker.CheckCloaking(ctx, ordinaryView)
+	filesDigest := resources.Digest
+	cloakedView.Signs = slices.Concat(cloakedView.Signs, checker.Files(ctx, ordinaryView.Page, resources), checker.CheckLinks(ctx, ordinaryView.Page, resources))
 	complete := ctx.Err() == nil
-	v.Signs = append(v.Signs, checker.Attachments(attachmentCtx, known)...)
-	mo.recordUnreadAttachments(known)
+	cloakedView.Signs = append(cloakedView.Signs, checker.Attachments(attachmentCtx, resources)...)
+	mo.recordUnreadAttachments(resources)
 	// The page's files have changed. Clearing the digest makes the page count as changed, which brings the browser
 	// check forward.
-	if mo.baselines.SurroundingsPage.Seen && filesDigest != known.Digest {
-		mo.Browser.Digest = 0
+	if mo.baselines.SurroundingsPage.Seen && filesDigest != resources.Digest {
+		mo.BrowserPass.Digest = 0
 	}
-	if mo.evaluate(checkSurroundingsType, &mo.baselines.SurroundingsPage, v, complete) {
+	if mo.evaluate(checkSurroundingsType, &mo.baselines.SurroundingsPage, cloakedView, complete) {
 		mo.urgent[checkBrowser] = true
 	}
 	return nil
@@ -349,39 +349,39 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 
 // recordUnreadAttachments lists in the sighting the attachments that could not be read. While some attachments are
 // still queued, it brings the next surroundings check forward, as if the page had changed.
-func (mo *monitor) recordUnreadAttachments(known *checks.PageResources) {
+func (mo *monitor) recordUnreadAttachments(resources *checks.PageResources) {
 	const shown = 20
-	all := known.UnreadAttachments()
+	all := resources.UnreadAttachments()
 	if list := all[:min(len(all), shown)]; len(all) != mo.UnreadCount || !slices.Equal(list, mo.UnreadAttachments) {
 		mo.UnreadAttachments = list
 		mo.UnreadCount = len(all)
 		mo.markUnpublished()
 	}
-	if known.HasQueuedAttachments() {
+	if resources.HasQueuedAttachments() {
 		mo.SurroundingsPass.Digest = 0
 	}
 }
 
 func (mo *monitor) browserCheckDue(time.Time) time.Time {
-	if mo.Browser.Error != "" {
-		return mo.expensiveCheckDue(checkBrowser, mo.Browser, time.Hour)
+	if mo.BrowserPass.Error != "" {
+		return mo.expensiveCheckDue(checkBrowser, mo.BrowserPass, time.Hour)
 	}
-	return mo.expensiveCheckDue(checkBrowser, mo.Browser, day)
+	return mo.expensiveCheckDue(checkBrowser, mo.BrowserPass, day)
 }
 
 // runBrowserCheck loads the page in a browser, compares it with the browser's baseline, and saves the screenshot.
 func (mo *monitor) runBrowserCheck(ctx context.Context) error {
 	// The result of the first check, or of an urgent one, is stored at once.
-	if mo.Browser.At.IsZero() || mo.urgent[checkBrowser] {
+	if mo.BrowserPass.At.IsZero() || mo.urgent[checkBrowser] {
 		mo.markUnpublished()
 	}
-	mo.Browser = Pass{At: time.Now(), Digest: mo.digest}
+	mo.BrowserPass = Pass{At: time.Now(), Digest: mo.pageDigest}
 	mo.urgent[checkBrowser] = false
 	checker := mo.checker()
 	checker.Browser = mo.watcher.Browser()
 	v, err := checker.Render(ctx)
 	if err != nil {
-		mo.Browser.Error = webpage.Clip(err.Error())
+		mo.BrowserPass.Error = webpage.Clip(err.Error())
 	}
 	if checker.Browser == "" || ctx.Err() != nil {
 		return nil
@@ -389,7 +389,7 @@ func (mo *monitor) runBrowserCheck(ctx context.Context) error {
 	// Work on a copy of the browser's baseline, and keep it only if the website is not defaced. Placeholders are
 	// detected with the help of the basic check's baseline too. Content that the basic check rejects thus never becomes
 	// the browser's baseline.
-	baseline := mo.baselines.Browser
+	baseline := mo.baselines.BrowserPage
 	mo.detectPlaceholder(checker, &webpage.Baseline{
 		Outline: cmp.Or(baseline.Outline, mo.baselines.Page.Outline),
 		Marks:   slices.Concat(baseline.Marks, mo.baselines.Page.Marks),
@@ -397,7 +397,7 @@ func (mo *monitor) runBrowserCheck(ctx context.Context) error {
 	complete := v.Outline != nil
 	mo.evaluate(checkBrowser, &baseline, v, complete)
 	if !mo.has(webpage.Defaced) {
-		mo.baselines.Browser = baseline
+		mo.baselines.BrowserPage = baseline
 	}
 	return errors.Join(err, mo.saveScreenshot(v))
 }
@@ -413,7 +413,7 @@ func (mo *monitor) scanDue(time.Time) time.Time {
 // protection), and only under a recorded authorisation.
 func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 	now, period := time.Now(), 7*day
-	if mo.watcher.KeyPeriod() {
+	if mo.watcher.InHeightenedProtection() {
 		period = day
 	}
 	mo.scanConsideredAt = now
@@ -423,10 +423,10 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 		return nil
 	}
 	client := mo.checker().Client
-	permit, err := mo.watcher.Allows(scanpermit.Vulnerabilities, client.Website.Hostname(), now)
+	permit, err := mo.watcher.FindPermit(scanpermit.Vulnerabilities, client.Website.Hostname(), now)
 	// The host name must be authorised, and the server's address must not be excluded.
 	if at, parseErr := netip.ParseAddrPort(mo.Address); err == nil && parseErr == nil {
-		_, addrErr := mo.watcher.Allows(scanpermit.Vulnerabilities, at.Addr().String(), now)
+		_, addrErr := mo.watcher.FindPermit(scanpermit.Vulnerabilities, at.Addr().String(), now)
 		if errors.Is(addrErr, scanpermit.ErrExcluded) {
 			err = addrErr
 		}
@@ -466,5 +466,5 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 		}
 	}
 	mo.updateFindings(checkVulnerabilities, severe, nil)
-	return mo.watcher.Survey(context.WithoutCancel(ctx), survey)
+	return mo.watcher.ScanResults(context.WithoutCancel(ctx), survey)
 }

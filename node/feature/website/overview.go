@@ -33,9 +33,9 @@ const (
 // ProbeSite is a site (a Fengsui installation) that checks a website, with its result. Sighting is the site's latest
 // report about the website.
 type ProbeSite struct {
-	Site        identity.Site `json:"site"`
-	Reach       Reachability  `json:"reach" enum:"up,down,unknown"`
-	Observation *Sighting     `json:"sighting,omitempty" doc:"not in lists"`
+	Site     identity.Site `json:"site"`
+	Reach    Reachability  `json:"reach" enum:"up,down,unknown"`
+	Sighting *Sighting     `json:"sighting,omitempty" doc:"not in lists"`
 }
 
 // Row is a website as all its probe sites see it. Entry is the website's configuration. Rounds counts the runs of the
@@ -61,7 +61,7 @@ type Row struct {
 // AcceptableFindings returns the IDs of the findings about the website's content, which a user can accept.
 func (r Row) AcceptableFindings() (ids []string) {
 	for _, probe := range r.ProbeSites {
-		for _, f := range cmp.Or(probe.Observation, &Sighting{}).Findings {
+		for _, f := range cmp.Or(probe.Sighting, &Sighting{}).Findings {
 			if f.isAboutContent() && !slices.Contains(ids, f.ID) {
 				ids = append(ids, f.ID)
 			}
@@ -157,16 +157,16 @@ func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite
 		if !w.Tree.Contains(w.Site, site) && key.Owner != w.Site {
 			continue
 		}
-		probe := ProbeSite{Site: site, Reach: Unknown, Observation: w.sightingCache[key][site]}
+		probe := ProbeSite{Site: site, Reach: Unknown, Sighting: w.sightingCache[key][site]}
 		// A probe site stores an unchanged sighting only once per republishInterval. Allow three more check intervals
 		// and five minutes before the sighting counts as too old.
 		maxAge := republishInterval + 3*e.interval() + 5*time.Minute
-		switch s := probe.Observation; {
-		case s == nil || s.Entry.URL != e.URL: // no report yet, or one about an earlier URL
-			probe.Observation = nil
-		case s.Entry.Paused || now.Sub(s.At) > maxAge:
+		switch sighting := probe.Sighting; {
+		case sighting == nil || sighting.Entry.URL != e.URL: // no report yet, or one about an earlier URL
+			probe.Sighting = nil
+		case sighting.Entry.Paused || now.Sub(sighting.At) > maxAge:
 			probe.Reach = Unknown
-		case s.has(checks.Down):
+		case sighting.has(checks.Down):
 			probe.Reach = Down
 		default:
 			probe.Reach = Up
@@ -182,7 +182,7 @@ func reachOf(probes []ProbeSite) Reachability {
 	anyIs := func(r Reachability) bool {
 		return slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Reach == r })
 	}
-	awaitingReport := slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Observation == nil })
+	awaitingReport := slices.ContainsFunc(probes, func(site ProbeSite) bool { return site.Sighting == nil })
 	switch {
 	case anyIs(Down) && (anyIs(Up) || awaitingReport):
 		return Partly
@@ -204,7 +204,7 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 	}
 	hasKind := map[webpage.Kind]bool{}
 	for _, probe := range r.ProbeSites {
-		s := cmp.Or(probe.Observation, &Sighting{})
+		s := cmp.Or(probe.Sighting, &Sighting{})
 		r.Hours.add(s.Hours.shiftedTo(now, time.Hour, hoursKept))
 		days := s.Days.shiftedTo(now, day, daysKept)
 		for i := range daysKept {
@@ -296,7 +296,7 @@ func (w *Watcher) Overview(f Filter) Overview {
 		overview.Failed += r.Failed
 		if f.matches(r) {
 			for i := range r.ProbeSites {
-				r.ProbeSites[i].Observation = nil
+				r.ProbeSites[i].Sighting = nil
 			}
 			overview.Rows = append(overview.Rows, r)
 		}
@@ -323,7 +323,7 @@ func (f Filter) matches(r Row) bool {
 
 // CheckURL checks any public URL once and stores nothing. Only one such check runs at a time.
 func (w *Watcher) CheckURL(ctx context.Context, address string) (checks.Evaluation, error) {
-	site, err := fetch.ParseURL(address)
+	target, err := fetch.ParseURL(address)
 	if err != nil {
 		return checks.Evaluation{}, docstore.Invalidf("%v", err)
 	}
@@ -335,10 +335,10 @@ func (w *Watcher) CheckURL(ctx context.Context, address string) (checks.Evaluati
 	case <-ctx.Done():
 		return checks.Evaluation{}, fmt.Errorf("wait for the URLs of other sites: %w", ctx.Err())
 	}
-	client := fetch.Client{Network: &w.Network, Website: site}
+	client := fetch.Client{Network: &w.Network, Website: target}
 	return checks.Checker{
 		Client:  client,
-		Listed:  w.Listed,
+		Listed:  w.IsListed,
 		Lexicon: w.policies.Load().lexicon(),
 		Browser: w.Browser(),
 		Parsers: w.Parsers,

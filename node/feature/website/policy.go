@@ -64,7 +64,7 @@ func (e Entry) interval() time.Duration {
 	return time.Duration(cmp.Or(e.IntervalSeconds, 300)) * time.Second
 }
 
-func (e Entry) networks() (list []netip.Prefix, err error) {
+func (e Entry) parseNetworks() (list []netip.Prefix, err error) {
 	for _, text := range e.Addresses {
 		p, err := netip.ParsePrefix(text)
 		if a, addrErr := netip.ParseAddr(text); addrErr == nil {
@@ -81,12 +81,12 @@ func (e Entry) networks() (list []netip.Prefix, err error) {
 var idPattern = regexp.MustCompile(`^[A-Za-z0-9][\w.-]{0,63}$`)
 
 func (e Entry) check() error {
-	switch texts := e.Name + e.Unit + e.Expect; {
+	switch allText := e.Name + e.Unit + e.Expect; {
 	case !idPattern.MatchString(e.ID):
 		return errors.New("an id is up to 64 letters, digits, dots and dashes")
 	case e.IntervalSeconds != 0 && (e.IntervalSeconds < 10 || e.IntervalSeconds > 86400):
 		return errors.New("every must be from 10 to 86400 seconds")
-	case max(len(e.Name), len(e.Unit), len(e.Expect)) > 200 || strings.ContainsFunc(texts, unicode.IsControl):
+	case max(len(e.Name), len(e.Unit), len(e.Expect)) > 200 || strings.ContainsFunc(allText, unicode.IsControl):
 		return errors.New("name, unit and expect are one line of at most 200 bytes")
 	case len(e.ProbeFrom) > 8 || len(e.Resolvers) > 4 || max(len(e.Addresses), len(e.Trusted)) > 64:
 		return errors.New("it can have at most 8 probe sites, 4 resolvers, 64 addresses and 64 trusted domains")
@@ -103,7 +103,7 @@ func (e Entry) check() error {
 		}
 	}
 	_, errURL := fetch.ParseURL(e.URL)
-	_, errNetworks := e.networks()
+	_, errNetworks := e.parseNetworks()
 	return cmp.Or(errURL, errNetworks, webpage.Lexicon{Trusted: e.Trusted}.Check())
 }
 

@@ -40,9 +40,9 @@ func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 				policyName,
 				other)
 		}
-		for _, from := range e.ProbeFrom {
-			if !slices.Contains(sites, from) {
-				return docstore.Invalidf("%.20q cannot monitor %.64q: it is neither this site nor one below", from,
+		for _, probeSite := range e.ProbeFrom {
+			if !slices.Contains(sites, probeSite) {
+				return docstore.Invalidf("%.20q cannot monitor %.64q: it is neither this site nor one below", probeSite,
 					e.ID)
 			}
 		}
@@ -81,13 +81,13 @@ func (w *Watcher) Accept(ctx context.Context, id string, findings []string) erro
 	if err != nil {
 		return err
 	}
-	acceptable := slices.DeleteFunc(row.AcceptableFindings(), func(f string) bool {
+	accepted := slices.DeleteFunc(row.AcceptableFindings(), func(f string) bool {
 		return !slices.Contains(findings, f)
 	})
-	if len(acceptable) == 0 {
+	if len(accepted) == 0 {
 		return docstore.Invalidf("%s has no such finding about its content: there is nothing to accept", id)
 	}
-	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites[i].Accepted = acceptable })
+	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites[i].Accepted = accepted })
 }
 
 func (d document) index(id string) int {

@@ -68,7 +68,7 @@ type Sighting struct {
 	SurroundingsPass  Pass                `json:"around,omitzero" doc:"the last look at files, links and guises"`
 	UnreadAttachments []checks.UnreadFile `json:"unread,omitempty" doc:"the first 20 attachments that were not read, or only in part"`
 	UnreadCount       int                 `json:"unread_count,omitempty" doc:"all of them"`
-	Browser           Pass                `json:"browser,omitzero"`
+	BrowserPass       Pass                `json:"browser,omitzero"`
 	// Scans holds the last two vulnerability scans, newest first.
 	Scans    []vulnscan.Result `json:"checkups,omitempty" doc:"the last two, newest first"`
 	NextScan time.Time         `json:"next_checkup,omitzero"`

@@ -153,19 +153,19 @@ func newStation(t testing.TB, site identity.Site, below ...*station) *station {
 	s := &station{t: t, dns: newResolver(t), below: below, alerts: make(chan *alert.Alert, 10_000)}
 	var err error
 	s.Watcher, err = New(Config{
-		Site:         site,
-		Tree:         &topology.Lineage{},
-		Documents:    s,
-		Observations: lwwstoretest.New(t, site),
-		Logger:       slog.New(slog.DiscardHandler),
-		Network:      fetch.Network{Resolver: s.dns.address, Loopback: true, Timeout: time.Minute},
-		Sites:        func() ([]identity.Site, error) { return []identity.Site{city, east, west}, nil },
-		IsLeader:     func() bool { return true },
-		KeyPeriod:    func() bool { return false },
-		Browser:      func() string { return "" },
-		Listed:       func(url string) bool { return strings.Contains(url, "listed.example") },
-		Allows:       func(string, string, time.Time) (*scanpermit.Permit, error) { return nil, scanpermit.ErrRefused },
-		Survey:       func(_ context.Context, v vuln.Survey) error { s.surveys = append(s.surveys, v); return nil },
+		Site:                   site,
+		Tree:                   &topology.Lineage{},
+		Documents:              s,
+		Observations:           lwwstoretest.New(t, site),
+		Logger:                 slog.New(slog.DiscardHandler),
+		Network:                fetch.Network{Resolver: s.dns.address, Loopback: true, Timeout: time.Minute},
+		Sites:                  func() ([]identity.Site, error) { return []identity.Site{city, east, west}, nil },
+		IsLeader:               func() bool { return true },
+		InHeightenedProtection: func() bool { return false },
+		Browser:                func() string { return "" },
+		IsListed:               func(url string) bool { return strings.Contains(url, "listed.example") },
+		FindPermit:             func(string, string, time.Time) (*scanpermit.Permit, error) { return nil, scanpermit.ErrRefused },
+		ScanResults:            func(_ context.Context, v vuln.Survey) error { s.surveys = append(s.surveys, v); return nil },
 		Raise: func(a *alert.Alert) {
 			if a.Rule != "slow" { // which anything is on a loaded machine
 				s.alerts <- a

@@ -22,9 +22,9 @@ import (
 
 var (
 	// yamlKey recognizes a policy in YAML or JSON by a top-level key, or by a list item that begins with id or url.
-	yamlKey     = regexp.MustCompile(`(?m)^[\s"{]*(?:websites|lexicon|exposures)"? *[:：]|^ *- +\{? *"?(?:id|url)"? *:`)
-	hostPattern = regexp.MustCompile(`^(?:[\pL\d-]+\.)+\pL[\pL\d-]+$`)
-	notInID     = regexp.MustCompile(`[^\w.-]+`)
+	yamlKey        = regexp.MustCompile(`(?m)^[\s"{]*(?:websites|lexicon|exposures)"? *[:：]|^ *- +\{? *"?(?:id|url)"? *:`)
+	hostPattern    = regexp.MustCompile(`^(?:[\pL\d-]+\.)+\pL[\pL\d-]+$`)
+	invalidIDChars = regexp.MustCompile(`[^\w.-]+`)
 )
 
 // Format returns the import format that reads websites from tables and from lists of URLs.
@@ -65,12 +65,12 @@ func Format() listfile.Format {
 type importer struct {
 	*listfile.Reading
 	document
-	positionByID map[string]string // where each website was found in the input, for messages
+	locationByID map[string]string // where each website was found in the input, for messages
 }
 
 // convert reads the input files, each a YAML policy, a table or a list of URLs, and returns the body of one policy.
 func convert(r *listfile.Reading) []byte {
-	im := &importer{Reading: r, positionByID: map[string]string{}}
+	im := &importer{Reading: r, locationByID: map[string]string{}}
 	for s := range r.Files {
 		if yamlKey.Match(s.Text) {
 			im.importYAML(s.Text)
@@ -143,13 +143,13 @@ func (im *importer) importLines(body []byte) {
 			}
 		}
 		// A line without a URL before the first website is taken as a title, and skipped.
-		switch place := listfile.Line(number); {
+		switch location := listfile.Line(number); {
 		case len(urls) == 1:
-			im.addWithDefaults(place, Entry{URL: urls[0], Name: strings.Join(words, " ")})
+			im.addWithDefaults(location, Entry{URL: urls[0], Name: strings.Join(words, " ")})
 		case len(urls) == 0 && len(im.Websites) == 0 && !strings.ContainsAny(line, "./"):
-			im.Skip(place, "%.40q has no URL", line)
+			im.Skip(location, "%.40q has no URL", line)
 		default:
-			im.AddError(place, "%.60q does not have one URL: write one a line, or a table with the heading url", line)
+			im.AddError(location, "%.60q does not have one URL: write one a line, or a table with the heading url", line)
 		}
 	}
 }
@@ -159,7 +159,7 @@ func splitItems(cell string) []string {
 }
 
 func entryOf(row table.Row) (e Entry, err error) {
-	cell := func(field string) string {
+	cellText := func(field string) string {
 		if s := listfile.Cell(row, field); !listfile.Blank(s) {
 			return s
 		}
@@ -168,27 +168,27 @@ func entryOf(row table.Row) (e Entry, err error) {
 	// A name is read from the raw cell, because names have a normalization of their own.
 	nameCell := func(field string) string {
 		s, _ := row.Cell(field)
-		if cell(field) == "" {
+		if cellText(field) == "" {
 			return ""
 		}
 		return office.FoldName(strings.Join(strings.Fields(s), " "))
 	}
-	e = Entry{ID: cell("id"), URL: cmp.Or(cell("url"), cell("domain")), Name: nameCell("name"), Unit: nameCell("unit")}
+	e = Entry{ID: cellText("id"), URL: cmp.Or(cellText("url"), cellText("domain")), Name: nameCell("name"), Unit: nameCell("unit")}
 	e.Expect, _ = row.Cell("expect") // not normalized, because it must match the page exactly
 	e.Expect = strings.TrimSpace(e.Expect)
-	if cell("expect") == "" {
+	if cellText("expect") == "" {
 		e.Expect = ""
 	}
-	e.Addresses = splitItems(cell("addresses"))
-	e.Resolvers = splitItems(cell("resolvers"))
-	e.Trusted = splitItems(cell("trusted"))
-	for _, site := range splitItems(cell("from")) {
+	e.Addresses = splitItems(cellText("addresses"))
+	e.Resolvers = splitItems(cellText("resolvers"))
+	e.Trusted = splitItems(cellText("trusted"))
+	for _, site := range splitItems(cellText("from")) {
 		e.ProbeFrom = append(e.ProbeFrom, identity.Site(site))
 	}
 	var errEvery, errInside, errPaused error
-	e.IntervalSeconds, errEvery = parseSeconds(cell("every"))
-	e.Internal, errInside = parseYesNo(cell("inside"))
-	e.Paused, errPaused = parseYesNo(cell("paused"))
+	e.IntervalSeconds, errEvery = parseSeconds(cellText("every"))
+	e.Internal, errInside = parseYesNo(cellText("inside"))
+	e.Paused, errPaused = parseYesNo(cellText("paused"))
 	return e, cmp.Or(errEvery, errInside, errPaused)
 }
 
@@ -242,30 +242,30 @@ func pageURL(s string) (string, error) {
 }
 
 // addWithDefaults adds an entry, filling in the URL scheme and the ID if they are missing.
-func (im *importer) addWithDefaults(place string, e Entry) {
+func (im *importer) addWithDefaults(location string, e Entry) {
 	full, err := pageURL(e.URL)
 	if err != nil {
-		im.AddError(place, "%v", err)
+		im.AddError(location, "%v", err)
 		return
 	}
 	if !strings.Contains(e.URL, "://") {
-		im.Note(place, "%.60q is taken as %.70s", e.URL, full)
+		im.Note(location, "%.60q is taken as %.70s", e.URL, full)
 	}
 	e.URL = full
 	if e.ID == "" { // derived from the URL, so that it stays the same when rows are added
 		u, _ := fetch.ParseURL(full) // checked above
-		slug := notInID.ReplaceAllString(strings.ToLower(u.Host)+u.Path, "-")
+		slug := invalidIDChars.ReplaceAllString(strings.ToLower(u.Host)+u.Path, "-")
 		e.ID = fmt.Sprintf("%.64s", strings.Trim(slug, "-")) // an ID has at most 64 characters
 	}
-	im.add(place, e)
+	im.add(location, e)
 }
 
 // add validates an entry and adds it to the policy. An entry with the ID and URL of an earlier one is skipped.
-func (im *importer) add(place string, e Entry) {
+func (im *importer) add(location string, e Entry) {
 	err := e.check()
-	if other, duplicate := im.positionByID[e.ID]; duplicate && err == nil {
+	if other, duplicate := im.locationByID[e.ID]; duplicate && err == nil {
 		if slices.ContainsFunc(im.Websites, func(known Entry) bool { return known.ID == e.ID && known.URL == e.URL }) {
-			im.Skip(place, "%s stands in %s already", e.ID, other)
+			im.Skip(location, "%s stands in %s already", e.ID, other)
 			return
 		}
 		err = errors.New("the ID " + e.ID + " is that of another URL, in " + other)
@@ -274,9 +274,9 @@ func (im *importer) add(place string, e Entry) {
 		err = fmt.Errorf("a policy has at most %d websites", entriesMax)
 	}
 	if err != nil {
-		im.AddError(place, "%v", err)
+		im.AddError(location, "%v", err)
 		return
 	}
 	im.Websites = append(im.Websites, e)
-	im.positionByID[e.ID] = place
+	im.locationByID[e.ID] = location
 }

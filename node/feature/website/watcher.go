@@ -31,15 +31,15 @@ type Config struct {
 	Observations *lwwstore.Store
 	Network      fetch.Network
 	Browser      func() string         // path of the browser, or ""
-	Listed       func(url string) bool // whether threat intelligence lists the URL
-	// Allows returns the authorisation under which a target may be scanned.
-	Allows func(purpose, target string, now time.Time) (*scanpermit.Permit, error)
-	// KeyPeriod reports whether the site is in a period of heightened protection.
-	KeyPeriod func() bool
-	// Survey receives the results of vulnerability scans.
-	Survey vuln.Intake
-	Raise  func(*alert.Alert)
-	Logger *slog.Logger
+	IsListed     func(url string) bool // whether threat intelligence lists the URL
+	// FindPermit returns the authorisation under which a target may be scanned.
+	FindPermit func(purpose, target string, now time.Time) (*scanpermit.Permit, error)
+	// InHeightenedProtection reports whether the site is in a period of heightened protection.
+	InHeightenedProtection func() bool
+	// ScanResults receives the results of vulnerability scans.
+	ScanResults vuln.Intake
+	Raise       func(*alert.Alert)
+	Logger      *slog.Logger
 }
 
 // Watcher runs a site's website checks, and collects the results of the sites below.
@@ -233,10 +233,10 @@ func (w *Watcher) deleteUnmonitored(isProbedHere func(Key) bool) {
 	var deleted []string
 	w.mu.Lock()
 	// from holds a website's sightings, by the site that made them.
-	for key, from := range w.sightingCache {
-		if from[w.Site] != nil && !isProbedHere(key) {
+	for key, bySite := range w.sightingCache {
+		if bySite[w.Site] != nil && !isProbedHere(key) {
 			deleted = append(deleted, key.String())
-			delete(from, w.Site)
+			delete(bySite, w.Site)
 		}
 	}
 	w.mu.Unlock()

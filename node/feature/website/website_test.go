@@ -202,7 +202,7 @@ func TestCheckups(t *testing.T) {
 	echo(html.EscapeString)
 	p.show("/.git/HEAD", home("页面不存在"))
 	s, permits := watching(t, Entry{URL: p.url}), scanpermit.New(docstoretest.New(t))
-	s.Allows = permits.Allows
+	s.FindPermit = permits.Allows
 	s.expect("at first", "")
 	quiet := func(when string) {
 		t.Helper()
@@ -226,7 +226,7 @@ func TestCheckups(t *testing.T) {
 	p.show("/.git/HEAD", "ref: refs/heads/main\n")
 	s.post.Scans[0].At = time.Now().Add(-2 * day)
 	quiet("after two days")
-	s.KeyPeriod = func() bool { return true }
+	s.InHeightenedProtection = func() bool { return true }
 	s.expect("after two days of a key period", "weakness", (*monitor).scanVulnerabilities)
 	if len(s.post.Scans) != 2 || len(s.surveys) != 2 {
 		t.Fatalf("results: %v", s.post.Scans)
@@ -277,10 +277,10 @@ func TestTheBrowserComesAfterAChangeAndOnceADay(t *testing.T) {
 	p.show("/", home("<p>访问量 1041"))
 	s := watching(t, Entry{URL: p.url})
 	s.expect("at first", "", (*monitor).runBrowserCheck)
-	s.post.Browser.Error = ""
+	s.post.BrowserPass.Error = ""
 	for more, want := range map[string]time.Duration{"<p>访问量 1042": day, "<p>停水通知": 15 * time.Minute} {
 		p.show("/", home(more))
-		if s.expect(more, ""); s.post.browserCheckDue(time.Now()).Sub(s.post.Browser.At) != want {
+		if s.expect(more, ""); s.post.browserCheckDue(time.Now()).Sub(s.post.BrowserPass.At) != want {
 			t.Errorf("after %s it is due at %v, want in %v", more, s.post.browserCheckDue(time.Now()), want)
 		}
 	}

@@ -228,7 +228,7 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 	add("from", "%s: %s", probe.Site, command.Word(probe.Reach))
 	// The remaining lines show the probe site's latest observation of the website. In the output, a "round" is a
 	// regular check and a "checkup" is a vulnerability scan.
-	observation := probe.Observation
+	observation := probe.Sighting
 	if observation == nil {
 		return lines
 	}
@@ -244,7 +244,7 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 		add("resolver", "%s: %s%s", cmp.Or(r.Resolver, e.T("local")), strings.Join(r.Addresses, " "),
 			e.Message(r.Error))
 	}
-	add("browser", "%s %s", command.FormatTime(observation.Browser.At), e.Message(observation.Browser.Error))
+	add("browser", "%s %s", command.FormatTime(observation.BrowserPass.At), e.Message(observation.BrowserPass.Error))
 	var signs []webpage.Sign
 	for _, f := range observation.Findings {
 		signs = append(signs, f.Sign)

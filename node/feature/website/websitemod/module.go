@@ -67,14 +67,14 @@ func (m *Module) open(h *module.Host) (err error) {
 		Observations: m.Observations,
 		Network:      network,
 		Browser:      browser.Find,
-		Listed:       m.isKnownMalicious,
-		Allows:       permits.Allows,
+		IsListed:     m.isKnownMalicious,
+		FindPermit:   permits.Allows,
 		// KeyPeriod reports whether a period of heightened protection is in force. Survey receives the results of
 		// vulnerability scans.
-		KeyPeriod: m.vulns.KeyPeriod,
-		Survey:    m.vulns.Survey,
-		Raise:     m.Alerts.Raise,
-		Logger:    m.Log.With("part", "websites"),
+		InHeightenedProtection: m.vulns.KeyPeriod,
+		ScanResults:            m.vulns.Survey,
+		Raise:                  m.Alerts.Raise,
+		Logger:                 m.Log.With("part", "websites"),
 	})
 	if err != nil {
 		return err
