@@ -54,12 +54,15 @@ func alertKinds() []alertKind {
 }
 
 // updateFindings replaces the findings of one check type with the given signs. A sign is one suspicious observation by
-// a check, and a finding is a sign that is tracked with an ID and a start time. updateFindings reports whether it
-// raised an alert or changed the number of findings. saveEvidence, if not nil, stores evidence and returns its ID.
+// a check. A finding is a sign that is tracked with an ID and a start time.
+//
+// updateFindings reports whether it raised an alert or changed the number of findings. saveEvidence, if not nil, stores
+// evidence and returns its ID. It is called at most once, and only if an alert is raised.
 func (mo *monitor) updateFindings(
 	checkType CheckType, signs []webpage.Sign, saveEvidence func([]webpage.Sign) string,
 ) (changed bool) {
 	const maxPerKind = 10
+	// Redact personal numbers in the signs, and keep only the most suspicious signs of each kind.
 	signs = webpage.MostSuspicious(checks.Mask(signs), maxPerKind)
 	before := mo.Findings
 	newSigns := map[webpage.Kind][]webpage.Sign{}
@@ -82,8 +85,8 @@ func (mo *monitor) updateFindings(
 	alerted := mo.updateEpisodes(newSigns, evidence)
 	changed = alerted || len(before) != len(mo.Findings)
 	if changed || len(newSigns) > 0 {
-		// Make the monitor publish its state when the current job ends. runJob then stores the Sighting, which is this
-		// site's view of the website.
+		// Clearing publishedAt makes the monitor publish its Sighting, this site's view of the website, when the
+		// current job ends.
 		mo.publishedAt = time.Time{}
 	}
 	return changed
@@ -97,8 +100,8 @@ func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evid
 	now := time.Now()
 	mo.Episodes = slices.Clone(mo.Episodes)
 	for _, spec := range alertKinds() {
-		// i is the open episode of this kind, if any. It ends when a new one begins, or when no finding of the kind
-		// remains.
+		// openIndex is the index of the open episode of this kind, or -1 if there is none. That episode ends when a new
+		// one begins, or when the monitor has no finding of the kind left.
 		openIndex := slices.IndexFunc(mo.Episodes, func(e Episode) bool { return e.Kind == spec.kind && e.Until.IsZero() })
 		signs := newSigns[spec.kind]
 		begins := len(signs) > 0 && (openIndex < 0 || now.Sub(mo.Episodes[openIndex].Since) >= time.Hour)
@@ -110,7 +113,8 @@ func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evid
 		}
 		mo.Episodes = slices.Insert(mo.Episodes, 0, Episode{Kind: spec.kind, Since: now, Evidence: evidence()})
 		alerted = true
-		// With several probe sites, this site knows only that the website is down from here.
+		// With several probe sites, this site knows only that the website is down from here, so it raises the milder
+		// alert. spec is a copy, and the episode keeps the kind Down.
 		if spec.kind == checks.Down && len(mo.Entry.ProbeFrom) > 1 {
 			spec.kind = kindDownHere
 		}
@@ -125,6 +129,8 @@ func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evid
 	return alerted
 }
 
+// alertOf builds the alert of the given kind for the website that key identifies and s describes. evidence is the ID of
+// the stored evidence, or "".
 func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evidence string) *alert.Alert {
 	spec := alertKinds()[slices.IndexFunc(alertKinds(), func(spec alertKind) bool { return spec.kind == kind })]
 	name := cmp.Or(s.Entry.Name, key.ID)

@@ -20,17 +20,17 @@ import (
 	"fengsui/node/feature/website/vulnscan"
 )
 
-// republishInterval is how often an unchanged sighting (this site's view of a website) is stored, and thereby
-// replicated upward.
+// republishInterval is how often an unchanged sighting is stored, and thereby replicated to the sites above. A sighting
+// holds the results of one Fengsui site's checks of one website.
 const republishInterval = 30 * time.Minute
 
-// baselines describes a website in its healthy state. It is not replicated beyond the probe site, which is the Fengsui
-// site that runs the checks.
+// baselines describes a website in its healthy state. It stays at the Fengsui site that runs the checks, and is not
+// replicated.
 //
-// Page, SurroundingsPage and Browser hold the page as seen by three checks: the basic check, the surroundings check and
-// the browser check. The surroundings check covers the page's files and links, and cloaking (serving different content
-// to different clients). Surroundings holds the state of those files and links. Addresses holds the addresses that the
-// host name is known to resolve to.
+// Page, SurroundingsPage and BrowserPage hold the page as seen by three checks: the basic check, the surroundings check
+// and the browser check. The surroundings check covers the page's files and links, and cloaking (serving different
+// content to different clients). Surroundings holds the state of those files and links. Addresses holds the addresses
+// that the host name is known to resolve to.
 type baselines struct {
 	URL              string                `json:"url"`
 	Page             webpage.Baseline      `json:"page"`
@@ -43,8 +43,11 @@ type baselines struct {
 // monitor is this node's monitoring state for one website.
 //
 // A round is one run of the basic check. The expensive checks (surroundings and browser) and the vulnerability scan run
-// less often. Each of these is a job. The methods whose names end in Due return when the corresponding job should run
-// next, or the zero time if it should not run.
+// less often. Each of these four is a job. The methods whose names end in Due return when the corresponding job should
+// run next, or the zero time if it should not run.
+//
+// The embedded Sighting holds the results. Its At is the time of the last round. Its SurroundingsPass and BrowserPass
+// each describe the last run of an expensive check: its time, and the page's digest at that time.
 //
 // A check yields signs, each of which is one indication of a problem. A sign that raises an alarm becomes a finding,
 // which stays open for as long as the sign is seen.
@@ -219,8 +222,8 @@ func (mo *monitor) runRound(ctx context.Context) error {
 	if response.Address.IsValid() {
 		mo.Address = response.Address.String()
 	}
-	// The website counts as down if it shows a placeholder, or lacks the expected text. Both signs have the highest
-	// weight, Sure.
+	// The website counts as down if it shows a placeholder (a maintenance or closure notice), or lacks the text in
+	// Entry.Expect. Both signs have the highest weight, Sure.
 	var saveEvidence func([]webpage.Sign) string
 	if isPlaceholder {
 		signs = append(signs,
@@ -240,7 +243,7 @@ func (mo *monitor) runRound(ctx context.Context) error {
 	if mo.has(checks.Down) {
 		mo.watcher.Failed.Add(1)
 	}
-	if response.OK() || mo.has(checks.ProbeRefused) { // a server that refuses this client may still admit a browser
+	if response.OK() || mo.has(checks.ProbeRefused) { // ProbeRefused: the server refuses this client, but may still admit a browser
 		// The low bit is set because 0 means that no page was received.
 		mo.pageDigest = view.Page.Digest() | 1
 	}
@@ -295,8 +298,8 @@ func (mo *monitor) evaluate(checkType CheckType, b *webpage.Baseline, v checks.V
 }
 
 // expensiveCheckDue returns when an expensive check should run next, given its last run. That is normally one period
-// later. If the page has changed or the check has open findings, the period is shortened to at most three rounds. The
-// result is the zero time, which means not due, while no page has been received or a basic round is pending.
+// later. If the page has changed or the check has open findings, the period is shortened to at most three intervals of
+// the basic check. The result is the zero time, which means not due, while the monitor awaits a round.
 func (mo *monitor) expensiveCheckDue(checkType CheckType, last Pass, period time.Duration) time.Time {
 	switch {
 	case mo.awaitsRound():
@@ -318,7 +321,8 @@ func (mo *monitor) surroundingsDue(time.Time) time.Time {
 func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	mo.SurroundingsPass = Pass{At: time.Now(), Digest: mo.pageDigest}
 	mo.urgent[checkSurroundingsType] = false
-	// longer than the timeout below, so that the first attachment gets its full time limit
+	// Attachments get their own deadline. It is later than that of the other steps below, so that the first attachment
+	// still gets its full time limit after them.
 	attachmentCtx, stop := context.WithTimeout(ctx, 5*time.Minute)
 	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
@@ -336,8 +340,8 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	complete := ctx.Err() == nil
 	cloakedView.Signs = append(cloakedView.Signs, checker.Attachments(attachmentCtx, resources)...)
 	mo.recordUnreadAttachments(resources)
-	// The page's files have changed. Clearing the digest makes the page count as changed, which brings the browser
-	// check forward.
+	// If the page's files have changed, clear the digest of the last browser check. The page then counts as changed
+	// since that check, which brings the next one forward. Seen is false until a baseline has been recorded.
 	if mo.baselines.SurroundingsPage.Seen && filesDigest != resources.Digest {
 		mo.BrowserPass.Digest = 0
 	}
@@ -363,6 +367,7 @@ func (mo *monitor) recordUnreadAttachments(resources *checks.PageResources) {
 }
 
 func (mo *monitor) browserCheckDue(time.Time) time.Time {
+	// A failed browser check is retried after an hour instead of a day.
 	if mo.BrowserPass.Error != "" {
 		return mo.expensiveCheckDue(checkBrowser, mo.BrowserPass, time.Hour)
 	}
@@ -386,9 +391,9 @@ func (mo *monitor) runBrowserCheck(ctx context.Context) error {
 	if checker.Browser == "" || ctx.Err() != nil {
 		return nil
 	}
-	// Work on a copy of the browser's baseline, and keep it only if the website is not defaced. Placeholders are
-	// detected with the help of the basic check's baseline too. Content that the basic check rejects thus never becomes
-	// the browser's baseline.
+	// Work on a copy of the browser's baseline, and keep the copy only if the website is not defaced. To detect a
+	// placeholder, combine the browser's baseline with that of the basic check. Together these steps keep content that
+	// the basic check rejects out of the browser's baseline.
 	baseline := mo.baselines.BrowserPage
 	mo.detectPlaceholder(checker, &webpage.Baseline{
 		Outline: cmp.Or(baseline.Outline, mo.baselines.Page.Outline),
@@ -466,5 +471,6 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 		}
 	}
 	mo.updateFindings(checkVulnerabilities, severe, nil)
+	// Pass the scan's findings on to vulnerability management.
 	return mo.watcher.ScanResults(context.WithoutCancel(ctx), survey)
 }

@@ -31,15 +31,16 @@ const (
 )
 
 // ProbeSite is a site (a Fengsui installation) that checks a website, with its result. Sighting is the site's latest
-// report about the website.
+// report about the website. It is nil if there is no report, and is left out of an Overview.
 type ProbeSite struct {
 	Site     identity.Site `json:"site"`
 	Reach    Reachability  `json:"reach" enum:"up,down,unknown"`
 	Sighting *Sighting     `json:"sighting,omitempty" doc:"not in lists"`
 }
 
-// Row is a website as all its probe sites see it. Entry is the website's configuration. Rounds counts the runs of the
-// basic check in 30 days, and Failed counts those that failed. Hours holds the same two counts per hour.
+// Row is the state of a website, combined from all its probe sites. Entry is the website's configuration, and Owner is
+// the site that registered the website. Rounds counts the runs of the basic check in the last 30 days, and Failed
+// counts those that failed. Hours holds the same two counts per hour.
 type Row struct {
 	Entry
 	Owner identity.Site `json:"owner" doc:"the site that has entered it"`
@@ -70,7 +71,9 @@ func (r Row) AcceptableFindings() (ids []string) {
 	return ids
 }
 
-// Filter selects rows.
+// Filter selects rows. Scope is a site code, and selects the websites that this site has registered or that are probed
+// from its subtree. Text is searched for in a website's ID, name, responsible unit and URL. Only restricts the rows to
+// websites that are "unreachable" (wholly or partly) or "unsafe" (with problems).
 type Filter struct {
 	Scope  string `query:"scope" maxLength:"12" doc:"entered or watched by this site or one below it"`
 	Text   string `query:"q" maxLength:"200" doc:"in ID, name, unit or address"`
@@ -80,7 +83,8 @@ type Filter struct {
 	Limit int `query:"limit" minimum:"0" maximum:"10000" doc:"100 without it"`
 }
 
-// Overview lists the websites of a scope, those with problems first. Its counts cover the whole scope.
+// Overview lists the websites of a scope, those with problems first. Its counts cover the whole scope, except for
+// Matching, which counts the rows that pass the filter before paging.
 type Overview struct {
 	All          int                  `json:"all"`
 	Reach        map[Reachability]int `json:"reach"`
@@ -91,9 +95,11 @@ type Overview struct {
 	Rows         []Row                `json:"rows"`
 }
 
-// indexSighting caches a sighting, one probe site's view of a website, from the observation store. A sighting from a
-// site below is untrusted input: it must have a valid entry that matches its key, come from one of that entry's probe
-// sites, and be of bounded size.
+// indexSighting caches a sighting from the replicated store. A sighting is one probe site's report about a website, and
+// includes a copy of the website's configuration (Entry).
+//
+// A sighting from a site below is untrusted input. Its entry must be valid and match its key. It must come from one of
+// that entry's probe sites, and be of bounded size.
 func (w *Watcher) indexSighting(it lwwstore.Item[Sighting]) {
 	owner, id, _ := strings.Cut(it.Key, "/")
 	key := Key{Owner: identity.Site(owner), ID: id}
@@ -130,7 +136,8 @@ func (w *Watcher) setSighting(key Key, from identity.Site, s *Sighting) {
 }
 
 // entries returns the configurations of all monitored websites. Most come from the policies in force at this site. The
-// entries that sites below own are taken from the sightings of their probe sites.
+// configuration of a website that a site below owns is not in those policies, so it is taken from the copy in a
+// sighting.
 func (w *Watcher) entries() map[Key]*Entry {
 	all := maps.Clone(w.policies.Load().entries)
 	w.mu.Lock()
@@ -148,8 +155,8 @@ func (w *Watcher) entries() map[Key]*Entry {
 	return all
 }
 
-// probeSites returns the results of an entry's probe sites. It omits sites beside and above this one, whose sightings
-// are never replicated here.
+// probeSites returns the results of an entry's probe sites. Unless this site owns the website, it omits the probe sites
+// outside this site's subtree, whose sightings are never replicated here.
 func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -205,6 +212,7 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 	hasKind := map[webpage.Kind]bool{}
 	for _, probe := range r.ProbeSites {
 		s := cmp.Or(probe.Sighting, &Sighting{})
+		// shiftedTo aligns a series of counts so that it ends now.
 		r.Hours.add(s.Hours.shiftedTo(now, time.Hour, hoursKept))
 		days := s.Days.shiftedTo(now, day, daysKept)
 		for i := range daysKept {

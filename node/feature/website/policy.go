@@ -32,6 +32,7 @@ const (
 
 // Entry describes a monitored website and how to check it.
 type Entry struct {
+	// ID is the website's official identification code, or any short name.
 	ID   string `json:"id" doc:"the site ID (网站标识码), or any short name"`
 	URL  string `json:"url"`
 	Name string `json:"name,omitempty"`
@@ -45,6 +46,7 @@ type Entry struct {
 	Expect          string `json:"expect,omitempty" doc:"words that the page must show"`
 	// Addresses lists the networks that the name may resolve to. If it is empty, they are learned.
 	Addresses []string `json:"addresses,omitempty" doc:"networks to which its name may lead; none: they are learnt"`
+	// Resolvers lists DNS servers that are queried in addition to the node's own.
 	Resolvers []string `json:"resolvers,omitempty" doc:"asked beside the node's own"`
 	// Trusted lists other domains that belong with the website, and so are not suspicious.
 	Trusted []string `json:"trusted,omitempty" doc:"domains that are not foreign to it"`
@@ -155,17 +157,19 @@ func (d document) check() error {
 	return d.Lexicon.Check()
 }
 
-// Key identifies a website in the whole tree.
+// Key identifies a website in the whole tree of sites.
 type Key struct {
+	// Owner is the site that registered the website.
 	Owner identity.Site `json:"owner" doc:"the site that has entered it"`
 	ID    string        `json:"id"`
 }
 
 func (k Key) String() string { return string(k.Owner) + "/" + k.ID }
 
-// policySet is the immutable content of all website policies in force.
+// policySet is the immutable content of all website policies in force. lexicon returns the built-in lexicon with the
+// additions of all policies. It is a function so that a set without policies does not have to load the built-in one.
 type policySet struct {
-	entries   map[Key]*Entry // the list of probe sites is never empty
+	entries   map[Key]*Entry // each entry's ProbeFrom is non-empty
 	lexicon   func() webpage.Lexicon
 	exposures []vulnscan.Exposure
 	replaced  chan struct{} // closed when another set takes effect
@@ -175,7 +179,8 @@ func newPolicySet() *policySet {
 	return &policySet{entries: map[Key]*Entry{}, lexicon: webpage.Builtin, replaced: make(chan struct{})}
 }
 
-// Build implements policy.Builder.
+// Build implements policy.Builder. It returns a function that activates the policies and returns the number of
+// websites. It also returns the reason for each refused policy.
 func (w *Watcher) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	set := newPolicySet()
 	refused := map[policy.Key]string{}

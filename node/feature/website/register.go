@@ -49,6 +49,7 @@ func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 	}
 	return w.edit(ctx, policyName, func(d *document) error {
 		for _, e := range entries {
+			// The caller cannot set RecheckCount and Accepted. Only Recheck and Accept change them.
 			if i := d.index(e.ID); i >= 0 {
 				e.RecheckCount = d.Websites[i].RecheckCount
 				e.Accepted = d.Websites[i].Accepted
@@ -74,8 +75,9 @@ func (w *Watcher) Recheck(ctx context.Context, id string) error {
 	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites[i].RecheckCount++ })
 }
 
-// Accept marks findings as harmless, so that they become part of the baseline. The caller lists the findings by ID, so
-// that a finding that appeared after the user's review is not accepted unseen.
+// Accept marks findings about a website's content as harmless, so that they become part of the baseline, the content
+// that is considered normal. The new list replaces the entry's previous Accepted list. The caller names each finding by
+// ID, so that a finding that appeared after the user's review is not accepted unseen.
 func (w *Watcher) Accept(ctx context.Context, id string, findings []string) error {
 	row, err := w.Website(Key{w.Site, id})
 	if err != nil {
@@ -130,6 +132,7 @@ func (w *Watcher) edit(ctx context.Context, name string, change func(*document) 
 			return err
 		}
 		body = d.marshal()
+		// Validate the changed policy by parsing it again.
 		if _, err := readDocument(body); err != nil {
 			return docstore.Invalidf("%v", err)
 		}
@@ -145,7 +148,8 @@ func (w *Watcher) edit(ctx context.Context, name string, change func(*document) 
 	return err
 }
 
-// marshal writes one line per website, so that versions can be compared. JSON is valid YAML.
+// marshal encodes the policy as YAML, with one line per website so that versions are easy to compare. Each value is
+// written as JSON, which is valid YAML.
 func (d document) marshal() (out []byte) {
 	line := func(prefix string, v any) {
 		text, _ := json.Marshal(v) // only strings and numbers, so it cannot fail

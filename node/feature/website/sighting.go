@@ -13,8 +13,9 @@ import (
 // CheckType is a kind of check. Each kind opens and closes its own findings.
 type CheckType string
 
-// The check types cover reachability, the page's content, its surroundings (cloaking, files and links), the page as a
-// browser renders it, and the vulnerability scan.
+// These are the check types. They cover reachability, the page's content, its surroundings, the page as a browser
+// renders it, and the vulnerability scan. The surroundings are the page's files, its links, and cloaking (serving
+// different content to different kinds of client).
 const (
 	checkReach            CheckType = "reach"
 	checkPage             CheckType = "page"
@@ -24,7 +25,7 @@ const (
 )
 
 // Finding is a suspicious observation (webpage.Sign) that differs from the website's healthy state. It stays open for
-// as long as the sign is seen.
+// as long as the sign is seen. Check is the kind of check that made the observation.
 type Finding struct {
 	webpage.Sign
 	ID    string    `json:"id"`
@@ -46,29 +47,35 @@ type Episode struct {
 	Evidence string       `json:"evidence,omitempty"`
 }
 
-// Sighting is the state of one website as seen from one probe site, which is a Fengsui site that runs the checks. Entry
-// is the website's configuration. Status, Address, Phases (the timing of the request) and Certificate come from the
-// last round, which is one run of the basic check.
+// Sighting is the state of one website as seen from one probe site, which is a Fengsui site that runs the checks.
+//
+// A round is one run of the basic check, which requests the page. At is the time of the last round. Status, Address,
+// Phases (the timing of the request) and Certificate come from that round. Entry is the website's configuration.
 //
 // The slices are shared with readers, so they are replaced and never modified.
 type Sighting struct {
-	Entry       Entry               `json:"entry"`
-	At          time.Time           `json:"at,omitzero" doc:"of the last round"`
-	Status      int                 `json:"status,omitempty"`
-	Address     string              `json:"address,omitempty"`
-	Phases      fetch.Phases        `json:"phases"`
-	Certificate *fetch.Certificate  `json:"certificate,omitempty"`
+	Entry       Entry              `json:"entry"`
+	At          time.Time          `json:"at,omitzero" doc:"of the last round"`
+	Status      int                `json:"status,omitempty"`
+	Address     string             `json:"address,omitempty"`
+	Phases      fetch.Phases       `json:"phases"`
+	Certificate *fetch.Certificate `json:"certificate,omitempty"`
+	// Resolutions holds each DNS resolver's answer for the website's name.
 	Resolutions []checks.Resolution `json:"names,omitempty"`
 	Findings    []Finding           `json:"findings,omitempty"`
 	Episodes    []Episode           `json:"episodes,omitempty" doc:"newest first"`
-	Hours       Series              `json:"hours"`
-	Days        Series              `json:"days"`
+	// Hours and Days count the rounds of the last hoursKept hours and daysKept days.
+	Hours Series `json:"hours"`
+	Days  Series `json:"days"`
 
 	// SurroundingsPass is the last check of the page's surroundings: its files, its links and cloaking.
-	SurroundingsPass  Pass                `json:"around,omitzero" doc:"the last look at files, links and guises"`
+	SurroundingsPass Pass `json:"around,omitzero" doc:"the last look at files, links and guises"`
+	// UnreadAttachments lists the first 20 attachments that could not be read in full. UnreadCount counts all such
+	// attachments.
 	UnreadAttachments []checks.UnreadFile `json:"unread,omitempty" doc:"the first 20 attachments that were not read, or only in part"`
 	UnreadCount       int                 `json:"unread_count,omitempty" doc:"all of them"`
-	BrowserPass       Pass                `json:"browser,omitzero"`
+	// Browser is the last check of the page in a browser.
+	BrowserPass Pass `json:"browser,omitzero"`
 	// Scans holds the last two vulnerability scans, newest first.
 	Scans    []vulnscan.Result `json:"checkups,omitempty" doc:"the last two, newest first"`
 	NextScan time.Time         `json:"next_checkup,omitzero"`
@@ -76,7 +83,8 @@ type Sighting struct {
 	ScanBlockedReason string `json:"forbidden,omitempty" doc:"why there is no checkup now"`
 }
 
-// Pass describes the last run of a check that is too expensive to run in every round.
+// Pass describes the last run of a check that is too expensive to run in every round. Digest is the hash that the page
+// had at the time of that run. It shows whether the page has changed since.
 type Pass struct {
 	At     time.Time `json:"at"`
 	Digest uint32    `json:"digest" doc:"of the page at that time"`
@@ -95,7 +103,7 @@ type Series struct {
 	Failed []int     `json:"failed,omitempty"`
 }
 
-// The lengths of series.
+// Sighting.Hours has hoursKept steps of one hour, and Sighting.Days has daysKept steps of one day.
 const (
 	day       = 24 * time.Hour
 	hoursKept = 24

@@ -28,6 +28,11 @@ var (
 )
 
 // Format returns the import format that reads websites from tables and from lists of URLs.
+//
+// Among the columns, "unit" is the responsible organisation, and "from" lists the sites that probe the website. "every"
+// is the interval between checks, and "expect" is a text that the page must show. "addresses" lists the networks that
+// the name may resolve to, and "trusted" the other domains that belong with the website. "inside" marks a website in an
+// internal network.
 func Format() listfile.Format {
 	return listfile.Format{
 		RowsMax: entriesMax, Template: []string{"id", "url", "name", "unit", "from", "every", "expect"},
@@ -55,13 +60,15 @@ func Format() listfile.Format {
 			{Name: "inside", ZH: "内网", Aliases: []string{"是否内网"}},
 			{Name: "paused", ZH: "暂停", Aliases: []string{"是否暂停", "暂停监测"}},
 		},
-		// A YAML document is passed on unchanged, and Watcher.Build reports its errors.
+		// Canonical reports whether an input needs no conversion. A YAML document is passed on unchanged, and
+		// Watcher.Build reports its errors.
 		Canonical: func(body []byte) bool { return yamlKey.Match(body) || policy.Empty(body) },
 		Convert:   convert,
 	}
 }
 
-// importer gathers the websites of several files.
+// importer gathers the websites of several files into one document, the body of a policy. The embedded Reading collects
+// the counts, notes and errors of the import.
 type importer struct {
 	*listfile.Reading
 	document
@@ -71,6 +78,7 @@ type importer struct {
 // convert reads the input files, each a YAML policy, a table or a list of URLs, and returns the body of one policy.
 func convert(r *listfile.Reading) []byte {
 	im := &importer{Reading: r, locationByID: map[string]string{}}
+	// For a file without a known heading, Table returns no table, but the file's text as lines.
 	for s := range r.Files {
 		if yamlKey.Match(s.Text) {
 			im.importYAML(s.Text)
@@ -80,7 +88,7 @@ func convert(r *listfile.Reading) []byte {
 			im.importLines(lines)
 		}
 	}
-	// nothing was imported; an empty policy must be requested explicitly
+	// Return nil if nothing was imported, because an empty policy must be requested explicitly.
 	if bytes.Equal(im.marshal(), document{}.marshal()) {
 		return nil
 	}
@@ -93,6 +101,8 @@ func (im *importer) importYAML(body []byte) {
 		im.AddError("", "%v", err)
 		return
 	}
+	// Besides websites, a policy may hold words for the analysis of pages (Lexicon), and paths to probe for
+	// vulnerabilities (Exposures).
 	im.Lexicon = im.Lexicon.With(d.Lexicon)
 	im.Exposures = append(im.Exposures, d.Exposures...)
 	for _, e := range d.Websites {
@@ -125,6 +135,7 @@ func (im *importer) importLines(body []byte) {
 			continue
 		}
 		im.CountRow()
+		// Give up after too many errors.
 		if im.Stopped() {
 			return
 		}
@@ -142,7 +153,8 @@ func (im *importer) importLines(body []byte) {
 				words = append(words, word)
 			}
 		}
-		// A line without a URL before the first website is taken as a title, and skipped.
+		// A line without a URL is taken as a title, and skipped, if it precedes the first website. A dot or a slash
+		// suggests a mistyped URL instead, which is an error.
 		switch location := listfile.Line(number); {
 		case len(urls) == 1:
 			im.addWithDefaults(location, Entry{URL: urls[0], Name: strings.Join(words, " ")})
@@ -220,7 +232,8 @@ func parseYesNo(cell string) (bool, error) {
 	return false, fmt.Errorf("%.20q is neither yes (是) nor no (否)", cell)
 }
 
-// pageURL completes a URL as a browser does, and refuses one with a remark or a second URL in it.
+// pageURL adds "http://" to a URL without a scheme, as a browser does. It refuses a URL that is followed by a remark or
+// by a second URL.
 func pageURL(s string) (string, error) {
 	s = strings.TrimRight(s, "。;, ")
 	if !strings.Contains(s, "://") {

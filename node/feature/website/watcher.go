@@ -21,7 +21,8 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Config configures a Watcher. All fields are required.
+// Config configures a Watcher. All fields are required. In this package, a site is an installation of this platform,
+// not a website.
 type Config struct {
 	Site         identity.Site
 	Tree         *topology.Lineage
@@ -31,7 +32,7 @@ type Config struct {
 	Observations *lwwstore.Store
 	Network      fetch.Network
 	Browser      func() string         // path of the browser, or ""
-	IsListed     func(url string) bool // whether threat intelligence lists the URL
+	IsListed     func(url string) bool // reports whether threat intelligence lists the URL
 	// FindPermit returns the authorisation under which a target may be scanned.
 	FindPermit func(purpose, target string, now time.Time) (*scanpermit.Permit, error)
 	// InHeightenedProtection reports whether the site is in a period of heightened protection.
@@ -45,13 +46,14 @@ type Config struct {
 // Watcher runs a site's website checks, and collects the results of the sites below.
 type Watcher struct {
 	Config
-	// These count the rounds (runs of the basic HTTP and DNS check), the rounds that found a website down, the rounds
-	// that started late, and internal errors.
+	// A round is one run of the basic HTTP and DNS check. Rounds counts all rounds, Failed those that found a website
+	// down, and Late those that started late. Faults counts internal errors, after which a check was not completed or
+	// not saved.
 	Rounds, Failed, Late, Faults atomic.Uint64
 	Parsers                      *checks.Parsers
 
 	policies atomic.Pointer[policySet]
-	// sightings holds each site's view of each website. A site is an installation of this platform, not a website.
+	// sightings holds each site's latest observations of each website.
 	sightings     *lwwstore.Collection[Sighting]
 	baselineStore *lwwstore.Collection[baselines]
 	screenshots   *lwwstore.Collection[[]byte]
@@ -111,7 +113,8 @@ func jobKinds() []*jobKind {
 	return []*jobKind{
 		{freeWorkers: 64, due: (*monitor).roundDue, run: (*monitor).runRound},
 		{freeWorkers: 1, due: (*monitor).browserCheckDue, run: (*monitor).runBrowserCheck},
-		// The surroundings check looks for cloaking, and checks the page's files and links.
+		// The surroundings check examines the page's files and links. It also looks for cloaking, in which a page shows
+		// different content to different clients.
 		{freeWorkers: 8, due: (*monitor).surroundingsDue, run: (*monitor).checkSurroundings},
 		{freeWorkers: 2, due: (*monitor).scanDue, run: (*monitor).scanVulnerabilities},
 	}
@@ -232,7 +235,7 @@ func (s *schedule) dispatch(ctx context.Context) {
 func (w *Watcher) deleteUnmonitored(isProbedHere func(Key) bool) {
 	var deleted []string
 	w.mu.Lock()
-	// from holds a website's sightings, by the site that made them.
+	// bySite holds a website's sightings, by the site that made them.
 	for key, bySite := range w.sightingCache {
 		if bySite[w.Site] != nil && !isProbedHere(key) {
 			deleted = append(deleted, key.String())
@@ -241,6 +244,7 @@ func (w *Watcher) deleteUnmonitored(isProbedHere func(Key) bool) {
 	}
 	w.mu.Unlock()
 	if len(deleted) > 0 {
+		// The key is empty, because the error does not concern one particular website.
 		w.reportError(Key{}, errors.Join(w.baselineStore.Delete(deleted...), w.screenshots.Delete(deleted...),
 			w.sightings.Delete(deleted...)))
 	}
