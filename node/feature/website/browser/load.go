@@ -78,38 +78,38 @@ func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, e
 	defer cancel(nil)
 	timeout := time.AfterFunc(pageLoadTimeout, func() { cancel(errors.New("it timed out")) })
 	defer timeout.Stop()
-	p, err := start(ctx, program)
+	browserProcess, err := start(ctx, program)
 	if err != nil {
 		return PageLoad{}, err
 	}
-	defer p.stop()
-	allocated, free := chromedp.NewAllocatorContext(ctx, p)
-	defer free()
-	window, closeWindow := chromedp.NewContext(allocated, chromedp.WithRuntimeDisabled())
-	defer closeWindow()
+	defer browserProcess.stop()
+	browserCtx, releaseBrowser := chromedp.NewAllocatorContext(ctx, browserProcess)
+	defer releaseBrowser()
+	tabCtx, closeTab := chromedp.NewContext(browserCtx, chromedp.WithRuntimeDisabled())
+	defer closeTab()
 
 	t := &tab{
 		client:  client,
 		events:  make(chan any, requestsMax),
 		onCrash: func() { cancel(errors.New("it took too much memory or processor time")) },
 	}
-	if err := chromedp.Listen(window, t.onEvent); err != nil {
-		p.stop()
-		return PageLoad{}, fmt.Errorf("the browser did not start: %w: %s", err, p.stderr)
+	if err := chromedp.Listen(tabCtx, t.onEvent); err != nil {
+		browserProcess.stop()
+		return PageLoad{}, fmt.Errorf("the browser did not start: %w: %s", err, browserProcess.stderr)
 	}
-	t.mainFrame = cdp.FrameID(chromedp.FromContext(window).Target.TargetID)
-	var servers task.Group
+	t.mainFrame = cdp.FrameID(chromedp.FromContext(tabCtx).Target.TargetID)
+	var handlers task.Group
 	for range concurrentRequests {
-		servers.Go(func() { t.handleEvents(window) })
+		handlers.Go(func() { t.handleEvents(tabCtx) })
 	}
-	if err = t.load(window); err == nil {
-		err = t.capture(window)
+	if err = t.load(tabCtx); err == nil {
+		err = t.capture(tabCtx)
 	}
 	if err != nil {
 		err = fmt.Errorf("the browser could not finish the page: %w", cmp.Or(context.Cause(ctx), err))
 	}
 	cancel(nil)
-	servers.Wait()
+	handlers.Wait()
 	return t.result, err
 }
 
@@ -195,11 +195,11 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 	if e.Request == nil || e.ResourceType == network.ResourceTypeMedia || t.bytesFetched.Load() > bytesMax {
 		return nil
 	}
-	to, err := webpage.Resolve(t.client.Website, e.Request.URL)
+	requestURL, err := webpage.Resolve(t.client.Website, e.Request.URL)
 	if err != nil {
 		return nil
 	}
-	r := fetch.Request{Method: e.Request.Method, URL: to, Header: http.Header{}}
+	r := fetch.Request{Method: e.Request.Method, URL: requestURL, Header: http.Header{}}
 	for name, value := range e.Request.Headers {
 		// Present the headless browser to the website as an ordinary Chrome.
 		r.Header.Set(name, strings.ReplaceAll(fmt.Sprint(value), "HeadlessChrome", "Google Chrome"))
@@ -213,7 +213,7 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 	t.bytesFetched.Add(int64(len(response.Body)))
 	step := Step{
 		Type:             strings.ToLower(string(e.ResourceType)),
-		URL:              to.String(),
+		URL:              requestURL.String(),
 		Status:           response.Status,
 		Bytes:            len(response.Body),
 		RefusedNonPublic: errors.Is(response.Err, fetch.ErrNotPublic),
@@ -274,18 +274,18 @@ func (t *tab) load(ctx context.Context) error {
 	if navigated.ErrorText != "" {
 		return errors.New(webpage.Clip(navigated.ErrorText))
 	}
-	end := time.After(loadingMax)
+	loadingDeadline := time.After(loadingMax)
 	for {
-		served := t.eventsHandled.Load()
+		handled := t.eventsHandled.Load()
 		loading := t.loading.Load()
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
-		case <-end:
+		case <-loadingDeadline:
 			return nil
 		case <-time.After(idleThreshold):
 			// The page is idle if it had loaded, no event was pending, and none has arrived during the wait.
-			if !loading && t.eventsReceived.Load() == served {
+			if !loading && t.eventsReceived.Load() == handled {
 				return nil
 			}
 		}
