@@ -39,7 +39,7 @@ const (
 	concurrentRequests = 6
 )
 
-// Step types in addition to the browser's own, such as image and xhr.
+// These are values of Step.Type. The other values are the browser's own resource types, such as "image" and "xhr".
 const (
 	Navigation = "navigation"
 	Socket     = "websocket"
@@ -48,7 +48,7 @@ const (
 //go:embed appearance.js
 var appearanceScript string
 
-// Step is a request that a page made.
+// Step is a request that a page made. The steps of a page load form its trace.
 type Step struct {
 	Type      string `json:"type"`
 	URL       string `json:"url"`
@@ -127,7 +127,8 @@ type tab struct {
 	result PageLoad
 }
 
-// onEvent runs in chromedp's reader goroutine, and must not block. Requests beyond the limit stay unanswered.
+// onEvent queues the events that need handling. It runs in chromedp's reader goroutine, and must not block. It
+// therefore queues at most requestsMax events, which is the capacity of the channel. Further requests stay unanswered.
 func (t *tab) onEvent(event any) {
 	switch event.(type) {
 	case *page.EventLoadEventFired:
@@ -190,7 +191,9 @@ func (t *tab) recordStep(s Step, body []byte) {
 	}
 }
 
-// fetch performs an intercepted request. It returns nil if the browser must not get the response.
+// fetch performs an intercepted request, and returns the reply for the browser. It returns nil if the request is to be
+// aborted instead. That applies to audio and video, to requests after bytesMax is used up, to failed requests, and to
+// programs.
 func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *intercept.FulfillRequestParams {
 	if e.Request == nil || e.ResourceType == network.ResourceTypeMedia || t.bytesFetched.Load() > bytesMax {
 		return nil
@@ -237,7 +240,7 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 		Body:           response.Body,
 	}
 	if len(response.Body) == 0 {
-		reply.Body = []byte{'\n'} // the browser would treat an empty body as an instruction to fetch the URL itself
+		reply.Body = []byte{'\n'} // without a body, the browser would fetch the URL itself
 	}
 	for name, values := range response.Header {
 		for _, value := range values {
@@ -253,6 +256,7 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 // IsProgram reports whether a response is an executable, by its first bytes or its download file name.
 func IsProgram(a *fetch.Answer) bool {
 	_, disposition, _ := mime.ParseMediaType(a.Header.Get("Content-Disposition")) // without the header there is no name
+	// A Windows executable begins with "MZ". Requiring a zero byte excludes text that begins with those letters.
 	isPE := bytes.HasPrefix(a.Body, []byte("MZ")) && bytes.IndexByte(a.Body, 0) > 0
 	return isPE || bytes.HasPrefix(a.Body, []byte("\x7fELF")) || webpage.IsProgram(disposition["filename"])
 }
@@ -284,7 +288,8 @@ func (t *tab) load(ctx context.Context) error {
 		case <-loadingDeadline:
 			return nil
 		case <-time.After(idleThreshold):
-			// The page is idle if it had loaded, no event was pending, and none has arrived during the wait.
+			// The page is idle if, before the wait, it had loaded and all its events were handled, and no event has
+			// arrived since.
 			if !loading && t.eventsReceived.Load() == handled {
 				return nil
 			}
@@ -309,6 +314,8 @@ func (t *tab) capture(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// appearanceScript is a JavaScript function. It marks hidden elements with the attribute that its first argument
+	// names, and returns the HTML, cut to the length in its second argument.
 	call := fmt.Sprintf("(%s)(%q, %d)", appearanceScript, webpage.Attribute, fetch.BodyMax)
 	t.result.HTML, err = chromedp.Run(ctx, chromedp.Evaluate[string](call, func(p *runtime.EvaluateParams) {
 		p.ContextID = world.ExecutionContextID
