@@ -151,7 +151,7 @@ func collectRefs(p *webpage.Page) []webpage.Ref {
 // If p is not the front page but a page linked from it, a few links of unknown type are recorded too, as guesses.
 // frontLinks holds the URLs that the front page links to.
 func (c Checker) discoverAttachments(
-	address string, p *webpage.Page, frontLinks map[string]bool, known *PageResources,
+	address string, p *webpage.Page, frontLinks map[string]bool, resources *PageResources,
 ) {
 	const guessesMax = 8
 	const maxURLBytes = 1000
@@ -171,10 +171,10 @@ func (c Checker) discoverAttachments(
 		// An image counts as an attachment only if it may be a scanned list of people. OCR of every news photograph
 		// would cost too much.
 		isScannedRoster := r.Use == webpage.Image && sameOwner && (isRosterPage || rosterPattern.MatchString(r.Text))
-		guess := !isOfferedFile(r, sameOwner) && !isScannedRoster
+		isGuess := !isOfferedFile(r, sameOwner) && !isScannedRoster
 		// Record a guess only on a linked page, and only for a link to the same host. Skip URLs that are obviously
 		// pages, and links that the front page has too.
-		if guess {
+		if isGuess {
 			isSameHostLink := r.Use == webpage.Link && r.URL.Host == p.URL.Host
 			worthGuessing := isLinkedPage && isSameHostLink && !isPageURL(r.URL) && !frontLinks[target]
 			if !worthGuessing || guesses == guessesMax {
@@ -185,11 +185,11 @@ func (c Checker) discoverAttachments(
 		linked[target] = true
 		// Describe an attachment that has not been fetched yet. A guess does not overwrite what another page has
 		// recorded.
-		a := known.findOrAddAttachment(target, address)
+		a := resources.findOrAddAttachment(target, address)
 		neverFetched := a != nil && a.LastAttempt.IsZero()
-		if neverFetched && (!guess || a.Page == address) {
+		if neverFetched && (!isGuess || a.Page == address) {
 			a.Name = documentExtension(r)
-			a.Unconfirmed = guess
+			a.Unconfirmed = isGuess
 			if !sameOwner {
 				a.UnreadReason = errOtherDomain.Error()
 			}
@@ -198,7 +198,7 @@ func (c Checker) discoverAttachments(
 			break
 		}
 	}
-	known.removeAttachments(func(a Attachment) bool { return a.Page == address && a.URL != address && !linked[a.URL] })
+	resources.removeAttachments(func(a Attachment) bool { return a.Page == address && a.URL != address && !linked[a.URL] })
 }
 
 // isOfferedFile reports whether a link or frame seems to lead to a file. sameOwner is true if the link is under the
@@ -237,14 +237,14 @@ func (r *PageResources) findOrAddAttachment(address, page string) *Attachment {
 
 // Attachments reads the attachments that Checker.Links has found, new ones first. It returns a sign (an indication of a
 // problem) for each attachment that is known to leak personal data.
-func (c Checker) Attachments(ctx context.Context, known *PageResources) (signs []webpage.Sign) {
-	var order []*Attachment
-	for i := range known.Attachments {
-		a := &known.Attachments[i]
+func (c Checker) Attachments(ctx context.Context, resources *PageResources) (signs []webpage.Sign) {
+	var queue []*Attachment
+	for i := range resources.Attachments {
+		a := &resources.Attachments[i]
 		onOtherDomain := a.UnreadReason == errOtherDomain.Error()
 		failedGuess := a.Unconfirmed && !a.LastAttempt.IsZero()
 		if !onOtherDomain && !failedGuess {
-			order = append(order, a)
+			queue = append(queue, a)
 		}
 	}
 	priority := func(a *Attachment) int64 { // lowest first: the time of the last attempt
@@ -257,9 +257,9 @@ func (c Checker) Attachments(ctx context.Context, known *PageResources) (signs [
 		}
 		return a.LastAttempt.UnixMilli()
 	}
-	slices.SortStableFunc(order, func(a, b *Attachment) int { return cmp.Compare(priority(a), priority(b)) })
+	slices.SortStableFunc(queue, func(a, b *Attachment) int { return cmp.Compare(priority(a), priority(b)) })
 	recheckedBytes := 0
-	for _, a := range order[:min(len(order), filesPerPass)] {
+	for _, a := range queue[:min(len(queue), filesPerPass)] {
 		u, err := url.Parse(a.URL)
 		// A file that leaks is fetched even when the budget is used up.
 		overBudget := recheckedBytes > maxRecheckBytes && a.LeakCounts == ""
@@ -272,7 +272,7 @@ func (c Checker) Attachments(ctx context.Context, known *PageResources) (signs [
 		}
 		c.readAttachment(ctx, a, answer)
 	}
-	for _, a := range known.Attachments {
+	for _, a := range resources.Attachments {
 		if u, err := url.Parse(a.URL); err == nil && a.LeakCounts != "" {
 			signs = append(signs, leakSign(u, a.LeakCounts))
 		}

@@ -55,7 +55,7 @@ func (c Checker) Read(ctx context.Context, a *fetch.Answer) View {
 	if browser.IsProgram(a) {
 		v.Signs = append(v.Signs, webpage.DownloadSign(a.URL))
 	} else if !errors.Is(a.Err, fetch.ErrTooLarge) {
-		v.parse(webpage.Decode(a.Body, a.Header.Get("Content-Type")), webpage.Parse)
+		v.parseHTML(webpage.Decode(a.Body, a.Header.Get("Content-Type")), webpage.Parse)
 	}
 	// Record the final URL as a redirect, so that the place where the request ended is checked too.
 	v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: a.URL})
@@ -80,11 +80,11 @@ func (c Checker) findSigns(p *webpage.Page) []webpage.Sign {
 	return signs
 }
 
-// parse checks source for personal data, and parses it into v.Page. A page that cannot be parsed counts as defaced.
-func (v *View) parse(source string, parse func(*url.URL, string) (*webpage.Page, error)) {
+// parseHTML checks source for personal data, and parses it into v.Page. A page that cannot be parsed counts as defaced.
+func (v *View) parseHTML(source string, parseHTML func(*url.URL, string) (*webpage.Page, error)) {
 	v.Source = source
 	v.Signs = append(v.Signs, findLeak(v.Page.URL, textextract.Plain([]byte(source)))...)
-	page, err := parse(v.Page.URL, source)
+	page, err := parseHTML(v.Page.URL, source)
 	if err != nil {
 		v.Signs = append(v.Signs, webpage.NewSign(webpage.Defaced, webpage.Sure,
 			"the page is built so that it cannot be read", "页面结构异常，无法解析", err.Error()))
@@ -112,16 +112,16 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 	if c.Browser == "" {
 		return v, errors.New("this node has no browser: install chromium")
 	}
-	load, err := browser.Open(ctx, c.Browser, c.Client)
-	v.parse(load.HTML, webpage.ParseRendered)
-	v.Screenshot = load.Screenshot
-	v.Trace = load.Trace
+	rendered, err := browser.Open(ctx, c.Browser, c.Client)
+	v.parseHTML(rendered.HTML, webpage.ParseRendered)
+	v.Screenshot = rendered.Screenshot
+	v.Trace = rendered.Trace
 	// Include the scripts that the page loaded, and the texts of the dialogs that it opened.
-	v.Page.Code = append(v.Page.Code, load.Code...)
-	v.Page.Lines = append(v.Page.Lines, load.Dialogs...)
-	status := 0 // of the last navigation that received a response
+	v.Page.Code = append(v.Page.Code, rendered.Code...)
+	v.Page.Lines = append(v.Page.Lines, rendered.Dialogs...)
+	lastStatus := 0 // of the last navigation that received a response
 	// Turn the requests that the page made into signs, or into references that are checked below.
-	for _, step := range load.Trace {
+	for _, step := range rendered.Trace {
 		target, resolveErr := webpage.Resolve(c.Client.Website, step.URL)
 		if resolveErr != nil {
 			continue
@@ -131,7 +131,7 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 			v.Signs = append(v.Signs, webpage.DownloadSign(target))
 		case step.Type == browser.Navigation:
 			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: target})
-			status = cmp.Or(step.Status, status)
+			lastStatus = cmp.Or(step.Status, lastStatus)
 		case step.RefusedNonPublic && (step.Type != "image" || target.RawQuery != ""):
 			// The browser blocked a request to an internal address. An image without a query string is not reported,
 			// because editors often paste images from their internal network.
@@ -143,7 +143,7 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 		}
 	}
 	v.Signs = append(v.Signs, c.findSigns(v.Page)...)
-	if err == nil && status/100 == 2 {
+	if err == nil && lastStatus/100 == 2 {
 		v.Outline = v.Page.Outline()
 		// GridOf reduces the screenshot to a coarse grid of brightness values.
 		v.Outline.Picture = webpage.GridOf(v.Screenshot)

@@ -33,24 +33,24 @@ const (
 
 // ReachabilitySigns returns the problems with a response's connection, status, speed and certificate. Each sign has the
 // weight webpage.Odd, which is suspicious but not conclusive.
-func ReachabilitySigns(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
+func ReachabilitySigns(response *fetch.Answer, now time.Time) (signs []webpage.Sign) {
 	add := func(kind webpage.Kind, why, whyZH string, subject any) {
 		signs = append(signs, webpage.NewSign(kind, webpage.Odd, why, whyZH, fmt.Sprint(subject)))
 	}
-	switch netErr, isNetErr := errors.AsType[*net.OpError](a.Err); {
+	switch netErr, isNetErr := errors.AsType[*net.OpError](response.Err); {
 	case isNetErr:
 		// The inner error omits the local port, which differs for each connection.
 		add(Down, "the connection fails", "连接失败", netErr.Err)
-	case a.Err != nil:
-		add(Down, "no whole page comes", "取不到完整页面", a.Err)
-	case slices.Contains([]int{401, 403, 412, 429, 521}, a.Status): // firewalls use the last three to challenge bots
-		add(ProbeRefused, "the probe is refused with status", "探测被拒绝，状态码", a.Status)
-	case !a.OK():
-		add(Down, "the server answers with status", "服务器返回状态码", a.Status)
-	case a.Phases.Total() > slowThreshold:
+	case response.Err != nil:
+		add(Down, "no whole page comes", "取不到完整页面", response.Err)
+	case slices.Contains([]int{401, 403, 412, 429, 521}, response.Status): // firewalls use the last three to challenge bots
+		add(ProbeRefused, "the probe is refused with status", "探测被拒绝，状态码", response.Status)
+	case !response.OK():
+		add(Down, "the server answers with status", "服务器返回状态码", response.Status)
+	case response.Phases.Total() > slowThreshold:
 		add(Slow, "the page takes longer than", "响应时间超过", slowThreshold)
 	}
-	c := a.Certificate
+	c := response.Certificate
 	if c == nil {
 		return signs
 	}
@@ -91,13 +91,13 @@ func (c Checker) CheckDNS(
 	}
 	const ownResolver = ""
 	for _, resolver := range append([]string{ownResolver}, resolvers...) {
-		found, err := c.Client.Resolve(ctx, resolver, name)
+		resolved, err := c.Client.Resolve(ctx, resolver, name)
 		if err != nil { // retry: one lost datagram is not a failure
-			found, err = c.Client.Resolve(ctx, resolver, name)
+			resolved, err = c.Client.Resolve(ctx, resolver, name)
 		}
 		r := Resolution{Resolver: resolver}
 		resolverName := cmp.Or(resolver, "local")
-		for _, a := range found {
+		for _, a := range resolved {
 			r.Addresses = append(r.Addresses, a.String())
 		}
 		if err != nil {
@@ -105,7 +105,7 @@ func (c Checker) CheckDNS(
 			signs = append(signs,
 				webpage.NewSign(DNSFailure, webpage.Sure, "the name is not resolved",
 					"域名无法解析", resolverName+": "+r.Error))
-		} else if !c.pointsToWebsite(ctx, found, known) {
+		} else if !c.pointsToWebsite(ctx, resolved, known) {
 			r.Hijacked = true
 			signs = append(signs, webpage.NewSign(DNSHijack, webpage.Sure, "the name leads elsewhere", "域名被解析到别处",
 				resolverName+" → "+strings.Join(r.Addresses, " ")))
@@ -117,10 +117,10 @@ func (c Checker) CheckDNS(
 
 // pointsToWebsite reports whether the addresses found belong to the website. If the owner has declared networks, all
 // must lie in them. Otherwise it fetches the page from the new addresses, and remembers them if they serve the website.
-func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known *KnownAddresses) bool {
-	const knownMax = 256
+func (c Checker) pointsToWebsite(ctx context.Context, resolved []netip.Addr, known *KnownAddresses) bool {
+	const maxLearned = 256
 	if len(known.Declared) > 0 {
-		for _, a := range found {
+		for _, a := range resolved {
 			if !slices.ContainsFunc(known.Declared, func(p netip.Prefix) bool { return p.Contains(a) }) {
 				return false
 			}
@@ -128,7 +128,7 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known 
 		return true
 	}
 	// Make this copy of the client connect only to the addresses that are new.
-	c.Client.Addresses = slices.DeleteFunc(slices.Clone(found), func(a netip.Addr) bool {
+	c.Client.Addresses = slices.DeleteFunc(slices.Clone(resolved), func(a netip.Addr) bool {
 		return slices.Contains(known.Learned, a)
 	})
 	if len(c.Client.Addresses) == 0 {
@@ -145,7 +145,7 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known 
 		if response.Status == 0 {
 			// The new addresses did not respond. That is tolerated if the resolver also returned a known address,
 			// because the new ones may be in an address family or network that this node cannot reach.
-			includesKnownAddress := len(c.Client.Addresses) < len(found)
+			includesKnownAddress := len(c.Client.Addresses) < len(resolved)
 			return includesKnownAddress
 		}
 		// The real website would present a valid certificate again.
@@ -161,7 +161,7 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known 
 		}
 	}
 	// Remember the new addresses, and forget the oldest ones beyond the limit.
-	known.Learned = append(known.Learned[max(0, len(known.Learned)-knownMax):], c.Client.Addresses...)
+	known.Learned = append(known.Learned[max(0, len(known.Learned)-maxLearned):], c.Client.Addresses...)
 	known.HadValidCert = known.HadValidCert || validCert
 	return true
 }

@@ -18,9 +18,9 @@ import (
 // (indications of compromise) that only those clients are shown. usual is the result of checking the page as an
 // ordinary browser.
 func (c Checker) CheckCloaking(ctx context.Context, usual View) (cloaked View) {
-	shown := map[string]bool{}
+	usualSigns := map[string]bool{}
 	for _, s := range usual.Signs {
-		shown[s.Key()] = true
+		usualSigns[s.Key()] = true
 	}
 	for _, persona := range []struct {
 		who, whoZH string
@@ -47,27 +47,27 @@ func (c Checker) CheckCloaking(ctx context.Context, usual View) (cloaked View) {
 		if response.Status >= http.StatusBadRequest && response.URL.Host == usual.Page.URL.Host {
 			continue
 		}
-		other := c.Read(ctx, response)
-		if other.Leaks() {
+		personaView := c.Read(ctx, response)
+		if personaView.Leaks() {
 			// The source of a page that leaks personal data must not be kept.
-			other.Source = ""
+			personaView.Source = ""
 		}
 		// Compare links only for the crawler, because phones may get a page of their own.
-		extraHosts := c.extraLinkHosts(usual.Page, other.Page)
+		extraHosts := c.extraLinkHosts(usual.Page, personaView.Page)
 		isCrawler := persona.header.Get("Referer") == ""
 		if len(extraHosts) > 1 && isCrawler {
 			// The weight Odd means suspicious, and the next higher weight, Sure, means conclusive.
-			other.Signs = append(other.Signs, webpage.NewSign(webpage.HiddenLink, webpage.Odd,
+			personaView.Signs = append(personaView.Signs, webpage.NewSign(webpage.HiddenLink, webpage.Odd,
 				"there are links to other domains", "多出外链", strings.Join(extraHosts, " ")))
 		}
-		for _, s := range other.Signs {
-			if !shown[s.Key()] {
+		for _, s := range personaView.Signs {
+			if !usualSigns[s.Key()] {
 				// Content that is hidden from ordinary visitors is more suspicious.
 				s.Weight = min(s.Weight+1, webpage.Sure)
 				s.Why = s.Why + ", only for " + persona.who
 				s.WhyZH = s.WhyZH + "，仅对" + persona.whoZH + "显示"
 				cloaked.Signs = append(cloaked.Signs, s)
-				cloaked.Source = other.Source
+				cloaked.Source = personaView.Source
 			}
 		}
 	}
@@ -153,19 +153,19 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *PageResource
 	images := map[string]ImageBaseline{}
 	for _, u := range sameHostURLs(p, webpage.Image, maxImages) {
 		file := getAndDigest(u)
-		stored := known.Images[u.RequestURI()]
-		if sum := crc32.ChecksumIEEE(file); file != nil && sum != stored.Sum {
+		accepted := known.Images[u.RequestURI()]
+		if sum := crc32.ChecksumIEEE(file); file != nil && sum != accepted.Sum {
 			// Editors upload a new image under a new name, whereas intruders overwrite it. Accept a change only if less
 			// than half of the picture differs.
 			current := ImageBaseline{Sum: sum, Grid: webpage.GridOf(file)}
-			if changedPercent := stored.Grid.PercentDifferent(current.Grid); changedPercent < 50 {
-				stored = current
+			if changedPercent := accepted.Grid.PercentDifferent(current.Grid); changedPercent < 50 {
+				accepted = current
 			} else {
 				signs = append(signs, webpage.NewSign(webpage.Defaced, webpage.Odd, "a picture has been overwritten",
 					"图片被替换", fmt.Sprintf("%s (%08x)", u.Path, sum)))
 			}
 		}
-		images[u.RequestURI()] = stored
+		images[u.RequestURI()] = accepted
 	}
 	known.Images = images
 	return signs
