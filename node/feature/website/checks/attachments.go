@@ -37,15 +37,15 @@ var (
 	errTooMany     = errors.New("the number of attachments exceeds the limit")
 )
 
-// Attachment is a file that a page links to, as it was last read.
+// Attachment is a file that a page links to, as it was last read. An attachment "leaks" if it exposes personal data.
 type Attachment struct {
 	URL  string `json:"url"`
 	Page string `json:"page"`
 	Name string `json:"name,omitempty"` // not the file's name, but the extension that marks it as a document
-	// the link is only a guess: no response has shown yet that it leads to a file
+	// Unconfirmed means that the link is only a guess: no response has shown yet that it leads to a file.
 	Unconfirmed bool      `json:"guess,omitempty"`
 	LastAttempt time.Time `json:"tried,omitzero"`
-	Sum         []byte    `json:"sum,omitempty"` // hash of content that need not be read again
+	Sum         []byte    `json:"sum,omitempty"` // hash of the content when it was last read; the same content is not parsed again
 	// LeakCounts gives the counts of the personal data, such as ID numbers, in the file. It is "" if nothing leaks.
 	LeakCounts string `json:"holds,omitempty"`
 	// UnreadReason says why the file was not read completely, and is "" otherwise.
@@ -145,7 +145,7 @@ func collectRefs(p *webpage.Page) []webpage.Ref {
 	return refs
 }
 
-// discoverAttachments records in known the attachments of the page p at address, and removes those that the page no
+// discoverAttachments records in resources the attachments of the page p at address, and removes those that the page no
 // longer links to. An attachment that leaks data is kept until the server stops serving it.
 //
 // If p is not the front page but a page linked from it, a few links of unknown type are recorded too, as guesses.
@@ -183,8 +183,8 @@ func (c Checker) discoverAttachments(
 			guesses++
 		}
 		linked[target] = true
-		// Describe an attachment that has not been fetched yet. A guess does not overwrite what another page has
-		// recorded.
+		// Fill in the details of an attachment that has not been fetched yet. A guess does not overwrite the details
+		// that another page has recorded. a is nil if the list of attachments is full.
 		a := resources.findOrAddAttachment(target, address)
 		neverFetched := a != nil && a.LastAttempt.IsZero()
 		if neverFetched && (!isGuess || a.Page == address) {
@@ -247,14 +247,15 @@ func (c Checker) Attachments(ctx context.Context, resources *PageResources) (sig
 			queue = append(queue, a)
 		}
 	}
-	priority := func(a *Attachment) int64 { // lowest first: the time of the last attempt
+	priority := func(a *Attachment) int64 { // lower values are fetched first
 		if a.LeakCounts != "" {
 			// A file that leaks gets a day's head start, so that its finding closes soon after it is fixed.
 			return a.LastAttempt.Add(-24 * time.Hour).UnixMilli()
 		}
 		if a.Unconfirmed {
-			return 0 // after the files that were never read, before the others
+			return 0 // the Unix epoch: later than the zero time of unread files, earlier than any real attempt
 		}
+		// Other files are ordered by their last attempt, so those that were never fetched come first.
 		return a.LastAttempt.UnixMilli()
 	}
 	slices.SortStableFunc(queue, func(a, b *Attachment) int { return cmp.Compare(priority(a), priority(b)) })
@@ -296,10 +297,12 @@ func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetc
 	updated.Unconfirmed = a.Unconfirmed && (!successStatus || isPage(answer))
 	isGone := answer.Status == http.StatusNotFound || answer.Status == http.StatusGone
 	switch {
+	// There is no file at this URL, so nothing leaks and nothing is left unread.
 	case updated.Unconfirmed || isGone:
 		updated.Sum = nil
 		updated.LeakCounts = ""
 		updated.UnreadReason = ""
+	// The server answered with an error status.
 	case !successStatus && answer.Err == nil:
 		updated.Sum = nil
 		updated.LeakCounts = ""
@@ -308,6 +311,7 @@ func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetc
 		if answer.Status/100 == 5 || answer.Status == http.StatusTooManyRequests {
 			updated.LeakCounts = a.LeakCounts
 		}
+	// The request itself failed, so the earlier findings stay.
 	case !successStatus:
 		updated.Sum = nil
 		err = fetchError(answer.Err)

@@ -57,7 +57,7 @@ func (c Checker) Read(ctx context.Context, a *fetch.Answer) View {
 	} else if !errors.Is(a.Err, fetch.ErrTooLarge) {
 		v.parseHTML(webpage.Decode(a.Body, a.Header.Get("Content-Type")), webpage.Parse)
 	}
-	// Record the final URL as a redirect, so that the place where the request ended is checked too.
+	// Add the final URL to the page's references as a redirect, so that findSigns checks it too.
 	v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: a.URL})
 	v.Signs = append(v.Signs, c.findSigns(v.Page)...)
 	if a.OK() {
@@ -101,6 +101,7 @@ func findLeak(u *url.URL, text []byte) []webpage.Sign {
 	return []webpage.Sign{leakSign(u, found.String())}
 }
 
+// leakSign reports that the page at u shows personal data without masking. counts summarizes the data that was found.
 func leakSign(u *url.URL, counts string) webpage.Sign {
 	return webpage.NewSign(webpage.Leak, webpage.Sure, "numbers of people lie open",
 		"个人信息未脱敏", u.RequestURI()+" ("+counts+")")
@@ -119,7 +120,7 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 	// Include the scripts that the page loaded, and the texts of the dialogs that it opened.
 	v.Page.Code = append(v.Page.Code, rendered.Code...)
 	v.Page.Lines = append(v.Page.Lines, rendered.Dialogs...)
-	lastStatus := 0 // of the last navigation that received a response
+	lastStatus := 0 // HTTP status of the last navigation that received a response
 	// Turn the requests that the page made into signs, or into references that are checked below.
 	for _, step := range rendered.Trace {
 		target, resolveErr := webpage.Resolve(c.Client.Website, step.URL)

@@ -63,7 +63,8 @@ func ReachabilitySigns(response *fetch.Answer, now time.Time) (signs []webpage.S
 	return signs
 }
 
-// Resolution is one resolver's answer for the website's name.
+// Resolution is one resolver's answer for the website's name. An empty Resolver stands for the node's own resolver.
+// Hijacked means that the addresses do not belong to the website.
 type Resolution struct {
 	Resolver  string   `json:"resolver,omitempty" doc:"none: the node's own"`
 	Addresses []string `json:"addresses,omitempty"`
@@ -71,7 +72,8 @@ type Resolution struct {
 	Hijacked  bool     `json:"wrong,omitempty"`
 }
 
-// KnownAddresses describes the addresses at which a website is legitimate.
+// KnownAddresses describes the addresses at which a website is legitimate. Learned holds the addresses that earlier
+// checks have accepted, oldest first.
 type KnownAddresses struct {
 	Declared []netip.Prefix   `json:"-"` // declared by its owner; if set, no other address is legitimate
 	Page     *webpage.Outline `json:"-"` // the website's page, used to recognise the website at a new address
@@ -81,7 +83,8 @@ type KnownAddresses struct {
 }
 
 // CheckDNS resolves the website's name with the node's resolver and the given ones. Websites move, and CDNs give each
-// client different answers, so an unknown address is a hijack only if it does not serve the website.
+// client different answers, so an unknown address is a hijack only if it does not serve the website. Each sign has the
+// weight webpage.Sure, which means conclusive. CheckDNS does nothing if the website's name is an IP address.
 func (c Checker) CheckDNS(
 	ctx context.Context, resolvers []string, known *KnownAddresses,
 ) (all []Resolution, signs []webpage.Sign) {
@@ -115,8 +118,9 @@ func (c Checker) CheckDNS(
 	return all, signs
 }
 
-// pointsToWebsite reports whether the addresses found belong to the website. If the owner has declared networks, all
-// must lie in them. Otherwise it fetches the page from the new addresses, and remembers them if they serve the website.
+// pointsToWebsite reports whether the resolved addresses belong to the website. If the owner has declared networks, all
+// addresses must lie in them. Otherwise it fetches the page from the new addresses, and remembers them if they serve
+// the website.
 func (c Checker) pointsToWebsite(ctx context.Context, resolved []netip.Addr, known *KnownAddresses) bool {
 	const maxLearned = 256
 	if len(known.Declared) > 0 {

@@ -52,11 +52,13 @@ func (c Checker) CheckCloaking(ctx context.Context, usual View) (cloaked View) {
 			// The source of a page that leaks personal data must not be kept.
 			personaView.Source = ""
 		}
-		// Compare links only for the crawler, because phones may get a page of their own.
+		// Compare links only for the crawler, because phones may get a page of their own. A single extra host is
+		// tolerated.
 		extraHosts := c.extraLinkHosts(usual.Page, personaView.Page)
 		isCrawler := persona.header.Get("Referer") == ""
 		if len(extraHosts) > 1 && isCrawler {
-			// The weight Odd means suspicious, and the next higher weight, Sure, means conclusive.
+			// A sign's weight is its strength as evidence. Odd means suspicious. Sure, the next and highest weight,
+			// means conclusive.
 			personaView.Signs = append(personaView.Signs, webpage.NewSign(webpage.HiddenLink, webpage.Odd,
 				"there are links to other domains", "多出外链", strings.Join(extraHosts, " ")))
 		}
@@ -106,7 +108,7 @@ type ImageBaseline struct {
 type PageResources struct {
 	Digest uint32                   `json:"digest"` // digest of its scripts, styles and images
 	Images map[string]ImageBaseline `json:"banners,omitempty"`
-	Read   []uint32                 `json:"read,omitempty"` // checksums of followed links, least recent first
+	Read   []uint32                 `json:"read,omitempty"` // checksums of the links that were followed, least recent first
 	// LinksWithFindings holds the links whose pages have findings. CheckLinks follows them every time, until they are
 	// fixed.
 	LinksWithFindings []string `json:"bad,omitempty"`
@@ -130,8 +132,8 @@ func sameHostURLs(p *webpage.Page, use webpage.Use, limit int) (list []*url.URL)
 	return list
 }
 
-// Files checks a page's own scripts, styles and first images, which can change while the page does not. It updates the
-// digest and the images in known.
+// Files checks the files that a page loads from its own host: its scripts, styles and first images. These can change
+// while the page does not. Files updates the digest and the images in known.
 func (c Checker) Files(ctx context.Context, p *webpage.Page, known *PageResources) (signs []webpage.Sign) {
 	known.Digest = 0
 	getAndDigest := func(u *url.URL) []byte {
@@ -188,9 +190,11 @@ func annotateLocation(u *url.URL, signs []webpage.Sign) []webpage.Sign {
 func (c Checker) CheckLinks(ctx context.Context, p *webpage.Page, known *PageResources) (signs []webpage.Sign) {
 	const linksPerPass, maxRemembered = 8, 500
 	key := func(u *url.URL) uint32 { return crc32.ChecksumIEEE([]byte(u.RequestURI())) }
+	// Treat the pages that p shows in frames as part of p, and begin with their conclusive signs.
 	p, signs = c.withFrames(ctx, p)
 	links := sameHostURLs(p, webpage.Link, maxRemembered)
-	// frontLinks holds the front page, the pages that it links to, and the pages that still have findings.
+	// frontLinks holds the URLs whose attachments are tracked: the website's front page, the pages that it links to,
+	// and the pages that still have findings.
 	frontLinks := map[string]bool{c.Client.Website.String(): true}
 	for _, u := range links {
 		frontLinks[u.String()] = true
@@ -205,14 +209,16 @@ func (c Checker) CheckLinks(ctx context.Context, p *webpage.Page, known *PageRes
 	if len(known.Attachments) < attachmentsMax {
 		known.OverflowPage = ""
 	}
+	// p is the front page, so its attachments are recorded under the website's own URL.
 	c.discoverAttachments(c.Client.Website.String(), p, frontLinks, known)
-	// Choose the links to follow. Those with findings are added back below, so that they do not count toward the limit.
-	// Documents are handled as attachments.
+	// Choose the links to follow. Links with findings are removed here and added back below, so that they do not count
+	// toward linksPerPass. Unsafe links are never followed, and documents are handled as attachments.
 	links = slices.DeleteFunc(links, func(u *url.URL) bool {
 		return slices.Contains(known.LinksWithFindings, u.String()) || !isSafeToFetch(u) ||
 			textextract.IsDocumentName(u.Path)
 	})
-	// Links never followed have the index -1 and come first, and then the least recently followed.
+	// known.Read lists the followed links. Links never followed have the index -1 and come first, and then the least
+	// recently followed.
 	slices.SortStableFunc(links, func(a, b *url.URL) int {
 		return slices.Index(known.Read, key(a)) - slices.Index(known.Read, key(b))
 	})
@@ -224,7 +230,7 @@ func (c Checker) CheckLinks(ctx context.Context, p *webpage.Page, known *PageRes
 	}
 	known.LinksWithFindings = nil
 	for _, u := range links {
-		// Move the link to the end of the bounded list.
+		// Record the link as the most recently followed, and forget the oldest links beyond maxRemembered.
 		recent := known.Read[max(0, len(known.Read)-maxRemembered):]
 		recent = slices.DeleteFunc(recent, func(k uint32) bool { return k == key(u) })
 		known.Read = append(recent, key(u))
@@ -259,7 +265,8 @@ func (c Checker) checkLinkedPage(
 		return nil
 	}
 	view := c.Read(ctx, response)
-	// Without an outline, the page was not received completely.
+	// Read sets Outline, a summary of the page, only if a complete page was received. Otherwise do not look for frames
+	// and attachments.
 	if view.Outline == nil {
 		return view.Signs
 	}
