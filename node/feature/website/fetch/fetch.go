@@ -41,11 +41,13 @@ var (
 	ErrTimeout   = errors.New("the answer did not end in time")
 )
 
-// Client makes requests for the monitoring of one website.
+// Client makes requests for the monitoring of one website. The embedded Network supplies the node's resolver, timeout
+// and trusted roots.
 type Client struct {
 	*Network
 	Website *url.URL
-	// Inside means that the website is registered as internal, so that it may have a private address.
+	// Inside means that the website is registered as being in an internal network, so that it may have a private
+	// address.
 	Inside    bool
 	Addresses []netip.Addr // addresses of the website's name; empty: use DNS
 
@@ -144,6 +146,8 @@ func (c Client) Do(ctx context.Context, r Request) *Answer {
 	return a
 }
 
+// roundTrip makes one request and stores its response in a. It replaces the response of an earlier redirect, but adds
+// to a.Phases.
 func (c Client) roundTrip(ctx context.Context, r Request, jar http.CookieJar, a *Answer) {
 	a.URL = r.URL
 	a.Status = 0
@@ -212,7 +216,8 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 	return secure, nil
 }
 
-// dial tries the addresses in turn, and returns the first one's error when none answers.
+// dial tries the addresses in turn, and returns the first one's error when none answers. Its guard refuses addresses
+// that are not public, unless they belong to the monitored website and are explicitly allowed.
 func (c Client) dial(
 	ctx context.Context, addresses []netip.Addr, port string, isMonitoredWebsite bool, a *Answer,
 ) (_ net.Conn, firstErr error) {
@@ -249,7 +254,8 @@ func (c Client) verifyCertificate(host string, chain []*x509.Certificate) *Certi
 	}
 	_, err := chain[0].Verify(x509.VerifyOptions{DNSName: host, Roots: c.Roots, Intermediates: intermediates})
 	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok {
-		// omit the current time, so that the message is the same in every round
+		// Omit the error's details, which include the current time, so that the message is the same on every check of
+		// the website.
 		err = x509.CertificateInvalidError{Reason: invalid.Reason}
 	}
 	if err != nil {
@@ -258,7 +264,8 @@ func (c Client) verifyCertificate(host string, chain []*x509.Certificate) *Certi
 	return out
 }
 
-// exchange sends one HTTP request over a connection that the guard has allowed. It cannot open any other connection.
+// exchange sends one HTTP request over conn, and stores the response in a. It cannot open any other connection, so it
+// cannot bypass the address guard in dial.
 func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar, maxBodyBytes int, a *Answer) error {
 	request, err := http.NewRequestWithContext(ctx, r.Method, r.URL.String(), bytes.NewReader(r.Body))
 	if err != nil {
@@ -270,14 +277,15 @@ func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar,
 		"Accept-Language": {"zh-CN,zh;q=0.9"},
 	}
 	maps.Copy(request.Header, r.Header)
-	// Without this header the transport decompresses the body itself, so the limit applies to the decompressed size.
+	// Without an Accept-Encoding header from the caller, the transport decompresses the body itself. maxBodyBytes then
+	// applies to the decompressed size.
 	request.Header.Del("Accept-Encoding")
 	done := startTimer(&a.Phases.Wait)
 	const maxHeaderBytes = 64 << 10
 	response, err := egress.OverConn(conn, jar, maxHeaderBytes).Do(request)
 	done()
 	if err != nil {
-		return errors.Unwrap(err) // the caller knows the URL
+		return errors.Unwrap(err) // drop the url.Error wrapper, because the caller knows the URL
 	}
 	defer response.Body.Close()
 	defer startTimer(&a.Phases.Transfer)()
