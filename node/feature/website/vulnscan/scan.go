@@ -64,7 +64,7 @@ func (e Exposure) Check() error {
 }
 
 //go:embed exposures.yaml
-var builtin string
+var builtinExposures string
 
 // Result is the result of one scan.
 type Result struct {
@@ -78,9 +78,9 @@ type Result struct {
 
 type scan struct {
 	Result
-	client fetch.Client
-	pause  time.Duration
-	err    error
+	client   fetch.Client
+	pause    time.Duration
+	abortErr error
 }
 
 // Run scans the client's website, with a pause before each request. extra lists exposures to test in addition to the
@@ -90,36 +90,36 @@ func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.
 	sc := scan{Result: Result{At: time.Now(), Requests: 1}, client: client, pause: pause}
 	var exposures []Exposure
 	home := client.Get(ctx, client.Website, nil)
-	sc.err = cmp.Or(home.Err, yaml.Unmarshal([]byte(builtin), &exposures))
-	if sc.err == nil && home.URL.Hostname() != client.Website.Hostname() {
-		sc.err = fmt.Errorf("the website leads to %.100s, for which the authorisation was not asked", home.URL.Host)
+	sc.abortErr = cmp.Or(home.Err, yaml.Unmarshal([]byte(builtinExposures), &exposures))
+	if sc.abortErr == nil && home.URL.Hostname() != client.Website.Hostname() {
+		sc.abortErr = fmt.Errorf("the website leads to %.100s, for which the authorisation was not asked", home.URL.Host)
 	}
-	if sc.err != nil {
-		return Result{At: sc.At, Requests: 1, Error: webpage.Clip(sc.err.Error())}, vuln.Survey{}
+	if sc.abortErr != nil {
+		return Result{At: sc.At, Requests: 1, Error: webpage.Clip(sc.abortErr.Error())}, vuln.Survey{}
 	}
 	sc.checkProtections(ctx, home)
 	for _, e := range append(exposures, extra...) {
-		a := sc.request(ctx, fetch.Request{
+		response := sc.request(ctx, fetch.Request{
 			URL:    home.URL.ResolveReference(&url.URL{Path: e.Path}),
 			Header: http.Header{"Range": {"bytes=0-16383"}},
 		})
 		// The error is ignored, because Exposure.Check has validated the pattern.
-		if matched, _ := regexp.Match(e.Pattern, a.Body); matched && a.Status/100 == 2 {
+		if matched, _ := regexp.Match(e.Pattern, response.Body); matched && response.Status/100 == 2 {
 			sc.Vulnerabilities = append(sc.Vulnerabilities, e.Vulnerability)
 		}
 	}
 	sc.checkParameters(ctx, home)
-	if sc.err != nil {
-		sc.Error = webpage.Clip(sc.err.Error())
+	if sc.abortErr != nil {
+		sc.Error = webpage.Clip(sc.abortErr.Error())
 	}
-	slices.SortStableFunc(sc.Vulnerabilities, func(a, b Vulnerability) int { return int(b.Grade() - a.Grade()) })
+	slices.SortStableFunc(sc.Vulnerabilities, func(response, b Vulnerability) int { return int(b.Grade() - response.Grade()) })
 	return sc.Result, sc.survey(home)
 }
 
 // request sends one request after the pause. Once the scan has been aborted, it sends nothing and returns an empty
 // answer.
 func (sc *scan) request(ctx context.Context, r fetch.Request) *fetch.Answer {
-	if sc.err != nil {
+	if sc.abortErr != nil {
 		return &fetch.Answer{}
 	}
 	select {
@@ -127,14 +127,14 @@ func (sc *scan) request(ctx context.Context, r fetch.Request) *fetch.Answer {
 	case <-time.After(sc.pause):
 	}
 	sc.Requests++
-	a := sc.client.Do(ctx, r)
+	response := sc.client.Do(ctx, r)
 	// A connection that is only reset does not abort the scan, because that is how a firewall blocks a request.
-	overloaded := a.Status == http.StatusTooManyRequests || a.Status == http.StatusServiceUnavailable
-	connected := a.Address.IsValid()
-	if overloaded || !connected || errors.Is(a.Err, fetch.ErrTimeout) {
-		sc.err = cmp.Or(a.Err, fmt.Errorf("the server answers with status %d", a.Status))
+	overloaded := response.Status == http.StatusTooManyRequests || response.Status == http.StatusServiceUnavailable
+	connected := response.Address.IsValid()
+	if overloaded || !connected || errors.Is(response.Err, fetch.ErrTimeout) {
+		sc.abortErr = cmp.Or(response.Err, fmt.Errorf("the server answers with status %d", response.Status))
 	}
-	return a
+	return response
 }
 
 func (sc *scan) addIf(found bool, v Vulnerability) {
@@ -193,7 +193,7 @@ func (sc *scan) checkParameters(ctx context.Context, home *fetch.Answer) {
 	const maxParameters, tag = 10, "<fengsui>"
 	page, err := webpage.Parse(home.URL, webpage.Decode(home.Body, home.Header.Get("Content-Type")))
 	if err != nil {
-		sc.err = err
+		sc.abortErr = err
 		return
 	}
 	tried := map[string]bool{}
@@ -202,19 +202,19 @@ func (sc *scan) checkParameters(ctx context.Context, home *fetch.Answer) {
 			continue
 		}
 		for _, name := range slices.Sorted(maps.Keys(ref.URL.Query())) {
-			where := webpage.Clip(ref.URL.Path + "?" + name)
-			if tried[where] || len(tried) == maxParameters {
+			location := webpage.Clip(ref.URL.Path + "?" + name)
+			if tried[location] || len(tried) == maxParameters {
 				continue
 			}
-			to, query := *ref.URL, ref.URL.Query()
+			probeURL, query := *ref.URL, ref.URL.Query()
 			query.Set(name, query.Get(name)+"'"+tag)
-			to.RawQuery = query.Encode()
-			tried[where] = true
-			a := sc.request(ctx, fetch.Request{URL: &to})
-			sc.addIf(bytes.Contains(a.Body, []byte(tag)) && strings.Contains(a.Header.Get("Content-Type"), "html"),
-				Vulnerability{"xss", where, "high", "A parameter is echoed as HTML", "参数未经转义即输出（跨站脚本）"})
-			sc.addIf(databaseError.Match(a.Body) && !databaseError.Match(home.Body), Vulnerability{
-				"sql", where, "high", "A quote reaches the database", "参数可引发数据库报错（SQL 注入）",
+			probeURL.RawQuery = query.Encode()
+			tried[location] = true
+			response := sc.request(ctx, fetch.Request{URL: &probeURL})
+			sc.addIf(bytes.Contains(response.Body, []byte(tag)) && strings.Contains(response.Header.Get("Content-Type"), "html"),
+				Vulnerability{"xss", location, "high", "A parameter is echoed as HTML", "参数未经转义即输出（跨站脚本）"})
+			sc.addIf(databaseError.Match(response.Body) && !databaseError.Match(home.Body), Vulnerability{
+				"sql", location, "high", "A quote reaches the database", "参数可引发数据库报错（SQL 注入）",
 			})
 		}
 	}
@@ -233,7 +233,7 @@ func (sc *scan) survey(home *fetch.Answer) vuln.Survey {
 		host.Name = home.URL.Hostname()
 	}
 	s := vuln.Survey{Source: "websites", Scope: sc.client.Website.String(), At: sc.At}
-	if sc.err == nil {
+	if sc.abortErr == nil {
 		// Covered lists the hosts that were scanned completely, so an aborted scan leaves it empty.
 		s.Covered = []vuln.Host{host}
 	}
