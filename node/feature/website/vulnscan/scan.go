@@ -56,6 +56,7 @@ func (e Exposure) Check() error {
 		return fmt.Errorf("the exposure %q needs id, title, title_zh, a severity from low to critical, and a path without a query",
 			e.ID)
 	}
+	// A pattern that matches an ordinary error page would report every website.
 	matchesAnyPage, err := regexp.MatchString(e.Pattern, "<html><body>Not found</body></html>")
 	if matchesAnyPage {
 		return fmt.Errorf("the exposure %q: %q matches any page", e.ID, e.Pattern)
@@ -76,6 +77,7 @@ type Result struct {
 	Error           string          `json:"error,omitempty" doc:"why it broke off"`
 }
 
+// scan is the state of a running scan. Once abortErr is set, no further requests are sent.
 type scan struct {
 	Result
 	client   fetch.Client
@@ -89,8 +91,10 @@ type scan struct {
 func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.Duration) (Result, vuln.Survey) {
 	sc := scan{Result: Result{At: time.Now(), Requests: 1}, client: client, pause: pause}
 	var exposures []Exposure
+	// This request for the home page is the one that Requests already counts.
 	home := client.Get(ctx, client.Website, nil)
 	sc.abortErr = cmp.Or(home.Err, yaml.Unmarshal([]byte(builtinExposures), &exposures))
+	// The authorisation covers only the website's own host, so stop if the home page redirects to another.
 	if sc.abortErr == nil && home.URL.Hostname() != client.Website.Hostname() {
 		sc.abortErr = fmt.Errorf("the website leads to %.100s, for which the authorisation was not asked", home.URL.Host)
 	}
@@ -100,7 +104,8 @@ func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.
 	sc.checkProtections(ctx, home)
 	for _, e := range append(exposures, extra...) {
 		response := sc.request(ctx, fetch.Request{
-			URL:    home.URL.ResolveReference(&url.URL{Path: e.Path}),
+			URL: home.URL.ResolveReference(&url.URL{Path: e.Path}),
+			// Request only the first 16 KiB of the file.
 			Header: http.Header{"Range": {"bytes=0-16383"}},
 		})
 		// The error is ignored, because Exposure.Check has validated the pattern.
@@ -112,6 +117,7 @@ func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.
 	if sc.abortErr != nil {
 		sc.Error = webpage.Clip(sc.abortErr.Error())
 	}
+	// Put the most severe findings first.
 	slices.SortStableFunc(sc.Vulnerabilities, func(response, b Vulnerability) int { return int(b.Grade() - response.Grade()) })
 	return sc.Result, sc.survey(home)
 }
@@ -155,6 +161,7 @@ func (sc *scan) checkProtections(ctx context.Context, home *fetch.Answer) {
 	acceptsOldTLS := false
 	if secure {
 		answer := sc.request(ctx, fetch.Request{URL: home.URL, MaxTLS: tls.VersionTLS11})
+		// Any HTTP status shows that the handshake with TLS 1.1 or older has succeeded.
 		acceptsOldTLS = answer.Status != 0
 	}
 	sc.addIf(acceptsOldTLS,
@@ -178,6 +185,7 @@ func (sc *scan) checkProtections(ctx context.Context, home *fetch.Answer) {
 		"The session's cookie lacks HttpOnly or Secure",
 		"会话 Cookie 缺少 HttpOnly 或 Secure",
 	})
+	// Check whether the server grants an unrelated origin access with credentials.
 	const foreignOrigin = "https://fengsui.invalid"
 	header = sc.request(ctx, fetch.Request{URL: home.URL, Header: http.Header{"Origin": {foreignOrigin}}}).Header
 	sc.addIf(header.Get("Access-Control-Allow-Origin") == foreignOrigin &&
