@@ -74,9 +74,9 @@ func websiteAddCommand() command.Command {
 	}
 }
 
-func reportDone(f *command.Flags, status string, err error) error {
+func reportDone(f *command.Flags, doneMessage string, err error) error {
 	if err == nil {
-		f.Notef("%s %s\n", f.Args[0], command.Word(status))
+		f.Notef("%s %s\n", f.Args[0], command.Word(doneMessage))
 	}
 	return err
 }

@@ -113,11 +113,11 @@ func commands() []command.Command {
 
 // monitoredURLs returns the URLs of monitored websites. If below is set, it returns those whose owner is a site below
 // this one. Otherwise it returns all the others.
-func (m *Module) monitoredURLs(below bool) (list []string) {
-	for _, site := range m.Service.Overview(website.Filter{Limit: math.MaxInt}).Rows {
-		ownerIsBelow := m.Lineage.Above(m.Site, site.Owner)
-		if ownerIsBelow == below {
-			list = append(list, site.URL)
+func (m *Module) monitoredURLs(ofSitesBelow bool) (list []string) {
+	for _, row := range m.Service.Overview(website.Filter{Limit: math.MaxInt}).Rows {
+		ownerIsBelow := m.Lineage.Above(m.Site, row.Owner)
+		if ownerIsBelow == ofSitesBelow {
+			list = append(list, row.URL)
 		}
 	}
 	return list
