@@ -74,6 +74,8 @@ func websiteAddCommand() command.Command {
 	}
 }
 
+// reportDone prints the website's ID, which is the first argument of the command, and doneMessage if err is nil. It
+// returns err.
 func reportDone(f *command.Flags, doneMessage string, err error) error {
 	if err == nil {
 		f.Notef("%s %s\n", f.Args[0], command.Word(doneMessage))
@@ -162,13 +164,14 @@ func websiteListCommand() command.Command {
 				return err
 			}
 			defer f.Notef("%d of %d websites\n", len(overview.Rows), overview.All)
+			// "reach" is the reachability, such as up or down. "owner" is the site that added the website.
 			return command.PrintAll(f, overview.Rows, []string{"id", "owner", "reach", "available", "troubles", "url…"},
 				func(r website.Row) []any {
 					var problems []string
 					for _, kind := range r.Problems {
 						problems = append(problems, e.T(string(kind)))
 					}
-					// This counts the attachments that could not be analysed.
+					// UnreadAttachments is the number of attachments that could not be analysed.
 					if r.UnreadAttachments > 0 {
 						problems = append(problems, e.Sprintf("(%d unread)", r.UnreadAttachments))
 					}
@@ -249,6 +252,7 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 	for _, f := range observation.Findings {
 		signs = append(signs, f.Sign)
 	}
+	// Sort the signs by weight and remove duplicates. A limit of len(signs) per kind keeps all others.
 	lines = append(lines, signLines(e, webpage.MostSuspicious(signs, len(signs)))...)
 	for _, file := range observation.UnreadAttachments {
 		add("unread", "%s: %s", file.URL, e.Message(file.Why))
@@ -263,6 +267,7 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 				command.FormatTime(episode.Since))
 		}
 	}
+	// Permit is the reference of the authorisation under which a scan ran.
 	for _, c := range observation.Scans {
 		add("checkup", "%s under %s: %d vulnerabilities in %d requests %s", command.FormatTime(c.At), c.Permit,
 			len(c.Vulnerabilities), c.Requests, e.Message(c.Error))
@@ -296,6 +301,7 @@ func websiteEvidenceCommand() command.Command {
 				return err
 			}
 			evidence, err := WebsiteEvidence.Call(ctx, c, WebsiteEvidenceInput{Site: f.Args[0], ID: f.Args[1]})
+			// With --out, write the non-empty files. err keeps the first error, including that of the call above.
 			for name, data := range map[string][]byte{
 				"source.txt": []byte(evidence.Source),
 				"before.jpg": evidence.Before,

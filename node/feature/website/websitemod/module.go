@@ -88,9 +88,12 @@ func (m *Module) open(h *module.Host) (err error) {
 		m.Service.Faults.Load)
 	m.Counter("fengsui_website_parse_waits_total", "Pages that had to wait for one of the parsers.",
 		m.Service.Parsers.Waits)
-	// The monitored websites are configured by policies of this kind.
+	// The monitored websites are configured by policies of this kind. Handle makes the service apply such policies, and
+	// Convert lets users write them as tables or plain lists.
 	m.policy.Handle(policy.KindWebsites, m.Service)
 	m.policy.Convert(policy.KindWebsites, website.Format())
+	// Services start in ascending Order and stop in reverse. Why gives the reason for this Order: the sensor forwards
+	// this service's alerts, so it must run for at least as long. Budget is the time allowed for stopping.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "websites",
 		Order:   430,
@@ -111,8 +114,9 @@ func commands() []command.Command {
 		websiteAcceptCommand(), websiteRemoveCommand(), websiteEvaluateCommand())
 }
 
-// monitoredURLs returns the URLs of monitored websites. If below is set, it returns those whose owner is a site below
-// this one. Otherwise it returns all the others.
+// monitoredURLs returns the URLs of monitored websites. Each website is owned by a site, which is one installation in
+// the hierarchy. If ofSitesBelow is set, monitoredURLs returns the websites that sites below this one own. Otherwise it
+// returns all the other websites.
 func (m *Module) monitoredURLs(ofSitesBelow bool) (list []string) {
 	for _, row := range m.Service.Overview(website.Filter{Limit: math.MaxInt}).Rows {
 		ownerIsBelow := m.Lineage.Above(m.Site, row.Owner)
