@@ -68,12 +68,12 @@ func (g *Guard) HasPassed(created, deadline time.Time) bool {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	now := g.observe()
+	current := g.observe()
 	createdAfterJump := g.state.Jump != nil && !created.Before(g.state.Jump.DetectedAt.Add(-Tolerance))
 	if createdAfterJump {
-		return !now.Time.Before(deadline)
+		return !current.Time.Before(deadline)
 	}
-	return !g.deadlineTime(now).Before(deadline)
+	return !g.deadlineTime(current).Before(deadline)
 }
 
 // Age returns a lower bound for the age of data with this timestamp.
@@ -114,14 +114,14 @@ func (g *Guard) deadlineTime(now reading) time.Time {
 // deletionTime returns the time from which the age of data is computed for deletion. It is deadlineTime, or the parent
 // site's time if this node's clock is ahead of the parent's.
 func (g *Guard) deletionTime(now reading) time.Time {
-	latest := g.deadlineTime(now)
+	localTime := g.deadlineTime(now)
 	if !g.isAheadOfParent(now) {
-		return latest
+		return localTime
 	}
-	if parentTime := g.parent.advanceTo(now.Uptime); parentTime.Before(latest) {
+	if parentTime := g.parent.advanceTo(now.Uptime); parentTime.Before(localTime) {
 		return parentTime
 	}
-	return latest
+	return localTime
 }
 
 // observe reads the clocks and updates the state. Every method calls it first, so no caller can act on a jump that is
