@@ -18,7 +18,7 @@ const (
 	anchorLifetime = 24 * time.Hour
 )
 
-// reading is a time together with the value of the monotonic clock at that moment.
+// reading is a wall-clock time together with the value of the monotonic clock (Uptime) at the same instant.
 type reading struct {
 	Time   time.Time     `json:"time"`
 	Uptime time.Duration `json:"uptime"`
@@ -29,14 +29,16 @@ func (r reading) advanceTo(uptime time.Duration) time.Time {
 	return r.Time.Add(uptime - r.Uptime)
 }
 
-// jump is a step of the system clock that is neither corrected nor confirmed.
+// jump is a step of the system clock that has been neither corrected nor confirmed by an operator (see Guard.Confirm).
+// Offset is the system time minus the expected time.
 type jump struct {
 	// DetectedAt is the system time at which the jump was detected.
 	DetectedAt time.Time     `json:"found"`
 	Offset     time.Duration `json:"offset"`
 }
 
-// Guard watches the system clock of one process. It is safe for concurrent use.
+// Guard watches the system clock of one process. It is safe for concurrent use. Now, HasPassed, Age, SpanAge and
+// Trusted also work on a nil Guard, which trusts the system clock.
 type Guard struct {
 	file   string
 	log    *slog.Logger
@@ -81,7 +83,9 @@ func (g *Guard) Age(stamp time.Time) time.Duration {
 	return g.SpanAge(stamp, stamp)
 }
 
-// SpanAge returns a lower bound for the age of all data with timestamps between first and last.
+// SpanAge returns a lower bound for the age of all data with timestamps between first and last. Data that was stamped
+// while the clock was behind is younger than its timestamp suggests. The age therefore counts from the latest time at
+// which the data may really have been written.
 func (g *Guard) SpanAge(first, last time.Time) time.Duration {
 	if g == nil {
 		return time.Since(last)
@@ -91,7 +95,8 @@ func (g *Guard) SpanAge(first, last time.Time) time.Duration {
 	return g.deletionTime(g.observe()).Sub(g.state.latestTrueTime(first, last))
 }
 
-// UnconfirmedSpanAge returns the value that SpanAge would return if the system clock were confirmed.
+// UnconfirmedSpanAge is like SpanAge, but takes the system clock at face value. It returns the age that would result if
+// an operator confirmed the clock.
 func (g *Guard) UnconfirmedSpanAge(first, last time.Time) time.Duration {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -131,6 +136,7 @@ func (g *Guard) observe() reading {
 	expected := g.state.Anchor.advanceTo(now.Uptime)
 	offset := now.Time.Sub(expected)
 	maxOffset := Tolerance
+	// After a reboot, the clock may be ahead of the anchor by the time for which the machine was off.
 	if g.state.DowntimeUnknown {
 		maxOffset = MaxDowntime
 	}
@@ -165,7 +171,7 @@ func (g *Guard) noteJump(system, expected time.Time) {
 	}
 }
 
-// accept makes the system clock the expected time.
+// accept trusts the system clock: it makes now the new anchor, and clears any jump.
 func (g *Guard) accept(now reading) {
 	g.unsaved = g.unsaved || g.state.Jump != nil
 	g.state.Anchor = now

@@ -15,7 +15,8 @@ import (
 	"fengsui/federation/task"
 )
 
-// FileName is the guard's file in a data directory.
+// FileName is the name of the file, in a data directory, in which a Guard saves its state. A Guard detects a wrong
+// system clock by comparing it with the expected time, which it derives from the machine's uptime.
 const FileName = "clock.json"
 
 const (
@@ -23,17 +24,19 @@ const (
 	saveInterval  = time.Hour
 )
 
-// state is the content of the file. Jump is a step of the system clock that has been neither corrected nor confirmed.
-// Backdated lists the ranges of timestamps that were written while the clock was behind.
+// state is the content of the guard's file.
 type state struct {
 	// Anchor is the last trusted time, with the machine's uptime at that time. Adding the uptime that has passed since
 	// gives the expected time. The uptime is valid only during the boot that BootID identifies.
 	Anchor reading `json:"anchor"`
 	BootID string  `json:"boot_id,omitempty"`
-	// DowntimeUnknown is set from a reboot until the clock is trusted again.
-	DowntimeUnknown bool              `json:"downtime_unknown,omitempty"`
-	Jump            *jump             `json:"jump,omitempty"`
-	Backdated       []backdatedPeriod `json:"backdated,omitempty"`
+	// DowntimeUnknown means that the machine has rebooted, so the guard cannot know how long it was off. It stays set
+	// until the clock is trusted again.
+	DowntimeUnknown bool `json:"downtime_unknown,omitempty"`
+	// Jump is a sudden change of the system clock that has been neither undone nor confirmed by an operator.
+	Jump *jump `json:"jump,omitempty"`
+	// Backdated lists the ranges of timestamps that were written while the clock was behind.
+	Backdated []backdatedPeriod `json:"backdated,omitempty"`
 	// AcceptedParentLead is how far the clock was ahead of the parent site's clock when an operator confirmed it.
 	AcceptedParentLead time.Duration `json:"accepted_parent_lead,omitempty"`
 }
@@ -70,8 +73,10 @@ func open(cfg Config, clocks source) *Guard {
 	}
 
 	now := clocks.read()
-	// Without any known time, the current time is trusted. After a reboot the saved uptime means nothing, so the
-	// expected time continues from the saved time, and the length of the downtime is unknown.
+	// If no earlier time is known, trust the current time.
+	//
+	// After a reboot, the saved uptime is meaningless. Pair the saved time with the current uptime, so that the
+	// expected time continues from the saved time as if there had been no downtime.
 	sameBoot := saved.BootID != "" && saved.BootID == clocks.bootID && saved.Anchor.Uptime <= now.Uptime
 	if saved.Anchor.Time.IsZero() {
 		saved.Anchor = now
@@ -85,8 +90,8 @@ func open(cfg Config, clocks source) *Guard {
 	return g
 }
 
-// SetLastKnownTime gives a restored directory the time of its backup, since the clock of the new machine has not been
-// checked.
+// SetLastKnownTime writes the guard's file into a data directory that was restored from a backup. last is the time of
+// the backup. The guard starts from that time, because the clock of the new machine has not been checked.
 func SetLastKnownTime(dir string, last time.Time) error {
 	return writeState(filepath.Join(dir, FileName), state{Anchor: reading{Time: last}})
 }
