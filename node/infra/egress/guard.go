@@ -54,7 +54,7 @@ func Classify(a netip.Addr) Class {
 	switch {
 	case isMetadata(a): // checked first, because a metadata proxy may put the address on an interface
 		return Metadata
-	case a.IsLoopback() || isMachine(a):
+	case a.IsLoopback() || isOwnInterfaceAddr(a):
 		return Machine
 	case a.IsLinkLocalUnicast():
 		return LinkLocal
@@ -95,7 +95,7 @@ func embeddedIPv4(a netip.Addr) []netip.Addr {
 	return []netip.Addr{fromBytes(12, 13, 14, 15)}
 }
 
-func isMachine(a netip.Addr) bool {
+func isOwnInterfaceAddr(a netip.Addr) bool {
 	own, _ := net.InterfaceAddrs() // on error, the other checks still apply
 	return slices.ContainsFunc(own, func(n net.Addr) bool { return strings.HasPrefix(n.String(), a.String()+"/") })
 }
