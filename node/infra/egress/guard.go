@@ -15,12 +15,12 @@ var ErrRefused = errors.New("refused")
 // Class is the kind of an address.
 type Class int
 
-// The classes.
+// These are the classes of addresses.
 const (
 	Public      Class = iota
 	Private           // RFC 1918, unique local, and reserved ranges that internal networks use
 	Machine           // loopback, or an address of one of this machine's interfaces
-	LinkLocal         // without the metadata services
+	LinkLocal         // link-local addresses other than those of class Metadata
 	Metadata          // a cloud's metadata service
 	Unspecified       // 0.0.0.0 and ::, which lead to this machine
 	Unusable          // multicast, broadcast and the rest of 0.0.0.0/8
@@ -28,10 +28,13 @@ const (
 )
 
 var (
+	// These are the ranges for carrier-grade NAT, benchmarking, future use and IPv6 site-local addresses.
 	isPrivateByConvention = inNetworks("100.64.0.0/10", "198.18.0.0/15", "240.0.0.0/4", "fec0::/10")
-	isMetadata            = inNetworks("169.254.169.254/32", "169.254.170.2/32", "169.254.0.23/32",
+	// These are the addresses at which cloud providers serve instance metadata, which can include credentials.
+	isMetadata = inNetworks("169.254.169.254/32", "169.254.170.2/32", "169.254.0.23/32",
 		"100.100.100.200/32", "fd00:ec2::254/128", "fe80::a9fe:a9fe/128")
-	isZeroNet    = inNetworks("0.0.0.0/8")
+	isZeroNet = inNetworks("0.0.0.0/8")
+	// These are the IPv4-compatible, IPv4-translated, NAT64, 6to4 and Teredo ranges.
 	isTransition = inNetworks("::/96", "::ffff:0:0:0/96", "64:ff9b::/32", "2002::/16", "2001::/32")
 	isLocalNAT64 = inNetworks("64:ff9b:1::/48")
 	is6to4       = inNetworks("2002::/16")
@@ -85,7 +88,8 @@ func embeddedIPv4(a netip.Addr) []netip.Addr {
 			netip.AddrFrom4([4]byte{^addrBytes[12], ^addrBytes[13], ^addrBytes[14], ^addrBytes[15]}),
 		}
 	case isLocalNAT64(a):
-		// The network chooses a prefix of 96, 64, 56 or 48 bits (RFC 6052), so return every interpretation that a
+		// The network chooses a prefix of 96, 64, 56 or 48 bits, which determines the bytes that hold the IPv4 address
+		// (RFC 6052; byte 8 is always skipped). The choice is unknown here, so return every interpretation that a
 		// translator would forward.
 		candidates := []netip.Addr{
 			fromBytes(12, 13, 14, 15), fromBytes(9, 10, 11, 12), fromBytes(7, 9, 10, 11), fromBytes(6, 7, 9, 10),
@@ -100,7 +104,8 @@ func isOwnInterfaceAddr(a netip.Addr) bool {
 	return slices.ContainsFunc(own, func(n net.Addr) bool { return strings.HasPrefix(n.String(), a.String()+"/") })
 }
 
-// Guard returns an error for an address that must not be connected to. A nil Guard is equivalent to Service.
+// Guard returns an error for an address that must not be connected to. A nil Guard is equivalent to the function
+// Service, which is declared below.
 type Guard func(netip.Addr) error
 
 // Check applies the guard to an address and to any IPv4 addresses embedded in it. No guard can allow a metadata service
@@ -137,9 +142,11 @@ func Service(a netip.Addr) error {
 	return nil
 }
 
-// Remote returns the guard for an address that a user has entered. It allows public networks, and private ones because
-// government gateways are located there. Services on this machine and on its link trust any client that can reach them,
-// so they are allowed only if local is true, which only the node's operator may set.
+// Remote returns the guard for an address that a user has entered. It allows public networks. It also allows private
+// networks, because government gateways are located there.
+//
+// Services on this machine and on its link trust any client that can reach them. They are therefore allowed only if
+// local is true. Only the node's operator may set local.
 func Remote(local bool) Guard {
 	return func(a netip.Addr) error {
 		if c := Classify(a); !local && (c == Machine || c == LinkLocal || c == Unspecified) {
