@@ -169,12 +169,12 @@ func (c *csvRows) end() error {
 }
 
 type excelRows struct {
-	w     io.Writer
-	out   *spreadsheet.CSVWriter
-	times []int // indexes of the columns that hold times
+	w           io.Writer
+	out         *spreadsheet.CSVWriter
+	timeColumns []int // indexes of the columns that hold times
 }
 
-func isTime(field string) bool {
+func isTimeField(field string) bool {
 	if name, known := event.Lookup(field); known {
 		if kind, _ := name.Type(); kind == event.TypeTime {
 			return true
@@ -185,8 +185,8 @@ func isTime(field string) bool {
 
 func (r *excelRows) begin(columns []string) (err error) {
 	for i, name := range columns {
-		if isTime(name) {
-			r.times = append(r.times, i)
+		if isTimeField(name) {
+			r.timeColumns = append(r.timeColumns, i)
 		}
 	}
 	r.out, err = spreadsheet.NewCSVWriter(r.w)
@@ -197,7 +197,7 @@ func (r *excelRows) begin(columns []string) (err error) {
 }
 
 func (r *excelRows) row(cells []string) error {
-	for _, i := range r.times {
+	for _, i := range r.timeColumns {
 		if t, err := time.Parse(time.RFC3339, cells[i]); err == nil {
 			cells[i] = spreadsheet.Timestamp(t)
 		}
@@ -209,9 +209,9 @@ func (r *excelRows) end() error { return r.out.Flush() }
 
 // parquetRows writes every column as an optional string. A field that an event lacks is null.
 type parquetRows struct {
-	w      io.Writer
-	out    *parquet.GenericWriter[any]
-	leaves []int // index of each column in the schema, which has its own order
+	w             io.Writer
+	out           *parquet.GenericWriter[any]
+	schemaIndexes []int // index of each column in the schema, which has its own order
 }
 
 func (p *parquetRows) begin(columns []string) error {
@@ -226,7 +226,7 @@ func (p *parquetRows) begin(columns []string) error {
 		if !ok {
 			return errors.New("no column for " + name)
 		}
-		p.leaves = append(p.leaves, leaf.ColumnIndex)
+		p.schemaIndexes = append(p.schemaIndexes, leaf.ColumnIndex)
 	}
 	p.out = parquet.NewGenericWriter[any](p.w, schema)
 	return nil
@@ -235,7 +235,7 @@ func (p *parquetRows) begin(columns []string) error {
 func (p *parquetRows) row(cells []string) error {
 	row := make(parquet.Row, len(cells))
 	for i, s := range cells {
-		at := p.leaves[i]
+		at := p.schemaIndexes[i]
 		// Level takes the repetition level, the definition level (0 for null, 1 for a value) and the column.
 		if s == "" {
 			row[at] = parquet.NullValue().Level(0, 0, at)
