@@ -100,13 +100,15 @@ func (t *tableWriter) Write(page []map[string]string) error {
 		return nil
 	}
 	if t.columns == nil {
-		// The fields of the first page become the columns.
+		// The fields of the first page become the columns. columnIndex first only collects their names, and receives
+		// the indexes once the names are sorted.
 		t.columnIndex = map[string]int{}
 		for _, e := range page {
 			for name := range e {
 				t.columnIndex[name] = 0
 			}
 		}
+		// An event field that is itself named "other" gets no column of its own.
 		delete(t.columnIndex, otherColumn)
 		t.columns = append(slices.Sorted(maps.Keys(t.columnIndex)), otherColumn)
 		for i, name := range t.columns {
@@ -141,19 +143,20 @@ func (t *tableWriter) Close() error {
 	return t.out.end()
 }
 
-// timestampField is not escaped although it begins like a formula. It is harmless, and programs look for the column by
-// this name.
+// timestampField is the name of the event time field. Spreadsheets treat a leading "@" as the start of a formula, but
+// EscapeCells leaves this one text unescaped: it is harmless, and programs look for the column by this name.
 const timestampField = "@timestamp"
 
 type csvRows struct{ w *csv.Writer }
 
-// begin escapes the column names like any row, because log senders control them too.
+// begin escapes the column names like any row, because log senders control them too. It passes a copy, because escaping
+// modifies the slice.
 func (c *csvRows) begin(columns []string) error { return c.row(slices.Clone(columns)) }
 
 func (c *csvRows) row(cells []string) error { return c.w.Write(EscapeCells(cells)) }
 
 // EscapeCells puts an apostrophe before each cell that a spreadsheet would run as a formula, and escapes control
-// characters.
+// characters. It modifies cells in place and returns it.
 func EscapeCells(cells []string) []string {
 	for i, s := range cells {
 		if s != timestampField {
@@ -168,6 +171,7 @@ func (c *csvRows) end() error {
 	return c.w.Error()
 }
 
+// excelRows writes the CSV of NewForExcel.
 type excelRows struct {
 	w           io.Writer
 	out         *spreadsheet.CSVWriter
