@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	messageBytesMax = 4096 // longer texts are not translated
-	depthMax        = 12   // nesting of wrapped messages
-	lettersMin      = 3    // a format with less fixed text would match anything
+	messageBytesMax   = 4096 // longer texts are not translated
+	depthMax          = 12   // nesting of wrapped messages
+	minLiteralLetters = 3    // a format with less fixed text would match anything
 )
 
 // Parsed is a message split into its format and parameters.
@@ -24,7 +24,7 @@ type Parsed struct {
 
 // Match finds the catalogue's format from which a message was made.
 func Match(text string) (Parsed, bool) {
-	c := chinese()
+	c := chineseIndex()
 	if _, ok := c.exact[key{id: text}]; ok {
 		return Parsed{ID: text}, true
 	}
@@ -37,7 +37,7 @@ func Match(text string) (Parsed, bool) {
 // Identify is like [Match], for a caller that has the format and its arguments. It formats each argument as fmt.Sprintf
 // would, so no pattern matching is needed. It reports false if the catalogue does not have the format.
 func Identify(format string, args ...any) (Parsed, bool) {
-	if _, ok := chinese().exact[key{id: format}]; !ok {
+	if _, ok := chineseIndex().exact[key{id: format}]; !ok {
 		return Parsed{}, false
 	}
 	_, verbs := splitFormat(format)
@@ -65,14 +65,14 @@ type index struct {
 // template is a catalogue entry whose English format, id, can be recognized in a message that was formatted with it.
 type template struct {
 	id, translation string
-	fixed           []string // the literal text around the verbs
-	fixedLen        int      // total length of the fixed text
+	literals        []string // the literal text around the verbs
+	literalLen      int      // total length of the fixed text
 	typedVerbs      int      // number of verbs with an entry in verbRegexps
 	argIndexes      []int    // the argument index of each verb
 	pattern         func() *regexp.Regexp
 }
 
-var chinese = sync.OnceValue(func() *index {
+var chineseIndex = sync.OnceValue(func() *index {
 	entries, _ := Entries() // cannot fail: the files are embedded, and a test parses them
 	return newIndex(entries)
 })
@@ -87,7 +87,7 @@ func newIndex(entries []Entry) *index {
 	}
 	for _, list := range c.templates {
 		slices.SortStableFunc(list, func(a, b *template) int {
-			return cmp.Or(b.fixedLen-a.fixedLen, b.typedVerbs-a.typedVerbs)
+			return cmp.Or(b.literalLen-a.literalLen, b.typedVerbs-a.typedVerbs)
 		})
 	}
 	return c
@@ -103,14 +103,14 @@ type verb struct {
 var verbPattern = regexp.MustCompile(`%[-+# 0-9.]*(?:\[(\d{1,2})\])?[a-zA-Z%]`)
 
 // splitFormat returns a format's verbs and the fixed text around them. fixed has one more element than verbs.
-func splitFormat(format string) (fixed []string, verbs []verb) {
-	fixed = []string{""}
+func splitFormat(format string) (literals []string, verbs []verb) {
+	literals = []string{""}
 	end, nextArg := 0, 0
 	for _, m := range verbPattern.FindAllStringSubmatchIndex(format, -1) {
-		fixed[len(fixed)-1] += format[end:m[0]]
+		literals[len(literals)-1] += format[end:m[0]]
 		end = m[1]
 		if format[end-1] == '%' {
-			fixed[len(fixed)-1] += "%"
+			literals[len(literals)-1] += "%"
 			continue
 		}
 		directive := format[m[0]:end]
@@ -121,29 +121,29 @@ func splitFormat(format string) (fixed []string, verbs []verb) {
 			n, _ := strconv.Atoi(format[m[2]:m[3]]) // at most two digits, so it cannot fail
 			nextArg = max(0, n-1)
 		}
-		fixed = append(fixed, "")
+		literals = append(literals, "")
 		verbs = append(verbs, verb{arg: nextArg, letter: format[end-1], directive: directive})
 		nextArg++
 	}
-	fixed[len(fixed)-1] += format[end:]
-	return fixed, verbs
+	literals[len(literals)-1] += format[end:]
+	return literals, verbs
 }
 
 // newTemplate compiles an entry for matching. It returns nil if the entry cannot be recognised in a formatted message.
 func newTemplate(e Entry) *template {
 	fixed, verbs := splitFormat(e.ID)
-	all := strings.Join(fixed, "")
+	literalText := strings.Join(fixed, "")
 	letters := 0
-	for _, r := range strings.ToLower(all) {
+	for _, r := range strings.ToLower(literalText) {
 		if 'a' <= r && r <= 'z' {
 			letters++
 		}
 	}
-	tooUnspecific := e.Context == "" && letters < lettersMin
+	tooUnspecific := e.Context == "" && letters < minLiteralLetters
 	if len(verbs) == 0 || tooUnspecific {
 		return nil
 	}
-	t := &template{id: e.ID, translation: e.Text, fixed: fixed, fixedLen: len(all)}
+	t := &template{id: e.ID, translation: e.Text, literals: fixed, literalLen: len(literalText)}
 	for _, v := range verbs {
 		t.argIndexes = append(t.argIndexes, v.arg)
 		if verbRegexps[v.letter] != "" {
@@ -173,13 +173,13 @@ func (in *index) match(context, text string) (*template, []string) {
 	if len(text) > messageBytesMax {
 		return nil, nil
 	}
-	absent := func(fixed string) bool { return !strings.Contains(text, fixed) }
+	isAbsent := func(fixed string) bool { return !strings.Contains(text, fixed) }
 	var fallback *template
 	var fallbackParams []string
 	for _, t := range in.templates[context] {
 		// Rule most templates out by their fixed text, before compiling and running the regular expression.
-		if !strings.HasPrefix(text, t.fixed[0]) || !strings.HasSuffix(text, t.fixed[len(t.fixed)-1]) ||
-			slices.ContainsFunc(t.fixed, absent) {
+		if !strings.HasPrefix(text, t.literals[0]) || !strings.HasSuffix(text, t.literals[len(t.literals)-1]) ||
+			slices.ContainsFunc(t.literals, isAbsent) {
 			continue
 		}
 		found := t.pattern().FindStringSubmatch(text)
@@ -205,7 +205,7 @@ func (in *index) match(context, text string) (*template, []string) {
 // when the format begins with a verb, whose parameter then absorbs all the earlier messages. Those messages must be
 // split off and translated separately.
 func (t *template) spansMessages(params []string) bool {
-	return t.fixed[0] == "" && len(splitPoints(params[t.argIndexes[0]])) > 0
+	return t.literals[0] == "" && len(splitPoints(params[t.argIndexes[0]])) > 0
 }
 
 // fill formats the translation with params. A parameter that is printed with %w or %v may itself be a message, so it is

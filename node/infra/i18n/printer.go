@@ -39,7 +39,7 @@ func (p Printer) T(text string) string {
 	if p.Language != Chinese {
 		return text
 	}
-	c := chinese()
+	c := chineseIndex()
 	for _, k := range []key{{p.Context, text}, {"", text}} {
 		if translated, ok := c.exact[k]; ok {
 			return translated
@@ -98,10 +98,10 @@ func (p Printer) Message(text string) string {
 	if p.Language != Chinese {
 		return text
 	}
-	if translated, ok := chinese().exact[key{p.Context, text}]; ok {
+	if translated, ok := chineseIndex().exact[key{p.Context, text}]; ok {
 		return translated
 	}
-	return chinese().translate(text, 0 /* depth */)
+	return chineseIndex().translate(text, 0 /* depth */)
 }
 
 // Phrase translates an already formatted text, using only the catalogue entries whose msgctxt is p.Context. Message
@@ -110,5 +110,5 @@ func (p Printer) Phrase(text string) string {
 	if p.Language != Chinese {
 		return text
 	}
-	return chinese().phrase(p.Context, text, 0 /* depth */)
+	return chineseIndex().phrase(p.Context, text, 0 /* depth */)
 }

@@ -109,7 +109,7 @@ func sourceAndEntries(t *testing.T) (source, []Entry) {
 func TestEveryErrorIsTranslated(t *testing.T) {
 	s, _ := sourceAndEntries(t)
 	for format, position := range s.formats {
-		if _, ok := chinese().exact[key{id: format}]; ok {
+		if _, ok := chineseIndex().exact[key{id: format}]; ok {
 			continue
 		}
 		// A format with hardly any words, such as "%s of %s", cannot be recognised.

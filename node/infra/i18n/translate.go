@@ -43,16 +43,16 @@ func (in *index) translate(text string, depth int) string {
 
 // findSplit returns the offset at which text splits into two messages. whole is the template that matches the whole
 // text, or nil, and params are its parameters.
-func (in *index) findSplit(text string, whole *template, params []string) (at int, ok bool) {
+func (in *index) findSplit(text string, wholeTemplate *template, params []string) (at int, ok bool) {
 	points := splitPoints(text)
 	// spansMessages reports whether a template begins with a parameter that has absorbed preceding messages. If not,
 	// the match is normally right, and the text is not split.
-	if whole != nil && !whole.spansMessages(params) {
+	if wholeTemplate != nil && !wholeTemplate.spansMessages(params) {
 		// The exception is a list of similar messages joined by semicolons, where a parameter may have absorbed the
 		// next message. In that case, the part before the semicolon matches the same template.
 		for _, at := range points {
-			if text[at] == ';' && !in.isInLastParam(params, text[at:]) {
-				if first, _ := in.match("", text[:at]); first == whole {
+			if text[at] == ';' && !in.isInsideNestedMessage(params, text[at:]) {
+				if first, _ := in.match("", text[:at]); first == wholeTemplate {
 					return at, true
 				}
 			}
@@ -75,10 +75,10 @@ func (in *index) findSplit(text string, whole *template, params []string) (at in
 	return points[0], true
 }
 
-// isInLastParam reports whether the semicolon at the start of tail must not be split at, because it lies within a
+// isInsideNestedMessage reports whether the semicolon at the start of tail must not be split at, because it lies within a
 // nested message. That is the case if the last parameter is a known message, and the semicolon is part of its fixed
 // text.
-func (in *index) isInLastParam(params []string, tail string) bool {
+func (in *index) isInsideNestedMessage(params []string, tail string) bool {
 	last := params[len(params)-1]
 	if !strings.HasSuffix(last, tail) {
 		return false
@@ -106,18 +106,18 @@ func (in *index) translateJoined(text string, at, depth int) string {
 		separator = "（"
 		end = "）"
 	}
-	first := head
-	rest := in.translate(tail, depth)
+	translatedHead := head
+	translatedTail := in.translate(tail, depth)
 	// A single word before a colon is left untranslated, because it names a file, a key or a user. The exception is
 	// "invalid", which is a message of its own.
 	headIsName := separator == "：" && !strings.Contains(head, " ") && head != "invalid"
 	if !headIsName {
-		first = in.translate(head, depth)
+		translatedHead = in.translate(head, depth)
 	}
-	if first == head && rest == tail {
+	if translatedHead == head && translatedTail == tail {
 		return text
 	}
-	return first + separator + rest + end
+	return translatedHead + separator + translatedTail + end
 }
 
 // splitPoints returns the offsets at which messages may have been joined: at ": " and "; ", and before a final part in
