@@ -13,7 +13,7 @@ import (
 const (
 	messageBytesMax   = 4096 // longer texts are not translated
 	depthMax          = 12   // nesting of wrapped messages
-	minLiteralLetters = 3    // a format with less fixed text would match anything
+	minLiteralLetters = 3    // a format with fewer letters outside its verbs would match almost anything
 )
 
 // Parsed is a message split into its format and parameters.
@@ -22,7 +22,8 @@ type Parsed struct {
 	Params []string // the text of each argument
 }
 
-// Match finds the catalogue's format from which a message was made.
+// Match finds the format from which a message was made. It searches the catalogue, which maps English formats to their
+// Chinese translations.
 func Match(text string) (Parsed, bool) {
 	c := chineseIndex()
 	if _, ok := c.exact[key{id: text}]; ok {
@@ -59,14 +60,14 @@ type key struct{ context, id string }
 // index holds a catalogue's translations: by exact text, and as templates for messages with parameters.
 type index struct {
 	exact     map[key]string
-	templates map[string][]*template // by context, longest fixed text first
+	templates map[string][]*template // by context, longest literal text first
 }
 
 // template is a catalogue entry whose English format, id, can be recognized in a message that was formatted with it.
 type template struct {
 	id, translation string
 	literals        []string // the literal text around the verbs
-	literalLen      int      // total length of the fixed text
+	literalLen      int      // total length of the literal text
 	typedVerbs      int      // number of verbs with an entry in verbRegexps
 	argIndexes      []int    // the argument index of each verb
 	pattern         func() *regexp.Regexp
@@ -102,7 +103,7 @@ type verb struct {
 
 var verbPattern = regexp.MustCompile(`%[-+# 0-9.]*(?:\[(\d{1,2})\])?[a-zA-Z%]`)
 
-// splitFormat returns a format's verbs and the fixed text around them. fixed has one more element than verbs.
+// splitFormat returns a format's verbs and the literal text around them. literals has one more element than verbs.
 func splitFormat(format string) (literals []string, verbs []verb) {
 	literals = []string{""}
 	end, nextArg := 0, 0
@@ -150,6 +151,7 @@ func newTemplate(e Entry) *template {
 			t.typedVerbs++
 		}
 	}
+	// The regular expression is compiled on first use. It has one group for each verb.
 	t.pattern = sync.OnceValue(func() *regexp.Regexp {
 		expr := "(?s)^"
 		for i, v := range verbs {
@@ -168,7 +170,7 @@ var verbRegexps = map[byte]string{
 	'q': `("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)+'|\[.*?\])`,
 }
 
-// match returns the matching template with the longest fixed text, and its parameters.
+// match returns the matching template with the longest literal text, and its parameters.
 func (in *index) match(context, text string) (*template, []string) {
 	if len(text) > messageBytesMax {
 		return nil, nil
@@ -177,7 +179,7 @@ func (in *index) match(context, text string) (*template, []string) {
 	var fallback *template
 	var fallbackParams []string
 	for _, t := range in.templates[context] {
-		// Rule most templates out by their fixed text, before compiling and running the regular expression.
+		// Rule most templates out by their literal text, before compiling and running the regular expression.
 		if !strings.HasPrefix(text, t.literals[0]) || !strings.HasSuffix(text, t.literals[len(t.literals)-1]) ||
 			slices.ContainsFunc(t.literals, isAbsent) {
 			continue

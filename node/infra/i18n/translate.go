@@ -41,12 +41,12 @@ func (in *index) translate(text string, depth int) string {
 	return t.fill(params, func(_ byte, param string) string { return in.translate(param, depth+1) })
 }
 
-// findSplit returns the offset at which text splits into two messages. whole is the template that matches the whole
-// text, or nil, and params are its parameters.
+// findSplit returns the offset at which text splits into two messages. wholeTemplate is the template that matches the
+// whole text, or nil, and params are its parameters.
 func (in *index) findSplit(text string, wholeTemplate *template, params []string) (at int, ok bool) {
 	points := splitPoints(text)
-	// spansMessages reports whether a template begins with a parameter that has absorbed preceding messages. If not,
-	// the match is normally right, and the text is not split.
+	// A template that begins with a parameter can match several joined messages, because that parameter absorbs the
+	// earlier ones. spansMessages detects this. Any other match is normally right, and the text is not split.
 	if wholeTemplate != nil && !wholeTemplate.spansMessages(params) {
 		// The exception is a list of similar messages joined by semicolons, where a parameter may have absorbed the
 		// next message. In that case, the part before the semicolon matches the same template.
@@ -75,9 +75,9 @@ func (in *index) findSplit(text string, wholeTemplate *template, params []string
 	return points[0], true
 }
 
-// isInsideNestedMessage reports whether the semicolon at the start of tail must not be split at, because it lies within a
-// nested message. That is the case if the last parameter is a known message, and the semicolon is part of its fixed
-// text.
+// isInsideNestedMessage reports whether a semicolon belongs to a nested message, so that the text must not be split
+// there. tail is the text from that semicolon on. The result is true if the semicolon lies in the last of params, that
+// parameter is itself a known message, and the semicolon is part of that message's fixed text.
 func (in *index) isInsideNestedMessage(params []string, tail string) bool {
 	last := params[len(params)-1]
 	if !strings.HasSuffix(last, tail) {
