@@ -42,11 +42,11 @@ type Runner struct {
 	closers []func() error
 
 	mu     sync.Mutex
-	panics map[string]Restart
+	panics map[string]PanicRecord
 }
 
-// Restart counts the panics of one service.
-type Restart struct {
+// PanicRecord counts the panics of one service.
+type PanicRecord struct {
 	Count     uint64
 	Last      time.Time
 	LastError string
@@ -60,13 +60,13 @@ type runningService struct {
 
 // New returns a runner without services.
 func New(log *slog.Logger) *Runner {
-	return &Runner{log: log, Failed: make(chan error, 1), panics: map[string]Restart{}}
+	return &Runner{log: log, Failed: make(chan error, 1), panics: map[string]PanicRecord{}}
 }
 
 // Add registers services for StartAll.
 func (r *Runner) Add(services ...Service) {
 	r.added = append(r.added, services...)
-	slices.SortStableFunc(r.added, func(svc, b Service) int { return cmp.Compare(svc.Order, b.Order) })
+	slices.SortStableFunc(r.added, func(a, b Service) int { return cmp.Compare(a.Order, b.Order) })
 }
 
 // Added lists the services that StartAll would start, in that order.
@@ -140,12 +140,12 @@ func (r *Runner) Catch(name string, run func() error) error {
 		"panic", fmt.Sprint(p.Value), "stack", string(p.Stack))
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.panics[name] = Restart{Count: r.panics[name].Count + 1, Last: time.Now(), LastError: p.Error()}
+	r.panics[name] = PanicRecord{Count: r.panics[name].Count + 1, Last: time.Now(), LastError: p.Error()}
 	return err
 }
 
 // Restarts returns the panic counts of the services that have panicked, by name.
-func (r *Runner) Restarts() map[string]Restart {
+func (r *Runner) Restarts() map[string]PanicRecord {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return maps.Clone(r.panics)
