@@ -45,7 +45,7 @@ type Runner struct {
 	panics map[string]PanicRecord
 }
 
-// PanicRecord counts the panics of one service.
+// PanicRecord counts the panics of one service, and describes the most recent one.
 type PanicRecord struct {
 	Count     uint64
 	Last      time.Time
@@ -100,6 +100,8 @@ func (r *Runner) Start(s Service) {
 		} else {
 			err = r.Catch(s.Name, func() error { return s.Run(ctx) })
 		}
+		// The service ended without being stopped. Report that on Failed, unless an earlier failure is still waiting
+		// there.
 		if ctx.Err() == nil {
 			if err == nil {
 				err = errors.New("exited on its own")
