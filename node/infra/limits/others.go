@@ -7,7 +7,9 @@ import "slices"
 //
 // In these tables, Value is the default, in bytes if Bytes is set and otherwise as a count. Default describes a default
 // that is not a single number. Source names the Go constant that Value duplicates, and a test compares the two. Files
-// lists the files and folders of the data directory that the limit bounds.
+// lists the files and folders of the data directory that the limit bounds. Each Text is documentation for users, in
+// English and in Chinese. In those texts, "health" means the node's health checks, and "the ledger" is the site's
+// replicated state.
 func Others() []Limit { return slices.Concat(withOwnKeys(), fixedFiles(), fixedTables(), replicated()) }
 
 // withOwnKeys returns the limits that are set by their own configuration key, rather than through a Set.

@@ -37,7 +37,15 @@ const (
 // Settable returns the limits that a Set holds, by ID.
 func Settable() [Count]Limit { return settable }
 
-// settable defines the limits. Its less obvious fields are:
+// settable defines the limits.
+//
+// Value is the default on a large machine. On a smaller machine the default shrinks with the memory or, if
+// VolumeDivisor is set, is the size of the disk volume divided by that number. With FixedDefault, Value is the default
+// on every machine.
+//
+// Bytes means that the limit is a size rather than a count. Source names the Go constant that Value copies, and a test
+// compares the two. Files lists the files and folders of the data directory that the limit bounds. Cache marks a cache,
+// for which being full is normal. WhenReached tells the operator the effect of reaching the limit.
 var settable = [Count]Limit{
 	Observations: {
 		Key:           "limits.observations",
