@@ -170,7 +170,7 @@ const (
 // renderer is implemented by each output format. Document.render calls it for each element, in order.
 type renderer interface {
 	paragraph(text string, s style)
-	rule(colour uint32, weight float64)
+	horizontalRule(colour uint32, weight float64)
 	grid(g *grid)
 	chart(c *Chart)
 }
@@ -191,7 +191,7 @@ func (d *Document) render(out renderer) {
 			}
 		}
 	}
-	title := style{size: 22, leading: 34, bold: true, align: centre}
+	titleStyle := style{size: 22, leading: 34, bold: true, align: centre}
 	write(d.Marking, style{size: textSize, leading: textLine, hei: true})
 	if d.Masthead != "" {
 		// Use the largest whole size, from 22 to 44 points, at which the masthead fits on one line.
@@ -206,14 +206,14 @@ func (d *Document) render(out renderer) {
 		})
 		write(d.Number, style{size: textSize, leading: textLine, align: centre})
 		out.grid(spreadGrid([]string{d.Issuer, d.Date}, textSize))
-		out.rule(red, 1.5)
-		title.spaceBefore = 22
+		out.horizontalRule(red, 1.5)
+		titleStyle.spaceBefore = 22
 	}
-	write(d.title(), title)
+	write(d.title(), titleStyle)
 	if d.Masthead == "" {
 		write(d.Number, style{size: 12, leading: 26, align: centre})
 	}
-	caption := style{size: 11, leading: 24, hei: true, align: centre, keepWithNext: true}
+	captionStyle := style{size: 11, leading: 24, hei: true, align: centre, keepWithNext: true}
 	for _, b := range d.Blocks {
 		write(b.Heading, style{
 			size:         textSize,
@@ -230,7 +230,7 @@ func (d *Document) render(out renderer) {
 		case len(b.Fields) > 0:
 			out.grid(formGrid(b.Fields))
 		case b.Table != nil && len(b.Table.Columns) > 0:
-			write(b.Table.Caption, caption)
+			write(b.Table.Caption, captionStyle)
 			out.grid(b.Table.grid())
 		case b.Chart != nil && len(b.Chart.Bars) > 0:
 			out.chart(b.Chart)

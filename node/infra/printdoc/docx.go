@@ -26,12 +26,12 @@ type docxRenderer struct {
 func twips(points float64) int { return int(math.Round(points * 20)) }
 
 // wordPart returns one XML file of the document's archive, with content inside the given root element.
-func wordPart(name, kind, element, content string) ooxml.File {
+func wordPart(name, partType, rootElement, content string) ooxml.File {
 	const namespaces = `xmlns:w="` + ooxml.Schemas + `wordprocessingml/2006/main" xmlns:r="` + ooxml.Relations + `"`
 	return ooxml.File{
 		Name:    name,
-		Kind:    kind,
-		Content: fmt.Sprintf("<w:%s %s>%s</w:%[1]s>", element, namespaces, content),
+		Kind:    partType,
+		Content: fmt.Sprintf("<w:%s %s>%s</w:%[1]s>", rootElement, namespaces, content),
 	}
 }
 
@@ -110,7 +110,7 @@ func borders(colour uint32, weight float64, sides ...string) (out string) {
 // thinParagraph is an empty paragraph of minimal height.
 const thinParagraph = `<w:p><w:pPr>%s<w:spacing w:after="0" w:line="20" w:lineRule="exact"/></w:pPr></w:p>`
 
-func (r *docxRenderer) rule(colour uint32, weight float64) {
+func (r *docxRenderer) horizontalRule(colour uint32, weight float64) {
 	fmt.Fprintf(&r.body, thinParagraph, "<w:pBdr>"+borders(colour, weight, "bottom")+"</w:pBdr>")
 }
 

@@ -38,14 +38,14 @@ func (p *pdfRenderer) newPage() {
 		p.line(drillMark, 0, -40, areaWidth, style{size: 14, leading: 14, hei: true, align: right, colour: red})
 	}
 	// The page number is below the type area, at the right on odd pages and at the left on even ones.
-	number := style{size: 14, leading: 14}
+	numberStyle := style{size: 14, leading: 14}
 	if len(p.pages)%2 == 1 {
-		number.align = right
+		numberStyle.align = right
 	}
 	// It is inset by one character, and its middle is 7 mm below the type area.
-	inset := number.size
+	inset := numberStyle.size
 	y := areaHeight + 7*mm - 7 // 7 points are half of the line's height
-	p.line(fmt.Sprintf("— %d —", len(p.pages)), inset, y, areaWidth-2*inset, number)
+	p.line(fmt.Sprintf("— %d —", len(p.pages)), inset, y, areaWidth-2*inset, numberStyle)
 }
 
 // remainingHeight returns the height left on the page. The small tolerance keeps a rounding error from moving the last
@@ -71,7 +71,7 @@ func (p *pdfRenderer) box(x, y, width, height float64, colour uint32) {
 // line draws text on one line, without wrapping. x and y are the top left corner of a box of the given width, in which
 // the text is aligned.
 func (p *pdfRenderer) line(text string, x, y, width float64, s style) {
-	spare, tracking := width-s.width(text), 0.0
+	spare, charSpacing := width-s.width(text), 0.0
 	switch s.align {
 	case centre:
 		x += spare / 2
@@ -79,17 +79,17 @@ func (p *pdfRenderer) line(text string, x, y, width float64, s style) {
 		x += spare
 	case justified:
 		if spare < 5*s.size { // do not stretch a line that is short because a long URL follows
-			tracking = spare / float64(max(utf8.RuneCountInString(text)-1, 1))
+			charSpacing = spare / float64(max(utf8.RuneCountInString(text)-1, 1))
 		}
 	}
 	// Bold is simulated by also stroking the outline of the glyphs (text rendering mode 2).
-	weight := "0 Tr"
+	renderMode := "0 Tr"
 	if s.bold {
-		weight = fmt.Sprintf("2 Tr 1 j %.2f w %s RG", s.size/32, rgb(s.colour))
+		renderMode = fmt.Sprintf("2 Tr 1 j %.2f w %s RG", s.size/32, rgb(s.colour))
 	}
 	// Place the baseline so that the characters are centred vertically in the line.
 	baseline := y + s.leading/2 + s.size*0.375
-	p.draw("BT %s rg %s %.3f Tc %.2f %.2f Td %s ET", rgb(s.colour), weight, tracking, x, -baseline,
+	p.draw("BT %s rg %s %.3f Tc %.2f %.2f Td %s ET", rgb(s.colour), renderMode, charSpacing, x, -baseline,
 		p.fonts.show(text, s))
 }
 
@@ -111,9 +111,9 @@ func (p *pdfRenderer) paragraph(text string, s style) {
 	}
 }
 
-// rule draws a horizontal line across the type area, weight points thick. Colour 0 is black.
-func (p *pdfRenderer) rule(colour uint32, weight float64) {
-	p.box(0, p.y-weight/2, areaWidth, weight, colour)
+// horizontalRule draws a horizontal line across the type area, weight points thick. Colour 0 is black.
+func (p *pdfRenderer) horizontalRule(colour uint32, thickness float64) {
+	p.box(0, p.y-thickness/2, areaWidth, thickness, colour)
 }
 
 func (p *pdfRenderer) grid(g *grid) {
@@ -123,14 +123,14 @@ func (p *pdfRenderer) grid(g *grid) {
 	linesThatFit := func() int { return int((p.remainingHeight() - 2*padding) / leading) }
 	p.tableHeader(g)
 	for _, row := range g.rows {
-		cells, count := g.wrap(row, false /* isHeader */)
-		for from := 0; from < count; {
-			if linesThatFit() < min(count-from, maxUnsplitLines) {
+		cells, lineCount := g.wrap(row, false /* isHeader */)
+		for from := 0; from < lineCount; {
+			if linesThatFit() < min(lineCount-from, maxUnsplitLines) {
 				p.tableFooter(g)
 				p.newPage()
 				p.tableHeader(g)
 			}
-			to := min(count, from+max(linesThatFit(), 1))
+			to := min(lineCount, from+max(linesThatFit(), 1))
 			p.row(g, cells, from, to, false /* isHeader */)
 			from = to
 		}
@@ -139,12 +139,12 @@ func (p *pdfRenderer) grid(g *grid) {
 }
 
 // wrap returns the lines of each cell of a row, and how many the longest has.
-func (g *grid) wrap(row []string, head bool) (cells [][]string, count int) {
+func (g *grid) wrap(row []string, isHeader bool) (cells [][]string, lineCount int) {
 	for i, text := range row {
-		cells = append(cells, g.style(i, head).wrap(text, g.widths[i]-2*padding))
-		count = max(count, len(cells[i]), 1)
+		cells = append(cells, g.style(i, isHeader).wrap(text, g.widths[i]-2*padding))
+		lineCount = max(lineCount, len(cells[i]), 1)
 	}
-	return cells, count
+	return cells, lineCount
 }
 
 // tableHeader draws a table's header row between a thick and a thin black rule. It does nothing for a grid without a
@@ -152,27 +152,27 @@ func (g *grid) wrap(row []string, head bool) (cells [][]string, count int) {
 func (p *pdfRenderer) tableHeader(g *grid) {
 	if g.headings != nil {
 		const black, thick, thin = 0, 1, 0.5
-		cells, count := g.wrap(g.headings, true /* isHeader */)
+		cells, lineCount := g.wrap(g.headings, true /* isHeader */)
 		p.ensureSpace(2 * textLine)
-		p.rule(black, thick)
-		p.row(g, cells, 0, count, true /* isHeader */)
-		p.rule(black, thin)
+		p.horizontalRule(black, thick)
+		p.row(g, cells, 0, lineCount, true /* isHeader */)
+		p.horizontalRule(black, thin)
 	}
 }
 
 func (p *pdfRenderer) tableFooter(g *grid) {
 	if g.headings != nil {
-		p.rule(0, 1)
+		p.horizontalRule(0, 1)
 		p.y += padding
 	}
 }
 
 // row draws the lines in the range [from, to) of a row's cells.
-func (p *pdfRenderer) row(g *grid, cells [][]string, from, to int, head bool) {
+func (p *pdfRenderer) row(g *grid, cells [][]string, from, to int, isHeader bool) {
 	x := 0.0
-	height := float64(to-from)*g.style(0, head).leading + 2*padding
+	height := float64(to-from)*g.style(0, isHeader).leading + 2*padding
 	for i, lines := range cells {
-		s := g.style(i, head)
+		s := g.style(i, isHeader)
 		lines := lines[min(from, len(lines)):min(to, len(lines))]
 		y := p.y + (height-float64(len(lines))*s.leading)/2
 		for _, line := range lines {
@@ -195,7 +195,7 @@ func (p *pdfRenderer) chart(c *Chart) {
 	labelStyle := style{size: 9, leading: 16, hei: true}
 	p.ensureSpace(chartHeight + 2*labelStyle.leading + textLine)
 	// peak is the index of the highest bar, and top is the value that is drawn at full height.
-	peak, top := c.peak()
+	peak, fullScale := c.peak()
 	slotWidth := areaWidth / float64(len(c.Bars))
 	baseline := p.y + labelStyle.leading + chartHeight
 	label := func(text string, bar int, y float64) {
@@ -206,7 +206,7 @@ func (p *pdfRenderer) chart(c *Chart) {
 		p.line(text, x, y, width, labelStyle)
 	}
 	for i, b := range c.Bars {
-		height := chartHeight * float64(max(b.Value, 0)) / top
+		height := chartHeight * float64(max(b.Value, 0)) / fullScale
 		colour := uint32(grey)
 		if height == 0 {
 			continue

@@ -51,7 +51,7 @@ func writePDF(d *Document) ([]byte, error) {
 	f.objects[0] = fmt.Sprintf("<</Type/Pages/MediaBox[0 0 %.2f %.2f]/Count %d/Kids[%s]>>", pageWidth, pageHeight,
 		len(kids), strings.Join(kids, " "))
 	root := f.add("<</Type/Catalog/Lang(zh-CN)/Pages %s>>", tree)
-	info := f.add("<</Title<FEFF%s>/Producer(Fengsui)>>", hex16([]rune(sanitize(d.title()))...))
+	info := f.add("<</Title<FEFF%s>/Producer(Fengsui)>>", hexUTF16([]rune(sanitize(d.title()))...))
 
 	// The second line is a comment with non-ASCII bytes, which marks the file as binary.
 	out := []byte("%PDF-1.7\n%\xe7\x83\xbd\xe7\x87\xa7\n")
@@ -64,8 +64,8 @@ func writePDF(d *Document) ([]byte, error) {
 		len(f.objects)+1, root, info, len(out)), f.err
 }
 
-// hex16 returns text as UTF-16 in hexadecimal.
-func hex16(text ...rune) (out []byte) {
+// hexUTF16 returns text as UTF-16 in hexadecimal.
+func hexUTF16(text ...rune) (out []byte) {
 	for _, unit := range utf16.Encode(text) {
 		out = fmt.Appendf(out, "%04X", unit)
 	}
@@ -73,18 +73,18 @@ func hex16(text ...rune) (out []byte) {
 }
 
 // fontSet holds the fonts of one document, each with the characters used from it.
-type fontSet []*subset
+type fontSet []*fontSubset
 
-type subset struct {
+type fontSubset struct {
 	face  *font.Face // nil = the viewer's own 宋体 (Song) font
 	used  []rune
 	codes map[rune]int // 1-based index into used
 }
 
 // code returns the hexadecimal character code of r in this font, and adds r to the subset if it is new.
-func (s *subset) code(r rune) []byte {
+func (s *fontSubset) code(r rune) []byte {
 	if s.face == nil {
-		return hex16(r)
+		return hexUTF16(r)
 	}
 	if s.codes[r] == 0 {
 		s.used = append(s.used, r)
@@ -98,10 +98,10 @@ func (fs *fontSet) show(text string, s style) (out []byte) {
 	for rest := []rune(text); len(rest) > 0; {
 		// Each iteration prints one run of characters that share a font. s.hei selects 黑体 (Hei), the sans-serif face.
 		face := faceOf(rest[0], s.hei)
-		i := slices.IndexFunc(*fs, func(candidate *subset) bool { return candidate.face == face })
+		i := slices.IndexFunc(*fs, func(candidate *fontSubset) bool { return candidate.face == face })
 		if i < 0 {
 			i = len(*fs)
-			*fs = append(*fs, &subset{face: face, codes: map[rune]int{}})
+			*fs = append(*fs, &fontSubset{face: face, codes: map[rune]int{}})
 		}
 		out = fmt.Appendf(out, "/F%d %g Tf<", i, s.size)
 		for ; len(rest) > 0 && faceOf(rest[0], s.hei) == face; rest = rest[1:] {
@@ -121,7 +121,7 @@ func (fs *fontSet) embed(f *pdfFile) (entries string) {
 }
 
 // embed adds the font to a file and returns a reference to it.
-func (s *subset) embed(f *pdfFile) string {
+func (s *fontSubset) embed(f *pdfFile) string {
 	const descriptor = "<</Type/FontDescriptor/Flags 6/FontBBox[-200 -300 1200 1000]/ItalicAngle 0/Ascent 880/Descent -120/CapHeight 730/StemV 80"
 	if s.face == nil {
 		cidFont := f.add("<</Type/Font/Subtype/CIDFontType0/BaseFont/STSong-Light/CIDSystemInfo<</Registry(Adobe)/Ordering(GB1)/Supplement 5>>/FontDescriptor %s>>",
@@ -141,24 +141,24 @@ func (s *subset) embed(f *pdfFile) string {
 	for _, r := range s.used {
 		widths = fmt.Appendf(widths, "%.0f ", 1000*s.face.Advance(r))
 	}
-	glyphs := f.add("<</Type/Font/Subtype/CIDFontType2/BaseFont/%s/CIDSystemInfo<</Registry(Adobe)/Ordering(Identity)/Supplement 0>>"+
+	descendantFont := f.add("<</Type/Font/Subtype/CIDFontType2/BaseFont/%s/CIDSystemInfo<</Registry(Adobe)/Ordering(Identity)/Supplement 0>>"+
 		"/CIDToGIDMap/Identity/W[1[%s]]/FontDescriptor %s>>",
 		name, widths,
 		f.add(descriptor+"/FontName/%s/FontFile2 %s>>", name,
 			f.stream(fmt.Sprint("/Length1 ", len(fontFile)), fontFile)))
 	return f.add("<</Type/Font/Subtype/Type0/BaseFont/%s/Encoding/Identity-H/DescendantFonts[%s]/ToUnicode %s>>", name,
-		glyphs, f.stream("", s.toUnicodeCMap()))
+		descendantFont, f.stream("", s.toUnicodeCMap()))
 }
 
 // toUnicodeCMap returns the ToUnicode CMap, which lets a viewer search and copy text (§9.10.3).
-func (s *subset) toUnicodeCMap() []byte {
+func (s *fontSubset) toUnicodeCMap() []byte {
 	out := []byte("/CIDInit /ProcSet findresource begin 12 dict begin begincmap /CMapName /Adobe-Identity-UCS def /CMapType 2 def\n" +
 		"1 begincodespacerange <0000> <FFFF> endcodespacerange\n")
 	// A CMap allows at most 100 entries in one beginbfchar section.
 	for part := range slices.Chunk(s.used, 100) {
 		out = fmt.Appendf(out, "%d beginbfchar\n", len(part))
 		for _, r := range part {
-			out = fmt.Appendf(out, "<%s> <%s>\n", s.code(r), hex16(r))
+			out = fmt.Appendf(out, "<%s> <%s>\n", s.code(r), hexUTF16(r))
 		}
 		out = append(out, "endbfchar\n"...)
 	}
