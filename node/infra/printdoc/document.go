@@ -27,7 +27,8 @@ import (
 // when empty.
 type Document struct {
 	Marking string `json:"marking,omitempty"` // handling mark at the top left, such as 内部资料
-	// red heading above Issuer and Date; if empty, those two follow the text
+	// Masthead is the red heading at the top, above Issuer and Date. Without a masthead, Issuer and Date are printed
+	// after the text.
 	Masthead string  `json:"masthead,omitempty"`
 	Number   string  `json:"number,omitempty"`
 	Issuer   string  `json:"issuer,omitempty"`
@@ -39,7 +40,8 @@ type Document struct {
 	// The following fields change when the document is signed, so Digest does not cover them.
 	Draft      bool     `json:"-"` // a watermark on every page
 	Signatures []string `json:"-"` // one line each, on the last page
-	// if the signatures cover only a part, that part's digest; printed instead of Digest
+	// Signed is set if the signatures cover only a part of the document. It is the digest of that part, and is printed
+	// instead of Digest.
 	Signed gmcrypto.Fingerprint `json:"-"`
 }
 
@@ -47,7 +49,7 @@ type Document struct {
 type Block struct {
 	Heading string    `json:"heading,omitempty"`
 	Text    string    `json:"text,omitempty"`   // one paragraph per line
-	Line    []string  `json:"line,omitempty"`   // parts spread from the left edge to the right
+	Line    []string  `json:"line,omitempty"`   // one line of texts, spaced out across the page
 	Fields  []FormRow `json:"fields,omitempty"` // a form
 	Table   *Table    `json:"table,omitempty"`
 	Chart   *Chart    `json:"chart,omitempty"`
@@ -119,6 +121,7 @@ func Date(t time.Time) string { return beijing.Format(t, "2006 年 1 月 2 日")
 // Count formats a number with thousands separators.
 func Count(n int64) string {
 	digits := strconv.FormatInt(n, 10)
+	// Insert a comma before each group of three digits, from the right, but not directly after a minus sign.
 	for i := len(digits) - 3; i > 0 && digits[i-1] != '-'; i -= 3 {
 		digits = digits[:i] + "," + digits[i:]
 	}
@@ -167,7 +170,8 @@ const (
 	grey = 0x8A9296
 )
 
-// renderer is implemented by each output format. Document.render calls it for each element, in order.
+// renderer is implemented by each output format. Document.render calls it for each element, in order. A rule is a
+// horizontal line. A grid is the layout of a table, a form, or one line of texts that are spaced out across the page.
 type renderer interface {
 	paragraph(text string, s style)
 	horizontalRule(colour uint32, weight float64)
@@ -270,7 +274,8 @@ func (c *Chart) peak() (index int, top float64) {
 	return index, float64(max(c.Bars[index].Value, 1))
 }
 
-// ticks returns the indexes of the bars whose labels are printed.
+// ticks returns the indexes of the bars whose labels are printed: the first, the last, and two evenly spaced between
+// them.
 func (c *Chart) ticks() []int {
 	last := len(c.Bars) - 1
 	return slices.Compact([]int{0, last / 3, 2 * last / 3, last})

@@ -25,7 +25,8 @@ type docxRenderer struct {
 // twips converts points to twentieths of a point, the length unit of WordprocessingML.
 func twips(points float64) int { return int(math.Round(points * 20)) }
 
-// wordPart returns one XML file of the document's archive, with content inside the given root element.
+// wordPart returns one XML file of the document's archive, with content inside the given root element. partType is the
+// file's type in the OOXML standard, such as "footer".
 func wordPart(name, partType, rootElement, content string) ooxml.File {
 	const namespaces = `xmlns:w="` + ooxml.Schemas + `wordprocessingml/2006/main" xmlns:r="` + ooxml.Relations + `"`
 	return ooxml.File{
@@ -61,6 +62,7 @@ func writeDOCX(d *Document) ([]byte, error) {
 	// Odd and even pages have their own header and footer, so that the page number is at the outer edge.
 	for i, outerEdge := range []align{right, left} {
 		s := style{size: 14, leading: 18, align: outerEdge}
+		// The word processor replaces the placeholder "1" in the PAGE field with the page's number.
 		number := s.runXML("　— ") + `<w:fldSimple w:instr="PAGE">` + s.runXML("1") + "</w:fldSimple>" + s.runXML(" —　")
 		parts = append(parts,
 			wordPart(fmt.Sprintf("header%d.xml", i+1), "header",
@@ -107,13 +109,16 @@ func borders(colour uint32, weight float64, sides ...string) (out string) {
 	return out
 }
 
-// thinParagraph is an empty paragraph of minimal height.
+// thinParagraph is the format of an empty paragraph of minimal height. Its %s takes additional paragraph properties,
+// such as a border.
 const thinParagraph = `<w:p><w:pPr>%s<w:spacing w:after="0" w:line="20" w:lineRule="exact"/></w:pPr></w:p>`
 
+// rule draws a horizontal line, as the bottom border of an empty paragraph.
 func (r *docxRenderer) horizontalRule(colour uint32, weight float64) {
 	fmt.Fprintf(&r.body, thinParagraph, "<w:pBdr>"+borders(colour, weight, "bottom")+"</w:pBdr>")
 }
 
+// grid writes g as a table.
 func (r *docxRenderer) grid(g *grid) {
 	frame := ""
 	// A boxed grid has a frame around every cell. Any other grid with a header row has a line above and below it.
@@ -161,6 +166,8 @@ func (r *docxRenderer) row(g *grid, cells []string, isHeader bool) {
 
 // chart renders the bars as an image with their labels as text below, which looks the same in every word processor.
 func (r *docxRenderer) chart(c *Chart) {
+	// The arguments of this format are the size, the image's number, its file name, its description, and the namespace
+	// of pictures.
 	const drawing = `<w:r><w:drawing><wp:inline xmlns:wp="` + ooxml.Schemas +
 		`drawingml/2006/wordprocessingDrawing"><wp:extent %[1]s/>` +
 		`<wp:docPr id="%[2]d" name="%[3]s" descr="%[4]s"/><a:graphic xmlns:a="` + ooxml.Schemas +

@@ -7,7 +7,8 @@ import (
 )
 
 // pdfRenderer lays out a document for a PDF. Coordinates are in points from the top left corner of the type area, the
-// part of the page inside the margins. In a style, hei selects the Chinese sans-serif typeface Hei.
+// part of the page inside the margins. In a style, leading is the line height, and hei selects the Chinese sans-serif
+// typeface Hei.
 type pdfRenderer struct {
 	doc   *Document
 	pages []*bytes.Buffer
@@ -89,6 +90,7 @@ func (p *pdfRenderer) line(text string, x, y, width float64, s style) {
 	}
 	// Place the baseline so that the characters are centred vertically in the line.
 	baseline := y + s.leading/2 + s.size*0.375
+	// Between BT and ET, which enclose the text, rg sets the colour, Tc the character spacing, and Td the position.
 	p.draw("BT %s rg %s %.3f Tc %.2f %.2f Td %s ET", rgb(s.colour), renderMode, charSpacing, x, -baseline,
 		p.fonts.show(text, s))
 }
@@ -107,18 +109,19 @@ func (p *pdfRenderer) paragraph(text string, s style) {
 		p.ensureSpace(s.leading)
 		p.line(line, s.indent, p.y, areaWidth-s.indent, s)
 		p.y = p.y + s.leading
+		// Only the first line is indented.
 		s.indent = 0
 	}
 }
 
-// horizontalRule draws a horizontal line across the type area, weight points thick. Colour 0 is black.
+// horizontalRule draws a line across the type area, thickness points thick. Colour 0 is black.
 func (p *pdfRenderer) horizontalRule(colour uint32, thickness float64) {
 	p.box(0, p.y-thickness/2, areaWidth, thickness, colour)
 }
 
 func (p *pdfRenderer) grid(g *grid) {
 	const maxUnsplitLines = 8 // a row with more lines may be split across pages
-	// This is the line height of a body cell. The last argument of style, wrap and row is true for the header row.
+	// leading is the line height of a body cell.
 	leading := g.style(0, false /* isHeader */).leading
 	linesThatFit := func() int { return int((p.remainingHeight() - 2*padding) / leading) }
 	p.tableHeader(g)
@@ -160,6 +163,7 @@ func (p *pdfRenderer) tableHeader(g *grid) {
 	}
 }
 
+// tableFooter closes a table with a thick black rule. It does nothing for a grid without a header.
 func (p *pdfRenderer) tableFooter(g *grid) {
 	if g.headings != nil {
 		p.horizontalRule(0, 1)
@@ -194,7 +198,7 @@ const chartHeight = 72
 func (p *pdfRenderer) chart(c *Chart) {
 	labelStyle := style{size: 9, leading: 16, hei: true}
 	p.ensureSpace(chartHeight + 2*labelStyle.leading + textLine)
-	// peak is the index of the highest bar, and top is the value that is drawn at full height.
+	// peak is the index of the highest bar, and fullScale is the value that is drawn at full height.
 	peak, fullScale := c.peak()
 	slotWidth := areaWidth / float64(len(c.Bars))
 	baseline := p.y + labelStyle.leading + chartHeight

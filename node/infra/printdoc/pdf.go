@@ -75,6 +75,7 @@ func hexUTF16(text ...rune) (out []byte) {
 // fontSet holds the fonts of one document, each with the characters used from it.
 type fontSet []*fontSubset
 
+// fontSubset is one font, with the characters that the document uses from it.
 type fontSubset struct {
 	face  *font.Face // nil = the viewer's own 宋体 (Song) font
 	used  []rune
@@ -139,6 +140,7 @@ func (s *fontSubset) embed(f *pdfFile) string {
 	name := string(tag[:6]) + "+" + s.face.Name
 	var widths []byte
 	for _, r := range s.used {
+		// PDF gives glyph widths in thousandths of the font size.
 		widths = fmt.Appendf(widths, "%.0f ", 1000*s.face.Advance(r))
 	}
 	descendantFont := f.add("<</Type/Font/Subtype/CIDFontType2/BaseFont/%s/CIDSystemInfo<</Registry(Adobe)/Ordering(Identity)/Supplement 0>>"+
