@@ -180,8 +180,8 @@ func isKeyByte(c byte) bool { return isLetter(c) || c == '_' || c == '-' || c >=
 
 // isSystemdUnitSuffix reports whether name@instance.end is a systemd unit. Those are common in logs and look like mail
 // addresses.
-func isSystemdUnitSuffix(end string) bool {
-	switch end {
+func isSystemdUnitSuffix(suffix string) bool {
+	switch suffix {
 	case "service", "socket", "timer", "slice", "scope", "mount", "target", "device", "path", "swap":
 		return true
 	}
@@ -195,31 +195,31 @@ const (
 
 // matchAssignment looks for a secret after its name, as in password=… or "token": "…". It also returns the end of the
 // match, or 0.
-func matchAssignment(list []match, text []byte, at int) ([]match, int) {
+func matchAssignment(list []match, text []byte, signAt int) ([]match, int) {
 	signLen := 1
-	if text[at] == wideColon[0] {
+	if text[signAt] == wideColon[0] {
 		signLen = len(wideColon)
-		if !bytes.HasPrefix(text[at:], []byte(wideColon)) {
+		if !bytes.HasPrefix(text[signAt:], []byte(wideColon)) {
 			return list, 0
 		}
 	}
 	// Scan backwards for the name, skipping up to three quotes, spaces or backslashes before the sign.
-	end := at
-	for end > 0 && at-end < 3 && strings.IndexByte("\"' \\", text[end-1]) >= 0 {
-		end--
+	keyEnd := signAt
+	for keyEnd > 0 && signAt-keyEnd < 3 && strings.IndexByte("\"' \\", text[keyEnd-1]) >= 0 {
+		keyEnd--
 	}
-	if end == 0 || !canEndSecretKey(text[end-1]) {
+	if keyEnd == 0 || !canEndSecretKey(text[keyEnd-1]) {
 		return list, 0
 	}
-	from := end
-	for from > 0 && end-from < keyMax && isKeyByte(text[from-1]) {
+	from := keyEnd
+	for from > 0 && keyEnd-from < keyMax && isKeyByte(text[from-1]) {
 		from--
 	}
-	key := strings.ToLower(string(text[from:end]))
+	key := strings.ToLower(string(text[from:keyEnd]))
 	// The name must denote a secret or end in "authorization". If the name is quoted, it may be a field of a structured
 	// log, so the names that isSecretField accepts count too.
-	quoted := end < at && text[end] != ' '
-	signIsColon := text[at] != '='
+	quoted := keyEnd < signAt && text[keyEnd] != ' '
+	signIsColon := text[signAt] != '='
 	namesSecret := isSecretKey(key, signIsColon) || strings.HasSuffix(key, "authorization")
 	if !namesSecret && quoted {
 		namesSecret = isSecretField(key)
@@ -227,7 +227,7 @@ func matchAssignment(list []match, text []byte, at int) ([]match, int) {
 	if !namesSecret {
 		return list, 0
 	}
-	valueStart := at + signLen
+	valueStart := signAt + signLen
 	if valueStart < len(text) && text[valueStart] == ' ' {
 		valueStart++
 	}
@@ -294,13 +294,13 @@ func canEndSecretKey(c byte) bool {
 
 // isSecretKey reports whether a lower-case name denotes a secret. colon is true if the name is followed by a colon
 // rather than an equals sign.
-func isSecretKey(key string, colon bool) bool {
+func isSecretKey(key string, signIsColon bool) bool {
 	for _, word := range []string{"password", "passwd", "passphrase", "secret", "密码", "口令"} {
 		if strings.HasSuffix(key, word) {
 			return true
 		}
 	}
-	if colon { // stricter, to skip text such as "invalid token: unexpected end"
+	if signIsColon { // stricter, to skip text such as "invalid token: unexpected end"
 		return key == "access_token" || key == "refresh_token" || key == "api_key" || key == "apikey"
 	}
 	return key == "pwd" || strings.HasSuffix(key, "token") || strings.HasSuffix(key, "api_key") || key == "apikey"

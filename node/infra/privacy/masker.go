@@ -15,12 +15,12 @@ type Transform func(dst, value []byte) []byte
 // Transforms holds the Transform for each kind of sensitive data, such as credentials, and for individual fields. A nil
 // Transform leaves a value unchanged. active is false if there is no Transform at all.
 type Transforms struct {
-	kinds        [numKinds]Transform
-	fields       map[event.Name]Transform // take precedence over kinds
-	drop         map[event.Name]bool      // fields that are omitted
-	dropKinds    [numKinds]bool           // kinds whose fields are omitted
-	active       bool
-	imitatedSeal Transform // for input text that imitates a value encrypted by the store
+	kinds              [numKinds]Transform
+	fields             map[event.Name]Transform // take precedence over kinds
+	drop               map[event.Name]bool      // fields that are omitted
+	dropKinds          [numKinds]bool           // kinds whose fields are omitted
+	active             bool
+	imitationTransform Transform // for input text that imitates a value encrypted by the store
 }
 
 // forField returns the transform for a whole field.
@@ -54,12 +54,12 @@ func (t *Transforms) DropsAny(prefix string) bool {
 // DropsPlain reports whether the site's rules omit a field that the store holds unencrypted. The log line from which
 // that field was parsed must then be omitted too. s describes which fields the store encrypts, and may be nil. Raw
 // fields (credentials and excerpts of content) are not considered.
-func (t *Transforms) DropsPlain(s *Seals) bool {
+func (t *Transforms) DropsPlain(seals *Seals) bool {
 	for n := event.Name(1); int(n) < event.Names(); n++ {
 		if !t.Drops(n) || kindOf(n).isRaw() {
 			continue
 		}
-		if storedEncrypted := s != nil && s.Sealed(n); !storedEncrypted {
+		if storedEncrypted := seals != nil && seals.Sealed(n); !storedEncrypted {
 			return true
 		}
 	}
@@ -96,10 +96,10 @@ const (
 // Masker applies Transforms to the texts of one event at a time.
 type Masker struct {
 	transforms        *Transforms
-	text              []byte       // the known values, each followed by its replacement
+	knownBytes        []byte       // the known values, each followed by its replacement
 	known             []knownValue // positions in text, longest value first
 	overflowTransform Transform    // transform of a value that did not fit into known
-	value             []byte
+	scratch           []byte
 	matches           []match
 	spans             []span
 }
@@ -116,7 +116,7 @@ func NewMasker(transforms *Transforms) *Masker { return &Masker{transforms: tran
 
 // reset forgets the values of the previous event.
 func (m *Masker) reset() {
-	m.text = m.text[:0]
+	m.knownBytes = m.knownBytes[:0]
 	m.known = m.known[:0]
 	m.overflowTransform = nil
 }
@@ -133,8 +133,8 @@ func (m *Masker) Start(e *event.Event) {
 			transform = m.transformFor(f.Name(), e.NameOf(f))
 		}
 		if transform != nil {
-			m.value = e.AppendValue(m.value[:0], f)
-			m.addField(f.Name(), m.value, transform)
+			m.scratch = e.AppendValue(m.scratch[:0], f)
+			m.addField(f.Name(), m.scratch, transform)
 		}
 	}
 }
@@ -167,7 +167,7 @@ func (m *Masker) addField(n event.Name, value []byte, transform Transform) {
 
 func (m *Masker) addKnownValue(value []byte, transform Transform) {
 	for _, k := range m.known {
-		if bytes.Equal(m.text[k.from:k.to], value) {
+		if bytes.Equal(m.knownBytes[k.from:k.to], value) {
 			return
 		}
 	}
@@ -175,11 +175,11 @@ func (m *Masker) addKnownValue(value []byte, transform Transform) {
 		m.overflowTransform = transform
 		return
 	}
-	k := knownValue{from: len(m.text)}
-	m.text = append(m.text, value...)
-	k.to = len(m.text)
-	m.text = transform(m.text, value)
-	k.end = len(m.text)
+	k := knownValue{from: len(m.knownBytes)}
+	m.knownBytes = append(m.knownBytes, value...)
+	k.to = len(m.knownBytes)
+	m.knownBytes = transform(m.knownBytes, value)
+	k.end = len(m.knownBytes)
 	longestFirst := func(a, b knownValue) int { return (b.to - b.from) - (a.to - a.from) }
 	at, _ := slices.BinarySearchFunc(m.known, k, longestFirst)
 	m.known = slices.Insert(m.known, at, k)
@@ -188,25 +188,25 @@ func (m *Masker) addKnownValue(value []byte, transform Transform) {
 // Text appends to dst a field's value with its sensitive parts replaced. A sensitive field is transformed as a whole.
 // In any other field, Text replaces the values of the event's sensitive fields, and the sensitive data that it finds by
 // pattern.
-func (m *Masker) Text(dst []byte, n event.Name, value []byte) []byte {
-	if transform := m.transforms.forField(n); transform != nil && len(value) > 0 {
-		return transform(dst, value)
+func (m *Masker) Text(dst []byte, n event.Name, text []byte) []byte {
+	if transform := m.transforms.forField(n); transform != nil && len(text) > 0 {
+		return transform(dst, text)
 	}
-	if m.overflowTransform != nil && len(value) > overflowTextMin {
-		return m.overflowTransform(dst, value)
+	if m.overflowTransform != nil && len(text) > overflowTextMin {
+		return m.overflowTransform(dst, text)
 	}
 	m.spans = m.spans[:0]
 	for _, k := range m.known {
-		if utf8.RuneCount(m.text[k.from:k.to]) >= minValueChars {
-			m.findValue(value, m.text[k.from:k.to], m.text[k.to:k.end])
+		if utf8.RuneCount(m.knownBytes[k.from:k.to]) >= minValueChars {
+			m.findValue(text, m.knownBytes[k.from:k.to], m.knownBytes[k.to:k.end])
 		}
 	}
-	m.matches = findMatches(m.matches[:0], value)
+	m.matches = findMatches(m.matches[:0], text)
 	for _, found := range m.matches {
 		transform := m.transforms.kinds[found.kind]
 		// A match without a kind is text that imitates an encrypted value.
 		if found.kind == None {
-			transform = m.transforms.imitatedSeal
+			transform = m.transforms.imitationTransform
 		}
 		if transform != nil {
 			m.addSpan(span{from: found.from, to: found.to, transform: transform})
@@ -214,15 +214,15 @@ func (m *Masker) Text(dst []byte, n event.Name, value []byte) []byte {
 	}
 	at := 0
 	for _, s := range m.spans {
-		dst = append(dst, value[at:s.from]...)
+		dst = append(dst, text[at:s.from]...)
 		if s.transform != nil {
-			dst = s.transform(dst, value[s.from:s.to])
+			dst = s.transform(dst, text[s.from:s.to])
 		} else {
 			dst = append(dst, s.replacement...)
 		}
 		at = s.to
 	}
-	return append(dst, value[at:]...)
+	return append(dst, text[at:]...)
 }
 
 // addSpan inserts a span in order, unless it overlaps an earlier one.
@@ -238,16 +238,16 @@ func (m *Masker) addSpan(s span) {
 
 // findValue adds a span for each occurrence of value as a whole word, so "root" does not match in "rootkit". In scripts
 // without spaces, such as Chinese, every occurrence matches.
-func (m *Masker) findValue(text, value, replacement []byte) {
+func (m *Masker) findValue(text, knownText, replacement []byte) {
 	from := 0
 	for {
-		i := bytes.Index(text[from:], value)
+		i := bytes.Index(text[from:], knownText)
 		if i < 0 {
 			return
 		}
-		begin, end := from+i, from+i+len(value)
-		beginsInsideWord := begin > 0 && isSameWord(text[begin-1], value[0])
-		endsInsideWord := end < len(text) && isSameWord(value[len(value)-1], text[end])
+		begin, end := from+i, from+i+len(knownText)
+		beginsInsideWord := begin > 0 && isSameWord(text[begin-1], knownText[0])
+		endsInsideWord := end < len(text) && isSameWord(knownText[len(knownText)-1], text[end])
 		if beginsInsideWord || endsInsideWord {
 			from = begin + 1
 			continue
@@ -276,7 +276,7 @@ func (m *Masker) Event(e *event.Event) {
 	for i := 0; i < len(fields); {
 		name, end := fields[i].Name(), e.End(i)
 		fieldChange := change{name: name}
-		same := true
+		unchanged := true
 		for j := i; j < end; j++ {
 			old := e.Raw(&fields[j])
 			// Format a non-text value as text if it has a transform or is in a custom field.
@@ -287,10 +287,10 @@ func (m *Masker) Event(e *event.Event) {
 				break
 			}
 			replaced := m.Text(nil, name, old)
-			same = same && bytes.Equal(old, replaced)
+			unchanged = unchanged && bytes.Equal(old, replaced)
 			fieldChange.values = append(fieldChange.values, string(replaced))
 		}
-		if !same || m.transforms.Drops(name) {
+		if !unchanged || m.transforms.Drops(name) {
 			changes = append(changes, fieldChange)
 		}
 		i = end

@@ -136,22 +136,22 @@ func Parse(file, text string) (Rules, error) {
 // OverriddenBy returns r followed by nearer, so that the rules of nearer win. r holds the defaults or the rules of
 // sites higher in the tree, and nearer those of this site or of a site closer to it. If nearer protects a kind, no rule
 // in r can expose a field of that kind.
-func (r Rules) OverriddenBy(nearer Rules) Rules {
-	var nearerAction [numKinds][numDestinations]Action
-	for _, n := range nearer {
-		for dest, applies := range n.Where {
-			if applies && n.Kind != None {
-				nearerAction[n.Kind][dest] = n.How
+func (r Rules) OverriddenBy(overrides Rules) Rules {
+	var overrideAction [numKinds][numDestinations]Action
+	for _, override := range overrides {
+		for dest, applies := range override.Where {
+			if applies && override.Kind != None {
+				overrideAction[override.Kind][dest] = override.How
 			}
 		}
 	}
-	all := slices.Concat(r, nearer)
-	for i, far := range r {
+	all := slices.Concat(r, overrides)
+	for i, base := range r {
 		for dest := range numDestinations {
 			// A field rule in r would take precedence over an override that protects the field's kind. The field rule
 			// is therefore disabled, unless it hides the field.
-			isFieldRule := far.Kind == None
-			if isFieldRule && far.How != Hide && nearerAction[kindOf(far.Field)][dest] != Keep {
+			isFieldRule := base.Kind == None
+			if isFieldRule && base.How != Hide && overrideAction[kindOf(base.Field)][dest] != Keep {
 				all[i].Where[dest] = false
 			}
 		}

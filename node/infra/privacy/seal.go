@@ -23,23 +23,23 @@ func lowerBase32() *base32.Encoding {
 
 // Seals encrypts values deterministically, so that equal values have equal ciphertexts.
 type Seals struct {
-	sealer   *gmcrypto.Sealer
-	kinds    [numKinds]bool
-	encoding *base32.Encoding
-	noRaw    bool // see WithoutRaw
+	sealer      *gmcrypto.Sealer
+	sealedKinds [numKinds]bool
+	encoding    *base32.Encoding
+	hideRaw     bool // see WithoutRaw
 }
 
 // NewSeals returns Seals that encrypt the given kinds with a site's data key.
-func NewSeals(s *gmcrypto.Sealer, which []Kind) *Seals {
+func NewSeals(s *gmcrypto.Sealer, kinds []Kind) *Seals {
 	out := &Seals{sealer: s, encoding: lowerBase32()}
-	for _, k := range which {
-		out.kinds[k] = true
+	for _, k := range kinds {
+		out.sealedKinds[k] = true
 	}
 	return out
 }
 
 // Sealed reports whether the event store encrypts the whole value of field n.
-func (s *Seals) Sealed(n event.Name) bool { return s.kinds[kindOf(n)] }
+func (s *Seals) Sealed(n event.Name) bool { return s.sealedKinds[kindOf(n)] }
 
 // These are the access classes. classRaw is for passwords and excerpts of transferred content, which only users with
 // the right to see raw data may read. classPersonal is for all other kinds.
@@ -79,8 +79,8 @@ func (s *Seals) transformForKey(keyNumber int) func(Kind) Transform {
 // transforms returns Transforms that apply seal to every encrypted kind. They also encrypt input that imitates a sealed
 // value, so that it decrypts to the original text.
 func (s *Seals) transforms(seal func(Kind) Transform) *Transforms {
-	out := &Transforms{active: true, imitatedSeal: seal(None)}
-	for k, sealed := range s.kinds {
+	out := &Transforms{active: true, imitationTransform: seal(None)}
+	for k, sealed := range s.sealedKinds {
 		if sealed {
 			out.kinds[k] = seal(Kind(k))
 		}
@@ -124,8 +124,8 @@ func (s *Sealing) cachedTransform(k Kind) Transform {
 	seal := s.seals.transformForKey(newestKey)(k)
 	cache := s.cache[accessClass(k)]
 	return func(dst, value []byte) []byte {
-		if done, ok := cache[string(value)]; ok {
-			return append(dst, done...)
+		if ciphertext, ok := cache[string(value)]; ok {
+			return append(dst, ciphertext...)
 		}
 		at := len(dst)
 		dst = seal(dst, value)
@@ -153,7 +153,7 @@ func (s *Sealing) Start(e *event.Event) {
 // WithoutRaw returns Seals for a user who may not see raw data. Its Open hides passwords and excerpts.
 func (s *Seals) WithoutRaw() *Seals {
 	out := *s
-	out.noRaw = true
+	out.hideRaw = true
 	return &out
 }
 
@@ -184,7 +184,7 @@ func (s *Seals) Open(text string) string {
 			// This site did not seal the value. Copy only the prefix, and resume the scan right after it.
 			consumed = len(sealedPrefix)
 			out.WriteString(sealedPrefix)
-		case value[0] == classRaw && s.noRaw:
+		case value[0] == classRaw && s.hideRaw:
 			out.WriteString(placeholder)
 		default:
 			out.Write(value[1:])
@@ -226,7 +226,7 @@ func (e SearchExpander) Forms(name, text string) (list []string) {
 	}
 	seals := *e.Seals
 	for _, k := range e.ForbiddenKinds {
-		seals.kinds[k] = false
+		seals.sealedKinds[k] = false
 	}
 	n, known := event.Lookup(name)
 	// Only text is encrypted, and never the event's header fields or the engine's own.
@@ -248,7 +248,7 @@ func (e SearchExpander) Forms(name, text string) (list []string) {
 		transformForKind := seals.transformForKey(keyNumber)
 		// The text may have been encrypted as a whole.
 		for _, k := range fieldKinds {
-			if seals.kinds[k] {
+			if seals.sealedKinds[k] {
 				encrypt := transformForKind(k)
 				add(encrypt(nil, []byte(text)))
 			}
