@@ -16,7 +16,8 @@ type match struct {
 }
 
 // byteClasses classifies the bytes at which a match may be detected. The class is '0' for a digit, '@' for an at sign,
-// '=' for an equals sign or colon, '<' for the possible start of a sealed value, and zero otherwise. It is read-only.
+// '=' for an equals sign or colon, '<' for the possible start of a sealed (encrypted) value, and zero otherwise. The
+// bytes of the classes '@', '=' and '<' are called markers. byteClasses is read-only.
 var byteClasses = func() (m [256]byte) {
 	for c := '0'; c <= '9'; c++ {
 		m[c] = '0'
@@ -167,6 +168,7 @@ func matchAtSign(list []match, text []byte, at int) []match {
 	if len(topLevel) < 2 || bytes.ContainsAny(topLevel, "0123456789-") || isSystemdUnitSuffix(string(topLevel)) {
 		return list
 	}
+	// Only the local part counts as sensitive, so the match leaves out the domain.
 	return append(list, match{Email, from, at})
 }
 
@@ -178,8 +180,8 @@ func isLocalPartByte(c byte) bool {
 // isKeyByte reports whether c may appear in the name before an equals sign or a colon.
 func isKeyByte(c byte) bool { return isLetter(c) || c == '_' || c == '-' || c >= utf8.RuneSelf }
 
-// isSystemdUnitSuffix reports whether name@instance.end is a systemd unit. Those are common in logs and look like mail
-// addresses.
+// isSystemdUnitSuffix reports whether name@instance.suffix is a systemd unit. Such names are common in logs and look
+// like mail addresses.
 func isSystemdUnitSuffix(suffix string) bool {
 	switch suffix {
 	case "service", "socket", "timer", "slice", "scope", "mount", "target", "device", "path", "swap":
@@ -282,8 +284,8 @@ func isSecretField(name string) bool {
 	return key == "token" || key == "pwd" || strings.HasSuffix(key, "_token") || isSecretKey(key, signIsColon)
 }
 
-// canEndSecretKey reports whether c can be the last byte of a name that isSecretKey accepts. It rejects most names
-// cheaply.
+// canEndSecretKey reports whether c can be the last byte of a name that isSecretKey accepts: "password", "secret",
+// "token", "api_key", "passphrase", a Chinese word and so on. It rejects most names cheaply.
 func canEndSecretKey(c byte) bool {
 	switch c | 0x20 { // converts a letter to lower case
 	case 'd', 't', 'n', 'y', 'e':
@@ -292,8 +294,8 @@ func canEndSecretKey(c byte) bool {
 	return c >= utf8.RuneSelf
 }
 
-// isSecretKey reports whether a lower-case name denotes a secret. colon is true if the name is followed by a colon
-// rather than an equals sign.
+// isSecretKey reports whether a lower-case name denotes a secret. signIsColon is true if the name is followed by a
+// colon rather than an equals sign.
 func isSecretKey(key string, signIsColon bool) bool {
 	for _, word := range []string{"password", "passwd", "passphrase", "secret", "密码", "口令"} {
 		if strings.HasSuffix(key, word) {

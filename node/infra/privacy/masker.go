@@ -20,7 +20,7 @@ type Transforms struct {
 	drop               map[event.Name]bool      // fields that are omitted
 	dropKinds          [numKinds]bool           // kinds whose fields are omitted
 	active             bool
-	imitationTransform Transform // for input text that imitates a value encrypted by the store
+	imitationTransform Transform // encrypts input that only looks like one of the store's ciphertexts
 }
 
 // forField returns the transform for a whole field.
@@ -41,7 +41,8 @@ func (t *Transforms) Drops(n event.Name) bool {
 	return t.dropKinds[kindOf(n)]
 }
 
-// DropsAny reports whether any field whose name has the given prefix is omitted.
+// DropsAny reports whether any field whose name has the given prefix is omitted. An event.Name is the number of a field
+// in the event dictionary, counted from 1.
 func (t *Transforms) DropsAny(prefix string) bool {
 	for n := event.Name(1); int(n) < event.Names(); n++ {
 		if strings.HasPrefix(n.String(), prefix) && t.Drops(n) {
@@ -51,9 +52,11 @@ func (t *Transforms) DropsAny(prefix string) bool {
 	return false
 }
 
-// DropsPlain reports whether the site's rules omit a field that the store holds unencrypted. The log line from which
-// that field was parsed must then be omitted too. s describes which fields the store encrypts, and may be nil. Raw
-// fields (credentials and excerpts of content) are not considered.
+// DropsPlain reports whether t omits a field that the event store holds unencrypted. The original log line contains
+// that field's value, so the caller must then omit the line too.
+//
+// seals describes which fields the store encrypts, and may be nil. Fields whose kind is raw (credentials and excerpts
+// of content) are not considered.
 func (t *Transforms) DropsPlain(seals *Seals) bool {
 	for n := event.Name(1); int(n) < event.Names(); n++ {
 		if !t.Drops(n) || kindOf(n).isRaw() {
@@ -76,18 +79,18 @@ func (t *Transforms) Hidden() (list []Kind) {
 	return list
 }
 
-// Changes reports whether a whole field is changed or omitted.
+// Changes reports whether a Transform applies to the whole value of a field.
 func (t *Transforms) Changes(n event.Name) bool { return t != nil && t.active && t.forField(n) != nil }
 
-// knownValue locates, in Masker.text, a sensitive field's value (from:to) and its replacement (to:end).
+// knownValue is the value of one of the current event's sensitive fields. It is masked wherever else it occurs in the
+// event. In Masker.knownBytes, the value is at from:to and its replacement at to:end.
 type knownValue struct{ from, to, end int }
 
 // minValueChars is how many characters a value must have to be replaced in other texts.
 const minValueChars = 2
 
-// A known value is the value of one of an event's sensitive fields. Each known value is searched for in each text of
-// the event, so their number is limited to knownMax. If an event has more, its texts longer than overflowTextMin bytes
-// are replaced entirely instead.
+// Each known value is searched for in each text of the event, so their number is limited to knownMax. If an event has
+// more, its texts longer than overflowTextMin bytes are replaced entirely instead.
 const (
 	knownMax        = 128
 	overflowTextMin = 64
@@ -97,8 +100,8 @@ const (
 type Masker struct {
 	transforms        *Transforms
 	knownBytes        []byte       // the known values, each followed by its replacement
-	known             []knownValue // positions in text, longest value first
-	overflowTransform Transform    // transform of a value that did not fit into known
+	known             []knownValue // positions in knownBytes, longest value first
+	overflowTransform Transform    // set once a value has exceeded knownMax; replaces long texts
 	scratch           []byte
 	matches           []match
 	spans             []span
@@ -139,8 +142,8 @@ func (m *Masker) Start(e *event.Event) {
 	}
 }
 
-// transformFor returns the transform for a field's value. A field that is not in the event dictionary counts as a
-// credential if it is named like one.
+// transformFor returns the transform for a field's value. A custom field is one that is not in the event dictionary, so
+// that n.Known is false. It counts as a credential if it is named like one.
 func (m *Masker) transformFor(n event.Name, name string) Transform {
 	if !n.Known() && isSecretField(name) {
 		return m.transforms.kinds[Credential]
@@ -185,9 +188,8 @@ func (m *Masker) addKnownValue(value []byte, transform Transform) {
 	m.known = slices.Insert(m.known, at, k)
 }
 
-// Text appends to dst a field's value with its sensitive parts replaced. A sensitive field is transformed as a whole.
-// In any other field, Text replaces the values of the event's sensitive fields, and the sensitive data that it finds by
-// pattern.
+// Text appends to dst the text of field n, with its sensitive parts replaced. A sensitive field is transformed as a
+// whole. In any other field, Text replaces the event's known values, and the sensitive data that it finds by pattern.
 func (m *Masker) Text(dst []byte, n event.Name, text []byte) []byte {
 	if transform := m.transforms.forField(n); transform != nil && len(text) > 0 {
 		return transform(dst, text)
@@ -204,7 +206,8 @@ func (m *Masker) Text(dst []byte, n event.Name, text []byte) []byte {
 	m.matches = findMatches(m.matches[:0], text)
 	for _, found := range m.matches {
 		transform := m.transforms.kinds[found.kind]
-		// A match without a kind is text that imitates an encrypted value.
+		// A match without a kind is input that looks like one of the store's ciphertexts. It is encrypted too, so that
+		// decryption restores it instead of mistaking it for ciphertext.
 		if found.kind == None {
 			transform = m.transforms.imitationTransform
 		}
@@ -236,8 +239,8 @@ func (m *Masker) addSpan(s span) {
 	m.spans = slices.Insert(m.spans, at, s)
 }
 
-// findValue adds a span for each occurrence of value as a whole word, so "root" does not match in "rootkit". In scripts
-// without spaces, such as Chinese, every occurrence matches.
+// findValue adds a span for each occurrence of knownText in text as a whole word, so "root" does not match in
+// "rootkit". In scripts without spaces, such as Chinese, every occurrence matches.
 func (m *Masker) findValue(text, knownText, replacement []byte) {
 	from := 0
 	for {

@@ -9,7 +9,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// Destination is a destination of data that leaves the site.
+// Destination is one of the ways in which data leaves the site.
 type Destination uint8
 
 // The destinations.
@@ -133,10 +133,11 @@ func Parse(file, text string) (Rules, error) {
 	return out, nil
 }
 
-// OverriddenBy returns r followed by nearer, so that the rules of nearer win. r holds the defaults or the rules of
-// sites higher in the tree, and nearer those of this site or of a site closer to it. If nearer protects a kind, no rule
-// in r can expose a field of that kind.
+// OverriddenBy returns r followed by overrides, so that the rules of overrides win. r holds the defaults or the rules
+// of sites higher in the tree. overrides holds the rules of this site or of a site closer to it. If overrides protects
+// a kind, no rule in r can expose a field of that kind.
 func (r Rules) OverriddenBy(overrides Rules) Rules {
+	// Record the overriding action for each kind and destination. Without a rule it stays Keep, the zero value.
 	var overrideAction [numKinds][numDestinations]Action
 	for _, override := range overrides {
 		for dest, applies := range override.Where {
@@ -200,6 +201,7 @@ func (r Rules) Transforms(dest Destination, seals *Seals) *Transforms {
 			}
 		}
 	}
+	// The result is active if it changes any field or kind.
 	for _, f := range out.fields {
 		out.active = out.active || f != nil
 	}

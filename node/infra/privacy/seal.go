@@ -21,7 +21,9 @@ func lowerBase32() *base32.Encoding {
 	return base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
 }
 
-// Seals encrypts values deterministically, so that equal values have equal ciphertexts.
+// Seals encrypts and decrypts sensitive values for the event store. Encryption is deterministic, so that equal values
+// have equal ciphertexts and can be searched for. A Kind is a category of sensitive data, such as phone numbers, and
+// only the configured kinds are encrypted.
 type Seals struct {
 	sealer      *gmcrypto.Sealer
 	sealedKinds [numKinds]bool
@@ -58,8 +60,8 @@ func accessClass(k Kind) byte {
 	return classPersonal
 }
 
-// transformForKey returns, for each kind, the transform that encrypts with one of the site's keys. keyNumber may be
-// newestKey.
+// transformForKey returns a function that gives the encrypting transform for a kind. The transform uses the site's key
+// with the given number. Keys are numbered from 1, and the constant newestKey selects the latest.
 func (s *Seals) transformForKey(keyNumber int) func(Kind) Transform {
 	return func(k Kind) Transform {
 		return func(dst, value []byte) []byte {
@@ -76,8 +78,8 @@ func (s *Seals) transformForKey(keyNumber int) func(Kind) Transform {
 	}
 }
 
-// transforms returns Transforms that apply seal to every encrypted kind. They also encrypt input that imitates a sealed
-// value, so that it decrypts to the original text.
+// transforms returns Transforms that apply seal to every encrypted kind. They also encrypt input that merely imitates a
+// sealed value, so that Open later returns that input as it was. Such input belongs to no kind, hence None.
 func (s *Seals) transforms(seal func(Kind) Transform) *Transforms {
 	out := &Transforms{active: true, imitationTransform: seal(None)}
 	for k, sealed := range s.sealedKinds {
@@ -103,7 +105,8 @@ const (
 	maxCachedValueBytes = 64
 )
 
-// Sealing encrypts the sensitive values of events for the store. It is not safe for concurrent use.
+// Sealing applies a Seals to the sensitive values of whole events, and caches the ciphertexts by access class. It is
+// not safe for concurrent use.
 type Sealing struct {
 	*Masker
 	seals    *Seals
@@ -229,7 +232,7 @@ func (e SearchExpander) Forms(name, text string) (list []string) {
 		seals.sealedKinds[k] = false
 	}
 	n, known := event.Lookup(name)
-	// Only text is encrypted, and never the event's header fields or the engine's own.
+	// Only text is encrypted. The event's header fields ("event.") and the storage engine's own fields ("_") never are.
 	typ, _ := n.Type()
 	isHeaderOrEngineField := !known && (strings.HasPrefix(name, "event.") || strings.HasPrefix(name, "_"))
 	if typ != event.TypeText || isHeaderOrEngineField {
@@ -253,7 +256,8 @@ func (e SearchExpander) Forms(name, text string) (list []string) {
 				add(encrypt(nil, []byte(text)))
 			}
 		}
-		// In a field that is not encrypted as a whole, only parts of it, such as a phone number, may have been.
+		// If the field is not encrypted as a whole, parts of the text may still have been encrypted, such as a phone
+		// number.
 		if !seals.Sealed(n) {
 			masker := NewMasker(seals.transforms(transformForKind))
 			add(masker.Text(nil, n, []byte(text)))
