@@ -33,8 +33,8 @@ type Limits struct {
 	Read, Write []string      // absolute paths visible in addition to the system's
 }
 
-// tasksMax is enough for several browsers. The kernel counts tasks per user, so sandboxes share the limit if they are
-// children of root, or before Linux 5.14.
+// tasksMax is the default limit on processes and threads. The kernel counts them per user. All sandboxes therefore
+// share one limit if the node runs as root, or if Linux is older than 5.14. The value is enough for several browsers.
 const tasksMax = 1024
 
 // confineArg, as the first argument, makes this program set up the sandbox and then exec the child.
@@ -63,6 +63,8 @@ func Command(ctx context.Context, l Limits, program string, args ...string) (*ex
 	if !l.Network {
 		attr.Cloneflags |= unix.CLONE_NEWNET
 	}
+	// An unprivileged node needs a user namespace to create the other namespaces. The two capabilities let the child
+	// mount its root and bring up loopback. The child drops them before it runs the program.
 	if os.Geteuid() != 0 {
 		attr.Cloneflags |= unix.CLONE_NEWUSER
 		attr.UidMappings = []syscall.SysProcIDMap{{ContainerID: nobodyID, HostID: os.Geteuid(), Size: 1}}
@@ -72,7 +74,8 @@ func Command(ctx context.Context, l Limits, program string, args ...string) (*ex
 	return cmd, nil
 }
 
-// SelfCommand prepares this program as a child, without the node's environment. The child must call Self.
+// SelfCommand prepares this program as a child, without the node's environment. The child must confine itself by
+// calling [Self].
 func SelfCommand(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "/proc/self/exe", args...)
 	cmd.Args[0] = os.Args[0]
@@ -103,8 +106,10 @@ func confineAndExec(limits string, argv []string) error {
 	if os.Getpid() != 1 {
 		return errors.New("this is not the first process of new namespaces")
 	}
-	// make the OOM killer choose the child; if this fails, it chooses the larger process
+	// Make the OOM killer choose the child rather than the node. If this write fails, the killer chooses the larger
+	// process.
 	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("1000"), 0)
+	// Build the child's file system. The program itself must be readable there too.
 	if err := buildRoot(append(l.Read, argv[0]), l.Write); err != nil {
 		return fmt.Errorf("build its root: %w", err)
 	}
@@ -145,7 +150,8 @@ func setRlimit(resource int, maxValue int64) error {
 	return unix.Setrlimit(resource, &unix.Rlimit{Cur: uint64(maxValue), Max: uint64(maxValue)})
 }
 
-// limitTasks sets RLIMIT_NPROC. It keeps the node's own limit if that is lower, because it could not be raised.
+// limitTasks sets RLIMIT_NPROC to maxTasks. If the limit inherited from the node is lower, it stays, because the
+// unprivileged child may not be able to raise it.
 func limitTasks(maxTasks int64) error {
 	var current unix.Rlimit
 	if err := unix.Getrlimit(unix.RLIMIT_NPROC, &current); err != nil {
