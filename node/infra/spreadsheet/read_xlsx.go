@@ -16,9 +16,9 @@ import (
 
 // Limits on the parts of a workbook.
 const (
-	bytesMax         = 32 << 20 // uncompressed
+	partBytesMax     = 32 << 20 // uncompressed
 	columnsMax       = 128
-	depthMax         = 32
+	xmlDepthMax      = 32
 	tokenBytesMax    = 256 << 10
 	maxSharedStrings = 1 << 20
 )
@@ -85,8 +85,8 @@ func (w *workbook) walk(name string, onElementEnd func(e, parent *element) error
 	if i < 0 {
 		return errFormat
 	}
-	if w.files.File[i].UncompressedSize64 > bytesMax { // package zip enforces the declared size
-		return fmt.Errorf("unpacked it has more than %d MiB: split it", bytesMax>>20)
+	if w.files.File[i].UncompressedSize64 > partBytesMax { // package zip enforces the declared size
+		return fmt.Errorf("unpacked it has more than %d MiB: split it", partBytesMax>>20)
 	}
 	file, err := w.files.File[i].Open()
 	if err != nil {
@@ -104,7 +104,7 @@ func (w *workbook) walk(name string, onElementEnd func(e, parent *element) error
 		tokenTooLong := limited.N == 0
 		valueTooLong := len(e.value) > tokenBytesMax
 		switch {
-		case tokenTooLong, valueTooLong, len(stack) > depthMax, len(w.sharedStrings) > maxSharedStrings:
+		case tokenTooLong, valueTooLong, len(stack) > xmlDepthMax, len(w.sharedStrings) > maxSharedStrings:
 			return fmt.Errorf("%.60q is too large for a table", name)
 		case errors.Is(err, io.EOF):
 			return nil

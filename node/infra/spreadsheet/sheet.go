@@ -48,7 +48,7 @@ func Write(w io.Writer, format string, tables ...Table) error {
 	return fmt.Errorf("write %d tables as %q: want %s for one, or %s", len(tables), format, CSV, XLSX)
 }
 
-func (t *Table) lines() [][]string { return append([][]string{t.Columns}, t.Rows...) }
+func (t *Table) headerAndRows() [][]string { return append([][]string{t.Columns}, t.Rows...) }
 
 const namespace = `xmlns="` + ooxml.Schemas + `spreadsheetml/2006/main"`
 
@@ -93,7 +93,7 @@ func writeXLSX(w io.Writer, tables []Table) error {
 func (t *Table) worksheet() string {
 	var rows, columns strings.Builder
 	widths := make([]int, max(len(t.Columns), 1))
-	for i, row := range t.lines() {
+	for i, row := range t.headerAndRows() {
 		fmt.Fprintf(&rows, `<row r="%d">`, i+1)
 		for j, cell := range row {
 			if j < len(widths) {

@@ -52,7 +52,7 @@ func writeCSV(w io.Writer, t *Table) error {
 	if err != nil {
 		return err
 	}
-	for _, row := range t.lines() {
+	for _, row := range t.headerAndRows() {
 		if err := out.Write(row); err != nil {
 			return err
 		}
