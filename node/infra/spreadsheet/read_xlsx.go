@@ -14,7 +14,7 @@ import (
 	"strings"
 )
 
-// Limits on the parts of a workbook.
+// Limits on the parts of a workbook. A part is an XML file in the ZIP archive.
 const (
 	partBytesMax     = 32 << 20 // uncompressed
 	columnsMax       = 128
@@ -50,6 +50,7 @@ func EachRow(files *zip.Reader, row func(cells []string) error) error {
 		}
 		return nil
 	})
+	// An error does not stop the remaining parts from being read. The first error is returned.
 	err = cmp.Or(err, book.readSharedStrings(sharedStringsPart))
 	for _, sheet := range slices.Sorted(maps.Keys(sheets)) {
 		err = cmp.Or(err, book.readRows(sheet, row))
@@ -57,8 +58,8 @@ func EachRow(files *zip.Reader, row func(cells []string) error) error {
 	return err
 }
 
-// element is a complete XML element with its value: the text of its v or t children, including those in runs, but not
-// of formulas or phonetic guides.
+// element is a complete XML element with its value. The value is the text of its "v" (value) or "t" (text) children,
+// including those inside runs of formatted text. It excludes formulas and phonetic guides.
 type element struct {
 	xml.StartElement
 	value []byte
@@ -75,8 +76,8 @@ func (e *element) attr(name string) string {
 	return ""
 }
 
-// walk calls onElementEnd for each element of a part (an XML file in the archive) as the element ends, and retains
-// none. An empty name means a part without elements.
+// walk calls onElementEnd for each element of the named part as the element ends. It does not keep the elements in
+// memory. If name is empty, walk does nothing.
 func (w *workbook) walk(name string, onElementEnd func(e, parent *element) error) error {
 	if name == "" {
 		return nil
@@ -95,6 +96,7 @@ func (w *workbook) walk(name string, onElementEnd func(e, parent *element) error
 	defer func() { _ = file.Close() }() // read-only
 	limited := &io.LimitedReader{R: file}
 	in := xml.NewDecoder(limited)
+	// The stack holds the open elements. It starts with an empty element, which is the parent of the root.
 	stack := []element{{}}
 	for {
 		// Reset the read limit for each token.
@@ -169,6 +171,7 @@ func (w *workbook) readRows(part string, add func(cells []string) error) error {
 
 // columnOf returns the 1-based column of a cell reference, such as 28 for AB7, or fallback if it names none.
 func columnOf(reference string, fallback int) (n int) {
+	// The letters are a number in base 26. Reading at most four of them keeps n from overflowing.
 	for i := 0; i < min(len(reference), 4) && 'A' <= reference[i] && reference[i] <= 'Z'; i++ {
 		n = 26*n + int(reference[i]-'A') + 1
 	}

@@ -73,10 +73,11 @@ func writeXLSX(w io.Writer, tables []Table) error {
 		{Name: "styles.xml", Kind: "styles", Content: styles},
 	}
 	sheets := ""
+	// The empty name counts as taken, so that an unnamed sheet gets its number as its name.
 	taken := map[string]bool{"": true}
 	for i, t := range tables {
 		file := fmt.Sprintf("sheet%d.xml", i+1)
-		// Sheet names have at most 31 characters and must be unique. This leaves room for a number.
+		// Sheet names have at most 31 characters and must be unique. Truncating to 26 leaves space to append a number.
 		name := fmt.Sprintf("%.26s", invalidSheetNameChars.ReplaceAllString(t.Name, ""))
 		for taken[strings.ToLower(name)] {
 			name += fmt.Sprint(i + 1)
@@ -110,6 +111,7 @@ func (t *Table) worksheet() string {
 		rows.WriteString("</row>")
 	}
 	for j, width := range widths {
+		// Make each column 3 wider than its longest cell, up to a width of 60.
 		fmt.Fprintf(&columns, `<col min="%d" max="%[1]d" width="%d" customWidth="1"/>`, j+1, min(width+3, 60))
 	}
 	return `<worksheet ` + namespace +
