@@ -110,6 +110,7 @@ type Report struct {
 // Report runs all checks concurrently and returns when all have finished or the timeout has passed. Concurrent callers
 // share one run, so that a check that is busy for another caller is not reported as stuck.
 func (h *Health) Report(ctx context.Context) Report {
+	// All reports share the empty key. The run is detached from ctx, because other callers may be waiting for it.
 	shared, _, _ := h.inFlight.Do("", func() (any, error) { return h.report(context.WithoutCancel(ctx)), nil })
 	r, _ := shared.(Report)
 	r.Findings = slices.Clone(r.Findings)
