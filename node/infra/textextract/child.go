@@ -45,7 +45,7 @@ type childResult struct {
 // childErrors lists the errors that the child can report, which are sent as their text.
 func childErrors() []error { return []error{ErrEncrypted, ErrTooLarge, ErrFormat, errDamaged} }
 
-func (r childResult) knownError() error {
+func (r childResult) faultError() error {
 	for _, known := range childErrors() {
 		if r.Fault == known.Error() {
 			return known
@@ -75,9 +75,9 @@ func childErrorText(err error) string {
 // runInChild runs a job in a sandboxed copy of this program, and calls onResult for every result. It stops at the first
 // error that onResult returns.
 func runInChild(ctx context.Context, job string, data []byte, onResult func(childResult) error) error {
-	running, stop := context.WithCancel(ctx)
+	childCtx, stop := context.WithCancel(ctx)
 	defer stop()
-	cmd := sandbox.SelfCommand(running, childArg, job)
+	cmd := sandbox.SelfCommand(childCtx, childArg, job)
 	cmd.Stdin = bytes.NewReader(data)
 	out, err := cmd.StdoutPipe()
 	if err == nil {
@@ -86,14 +86,14 @@ func runInChild(ctx context.Context, job string, data []byte, onResult func(chil
 	if err != nil {
 		return cmp.Or(context.Cause(ctx), fmt.Errorf("%w: %w", ErrNoTool, err))
 	}
-	answers := json.NewDecoder(out)
+	messages := json.NewDecoder(out)
 	// The first, empty message confirms that the child is sandboxed.
-	if answers.Decode(&childResult{}) != nil {
+	if messages.Decode(&childResult{}) != nil {
 		err = ErrNoTool
 	}
 	for err == nil {
 		var result childResult
-		if answers.Decode(&result) != nil {
+		if messages.Decode(&result) != nil {
 			break
 		}
 		err = onResult(result)
@@ -102,7 +102,7 @@ func runInChild(ctx context.Context, job string, data []byte, onResult func(chil
 		stop()
 	}
 	if cmd.Wait() != nil && err == nil {
-		err = errExhausted
+		err = errResourceLimit
 	}
 	return cmp.Or(context.Cause(ctx), err)
 }
@@ -153,7 +153,7 @@ func runChildJob(job string, data []byte, send func(childResult)) (err error) {
 }
 
 // unpack calls member for each file in a compound file, 7z or RAR archive, or for the content of an xz or zstd stream.
-func unpack(data []byte, member func(name string, r io.Reader, err error)) error {
+func unpack(data []byte, onMember func(name string, r io.Reader, err error)) error {
 	const dictionaryMax = 256 << 20
 	in := bytes.NewReader(data)
 	switch {
@@ -165,7 +165,7 @@ func unpack(data []byte, member func(name string, r io.Reader, err error)) error
 		// The first entry is the root storage.
 		for _, f := range c.File[1:] {
 			if !f.FileInfo().IsDir() {
-				member(path.Join(strings.Join(f.Path, "/"), f.Name), f, nil)
+				onMember(path.Join(strings.Join(f.Path, "/"), f.Name), f, nil)
 			}
 		}
 	case hasPrefix(data, "7z"):
@@ -181,27 +181,27 @@ func unpack(data []byte, member func(name string, r io.Reader, err error)) error
 		for _, f := range z.File {
 			r, err := f.Open()
 			if encrypted {
-				member(f.Name, nil, ErrEncrypted)
+				onMember(f.Name, nil, ErrEncrypted)
 			} else {
-				member(f.Name, &crcReader{Reader: r, want: f.CRC32}, err)
+				onMember(f.Name, &crcReader{Reader: r, want: f.CRC32}, err)
 			}
 			if err == nil {
 				_ = r.Close() // opened read-only
 			}
 		}
 	case hasPrefix(data, "Rar!"):
-		return unpackRAR(in, dictionaryMax, member)
+		return unpackRAR(in, dictionaryMax, onMember)
 	case hasPrefix(data, "\xfd7zXZ"):
 		r, err := xz.NewReader(in)
-		member("", r, err)
+		onMember("", r, err)
 	default:
 		r, err := zstd.NewReader(in, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(dictionaryMax))
-		member("", r, err)
+		onMember("", r, err)
 	}
 	return nil
 }
 
-func unpackRAR(in *bytes.Reader, dictionaryMax int64, member func(string, io.Reader, error)) error {
+func unpackRAR(in *bytes.Reader, dictionaryMax int64, onMember func(string, io.Reader, error)) error {
 	r, err := rardecode.NewReader(in, rardecode.MaxDictionarySize(dictionaryMax))
 	if err != nil {
 		return err
@@ -215,7 +215,7 @@ func unpackRAR(in *bytes.Reader, dictionaryMax int64, member func(string, io.Rea
 		if err != nil {
 			return err
 		}
-		member(h.Name, r, nil)
+		onMember(h.Name, r, nil)
 	}
 }
 

@@ -23,7 +23,7 @@ func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (
 	storages := map[string]storage{".": {}}
 	err := runInChild(ctx, unpackJob, trimStart(data), func(stream childResult) error {
 		dir := path.Dir(stream.Name)
-		firstErr = cmp.Or(firstErr, stream.knownError())
+		firstErr = cmp.Or(firstErr, stream.faultError())
 		if storages[dir] == nil {
 			storages[dir] = storage{}
 		}
@@ -99,7 +99,7 @@ func unwrapNativeFile(stream []byte) (name string, file []byte) {
 // readPPT reads the text atoms of a presentation ([MS-PPT] 2.3.1). Containers hold their records inline, so it steps
 // into them.
 func (e *extraction) readPPT(ctx context.Context, stream []byte, depth int) (firstErr error) {
-	const container, wideText, narrowText, object = 0xf, 0x0fa0, 0x0fa8, 0x1011
+	const container, wideText, narrowText, embeddedObject = 0xf, 0x0fa0, 0x0fa8, 0x1011
 	var text textBuilder
 	// Each record has an 8-byte header: version and instance (2 bytes), type (2) and length (4). Version 0xf marks a
 	// container.
@@ -117,10 +117,10 @@ func (e *extraction) readPPT(ctx context.Context, stream []byte, depth int) (fir
 		case kind == wideText, kind == narrowText:
 			text.add(cellText(decodeOfficeText(body, kind == wideText)) + "\n")
 		// Instance 1 is a compressed object. Skip its 4-byte size and the 2-byte zlib header.
-		case kind == object && instance == 1:
+		case kind == embeddedObject && instance == 1:
 			firstErr = cmp.Or(firstErr,
 				e.readMember(ctx, "", flate.NewReader(bytes.NewReader(sliceFrom(body, 6))), depth))
-		case kind == object:
+		case kind == embeddedObject:
 			firstErr = cmp.Or(firstErr, e.readMember(ctx, "", bytes.NewReader(body), depth))
 		}
 		at += len(body)

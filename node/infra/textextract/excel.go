@@ -44,7 +44,7 @@ type xlsBook struct {
 	sharedStrings []string
 	cells         []xlsCell // of the current sheet
 	formula       xlsCell   // the formula cell whose text is in the next record
-	notes         strings.Builder
+	textBoxes     strings.Builder
 	drawings      []byte
 	damaged       bool
 }
@@ -84,7 +84,7 @@ func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) erro
 			b.addRecord(kind, &r)
 		}
 	}
-	err := cmp.Or(e.flushXLSSheet(ctx, &b), e.write(b.notes.String()), e.readDrawings(ctx, b.drawings, depth))
+	err := cmp.Or(e.flushXLSSheet(ctx, &b), e.write(b.textBoxes.String()), e.readDrawings(ctx, b.drawings, depth))
 	// The file is also damaged if more than 4096 bytes are left over and they are not all zero padding.
 	hasTrailingData := len(stream) > 4096 && slices.ContainsFunc(stream, func(c byte) bool { return c != 0 })
 	if openSubstreams > 0 || b.damaged || hasTrailingData {
@@ -167,7 +167,7 @@ func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 		if characters := u16(data, 10); characters > 0 && b.unicode {
 			// The text is in the continuation records, each of which declares the width of its characters.
 			r.parts[0] = nil
-			b.notes.WriteString(r.readCharacters(characters, false /* wide */) + "\n")
+			b.textBoxes.WriteString(r.readCharacters(characters, false /* wide */) + "\n")
 		}
 	case xlsDrawings:
 		b.drawings = append(b.drawings, slices.Concat(r.parts...)...)
@@ -197,8 +197,8 @@ type xlsRecord struct {
 	truncated bool // a read went past its end
 }
 
-// next advances to the next continuation when a part is used up, and reports whether data remains.
-func (r *xlsRecord) next() bool {
+// hasData advances to the next continuation when a part is used up, and reports whether data remains.
+func (r *xlsRecord) hasData() bool {
 	for len(r.parts[0]) == 0 && len(r.parts) > 1 {
 		r.parts = r.parts[1:]
 	}
@@ -215,7 +215,7 @@ func (r *xlsRecord) readFlags() int {
 }
 
 func (r *xlsRecord) readBytes(size int) (data []byte) {
-	for len(data) < size && r.next() {
+	for len(data) < size && r.hasData() {
 		n := min(size-len(data), len(r.parts[0]))
 		data = append(data, r.parts[0][:n]...)
 		r.parts[0] = r.parts[0][n:]

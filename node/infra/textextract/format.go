@@ -25,8 +25,8 @@ const (
 	mailFile
 	rtfFile
 	pdfFile
-	compoundFile
-	bareWorkbook
+	oleCompoundFile
+	bareExcelStream
 	imageFile
 	zipFile
 	tarFile
@@ -74,10 +74,10 @@ func formatOf(head []byte) format {
 	case hasPrefix(head, "Rar!\x1a", "7z\xbc\xaf", "\xfd7zXZ", "\x28\xb5\x2f\xfd"):
 		return otherArchive
 	case hasPrefix(text, compoundMagic):
-		return compoundFile
+		return oleCompoundFile
 	// An Excel stream that is not inside a compound file.
 	case hasPrefix(head, "\x09\x08\x08\x00", "\x09\x08\x10\x00"):
-		return bareWorkbook
+		return bareExcelStream
 	// A PDF header may also follow other data within the first 1024 bytes.
 	case hasPrefix(text, "%PDF-"),
 		containsAny(head, "%PDF-") && pdfHeader.Match(head[:min(len(head), 1024)]) && containsAny(head, " 0 obj"):

@@ -17,9 +17,9 @@ type word struct {
 	left, top, right, bottom float64
 }
 
-func (w *word) height() float64 { return w.bottom - w.top }
-func (w *word) middle() float64 { return (w.top + w.bottom) / 2 }
-func (w *word) centre() float64 { return (w.left + w.right) / 2 }
+func (w *word) height() float64  { return w.bottom - w.top }
+func (w *word) centreY() float64 { return (w.top + w.bottom) / 2 }
+func (w *word) centreX() float64 { return (w.left + w.right) / 2 }
 
 // pageText assembles the positioned words of a PDF, OFD or scanned page into lines, and joins numbers that wrap within
 // a cell or at the end of a line. misread counts the words that look like an identity card number but fail its check
@@ -79,13 +79,13 @@ func linesOf(words []word) (lines [][]*word) {
 			sorted = append(sorted, w)
 		}
 	}
-	slices.SortStableFunc(sorted, func(a, b *word) int { return cmp.Compare(a.middle(), b.middle()) })
+	slices.SortStableFunc(sorted, func(a, b *word) int { return cmp.Compare(a.centreY(), b.centreY()) })
 	for len(sorted) > 0 {
 		// A word joins the line if its vertical distance from the line's first word is less than 35 % of a word's
 		// height.
 		n := 1
 		for n < len(sorted) &&
-			sorted[n].middle()-sorted[0].middle() < 0.35*min(sorted[0].height(), sorted[n].height()) {
+			sorted[n].centreY()-sorted[0].centreY() < 0.35*min(sorted[0].height(), sorted[n].height()) {
 			n++
 		}
 		lines = append(lines, mergeTouching(sorted[:n:n]))
@@ -152,7 +152,7 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 			if len(number) < 3 || used[top] || personal.IsIdentity([]byte(number)) {
 				continue
 			}
-			var best wrappedNumber
+			var longest wrappedNumber
 			// linesFillCell records whether all lines but the last are about as long as the first, as in a cell that
 			// wraps. An identity card number need not meet this condition, because it may have been broken by hand.
 			linesFillCell := true
@@ -172,7 +172,7 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 				maybeMisreadIdentity := len(number)%2 == 0 && resemblesIdentity(number)
 				plausibleWrap := linesFillCell && (isPersonalNumber(number) || maybeMisreadIdentity)
 				if plausibleWrap || isIdentityNumber(number) {
-					best = wrappedNumber{parts: slices.Clone(parts), first: i, last: lastLine, number: number}
+					longest = wrappedNumber{parts: slices.Clone(parts), first: i, last: lastLine, number: number}
 				}
 				linesFillCell = linesFillCell && len(nextDigits) >= len(trailingDigits(top.text))-1
 				// The number cannot continue below a word that has more than digits.
@@ -180,10 +180,10 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 					break
 				}
 			}
-			if best.number != "" {
-				wraps = append(wraps, best)
+			if longest.number != "" {
+				wraps = append(wraps, longest)
 			}
-			for _, p := range best.parts {
+			for _, p := range longest.parts {
 				used[p] = true
 			}
 		}
@@ -200,13 +200,13 @@ func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
 		for _, w := range line {
 			// Collect the numbers that could be part of a wrapped one.
 			if mayBeFragment(w.text) {
-				fragmentCentres = append(fragmentCentres, w.centre())
+				fragmentCentres = append(fragmentCentres, w.centreX())
 			}
 		}
 	}
 	for _, w := range wraps {
 		for _, p := range w.parts {
-			joinedCentres = append(joinedCentres, p.centre())
+			joinedCentres = append(joinedCentres, p.centreX())
 		}
 	}
 	slices.Sort(fragmentCentres)
@@ -233,7 +233,7 @@ func mayBeFragment(text string) bool {
 // joinCentred joins the two lines of a cell that are above and below the line of its row, so that a heading such as
 // 订单/号 is aligned with its column.
 func joinCentred(lines [][]*word, wraps []wrappedNumber) {
-	joined := map[int][]*word{}
+	mergedByLine := map[int][]*word{}
 	taken := map[*word]bool{}
 	for _, w := range wraps {
 		for _, p := range w.parts {
@@ -255,11 +255,11 @@ func joinCentred(lines [][]*word, wraps []wrappedNumber) {
 				merged.text = w.text + next.text
 				w.text = ""
 				next.text = ""
-				joined[i+1] = append(joined[i+1], &merged)
+				mergedByLine[i+1] = append(mergedByLine[i+1], &merged)
 			}
 		}
 	}
-	for i, words := range joined {
+	for i, words := range mergedByLine {
 		lines[i] = append(lines[i], words...)
 	}
 }

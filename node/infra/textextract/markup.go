@@ -21,26 +21,26 @@ import (
 )
 
 // eachToken calls visit for each XML token, and fails if the data ends inside an element.
-func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
-	const tokenMax, binaryMax = 1 << 20, 16 << 20
+func eachToken(ctx context.Context, data []byte, handle func(xml.Token)) error {
+	const maxTokenBytes, maxBinaryBytes = 1 << 20, 16 << 20
 	var bytesLeft int64
 	data = trimStart(data)
 	isUTF8 := sync.OnceValue(func() bool { return utf8.Valid(data) })
 	// The reader fails with ErrTooLarge once bytesLeft is used up. The loop below refills it for each token.
-	in := xml.NewDecoder(budgetReader{bytes.NewReader(data), &bytesLeft})
-	in.Strict = false
-	in.CharsetReader = func(label string, r io.Reader) (io.Reader, error) {
+	decoder := xml.NewDecoder(budgetReader{bytes.NewReader(data), &bytesLeft})
+	decoder.Strict = false
+	decoder.CharsetReader = func(label string, r io.Reader) (io.Reader, error) {
 		if isUTF8() { // already decoded, or the charset label is incorrect
 			return r, nil
 		}
 		return charset.NewReaderLabel(label, r)
 	}
 	// Each token has its own size limit, which is larger for the content of a binary element.
-	limit := int64(tokenMax)
+	limit := int64(maxTokenBytes)
 	openElements := 0
 	for ctx.Err() == nil {
 		bytesLeft = limit
-		token, err := in.RawToken()
+		token, err := decoder.RawToken()
 		switch {
 		case errors.Is(err, io.EOF) && openElements <= 0:
 			return nil
@@ -49,19 +49,19 @@ func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 		case err != nil:
 			return errDamaged // the parser's message may quote the file
 		}
-		limit = tokenMax
+		limit = maxTokenBytes
 		switch t := token.(type) {
 		case xml.StartElement:
 			openElements++
 			// The larger limit is only for text, so it does not apply if another tag comes next.
-			remaining := sliceFrom(data, int(in.InputOffset()))
+			remaining := sliceFrom(data, int(decoder.InputOffset()))
 			if isBinaryElement(t.Name.Local) && !hasPrefix(remaining, "<") {
-				limit = binaryMax
+				limit = maxBinaryBytes
 			}
 		case xml.EndElement:
 			openElements--
 		}
-		visit(token)
+		handle(token)
 	}
 	return context.Cause(ctx)
 }

@@ -17,29 +17,29 @@ const wordCost = 128
 // readOFD reads a part of an OFD file (GB/T 33190). Pages, templates and annotations have positioned text, and other
 // parts are plain XML.
 func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error {
-	const outlinesMin = 300 // a page with this many curves and hardly any text has its characters drawn as outlines
+	const outlineCurvesMin = 300 // a page with this many curves and hardly any text has its characters drawn as outlines
 	if !containsAny(data, "TextCode", "AbbreviatedData") {
 		return e.readXML(ctx, data, depth)
 	}
 	var (
-		object, code xml.StartElement
-		words        []word
-		inCode       bool
-		text         []byte
-		curves       int
+		textObject, textCode xml.StartElement
+		words                []word
+		inTextCode           bool
+		text                 []byte
+		curves               int
 	)
 	err := eachToken(ctx, data, func(token xml.Token) {
 		switch t := token.(type) {
 		case xml.StartElement:
-			inCode = t.Name.Local == "TextCode"
-			if inCode {
-				code = t
+			inTextCode = t.Name.Local == "TextCode"
+			if inTextCode {
+				textCode = t
 				text = text[:0]
 			} else if t.Name.Local == "TextObject" {
-				object = t
+				textObject = t
 			}
 		case xml.CharData:
-			if inCode {
+			if inTextCode {
 				text = append(text, t...)
 			} else {
 				// B and Q are the operators for Bézier curves in path data.
@@ -47,20 +47,20 @@ func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error 
 			}
 		case xml.EndElement:
 			// Charge the memory of the words against the file's budget, and drop them if it is exhausted.
-			if inCode {
+			if inTextCode {
 				wordsCost := wordCost * len(text) / 4 // assumes one word for every four bytes
-				attributesCost := len(attribute(object, "Boundary")) + len(attribute(object, "CTM"))
+				attributesCost := len(attribute(textObject, "Boundary")) + len(attribute(textObject, "CTM"))
 				if e.charge(ctx, wordsCost+attributesCost) == nil {
 					trimmed := strings.Trim(string(text), "\r\n")
-					words = append(words, placeCharacters(object, code, trimmed, len(words))...)
+					words = append(words, placeCharacters(textObject, textCode, trimmed, len(words))...)
 				}
 			}
-			inCode = false
+			inTextCode = false
 		}
 	})
 	// A page with hardly any words but many curves has its characters drawn as outlines, which cannot be read.
 	const pageWordsMin = pageTextMin / 8 // pageTextMin is in bytes; assume eight bytes for each word
-	if len(words) < pageWordsMin && curves >= outlinesMin {
+	if len(words) < pageWordsMin && curves >= outlineCurvesMin {
 		err = cmp.Or(err, fmt.Errorf("%w: its text is drawn as outlines", ErrFormat))
 	}
 	page, _ := pageText(words)
@@ -99,7 +99,7 @@ func parseNumberList(list string, limit int) (out []float64) {
 //
 // serial is the number of words found on the page so far. If object has no Boundary attribute, and thus no position,
 // serial is used to place the text on a line of its own.
-func placeCharacters(object, code xml.StartElement, text string, serial int) (words []word) {
+func placeCharacters(object, code xml.StartElement, text string, wordsSoFar int) (words []word) {
 	numberAttr := func(e xml.StartElement, name string) float64 {
 		if numbers := parseNumberList(attribute(e, name), 1); len(numbers) > 0 {
 			return numbers[0]
@@ -107,12 +107,12 @@ func placeCharacters(object, code xml.StartElement, text string, serial int) (wo
 		return 0
 	}
 	const defaultFontSize = 3.5
-	size := cmp.Or(numberAttr(object, "Size"), defaultFontSize)
+	fontSize := cmp.Or(numberAttr(object, "Size"), defaultFontSize)
 	// box holds the x and y of the object's origin. In ctm, elements 0 and 3 scale x and y, and 4 and 5 shift them.
-	box := parseNumberList(attribute(object, "Boundary"), 2)
+	origin := parseNumberList(attribute(object, "Boundary"), 2)
 	ctm := parseNumberList(attribute(object, "CTM"), 6)
-	if len(box) < 2 {
-		box = []float64{0, float64(serial) * 10 * size}
+	if len(origin) < 2 {
+		origin = []float64{0, float64(wordsSoFar) * 10 * fontSize}
 	}
 	if len(ctm) < 6 || ctm[0] <= 0 || ctm[3] <= 0 { // rotated text is treated as upright
 		ctm = []float64{1, 0, 0, 1, 0, 0}
@@ -126,19 +126,19 @@ func placeCharacters(object, code xml.StartElement, text string, serial int) (wo
 	// DeltaX and DeltaY give the distance from each character to the next. A new word begins after a space, a vertical
 	// move, a step backward or a wide gap.
 	for i, r := range []rune(text) {
-		charWidth := size
+		charWidth := fontSize
 		if r < unicode.MaxASCII {
-			charWidth = size / 2
+			charWidth = fontSize / 2
 		}
-		left := box[0] + ctm[0]*x + ctm[4]
-		baseline := box[1] + ctm[3]*y + ctm[5]
+		left := origin[0] + ctm[0]*x + ctm[4]
+		baseline := origin[1] + ctm[3]*y + ctm[5]
 		if startsWord {
 			// A word extends 85 % of the font size above the baseline, and 15 % below it.
 			wordText = strings.Builder{}
 			words = append(words, word{
 				left:   left,
-				top:    baseline - 0.85*ctm[3]*size,
-				bottom: baseline + 0.15*ctm[3]*size,
+				top:    baseline - 0.85*ctm[3]*fontSize,
+				bottom: baseline + 0.15*ctm[3]*fontSize,
 			})
 		}
 		if !unicode.IsSpace(r) {
@@ -155,8 +155,8 @@ func placeCharacters(object, code xml.StartElement, text string, serial int) (wo
 		words[len(words)-1].right = left + ctm[0]*charWidth
 		x = x + dx
 		y = y + dy
-		changesLine := math.Abs(dy) > size/3
-		jumpsAlongLine := dx < 0 || dx > charWidth+size/3
+		changesLine := math.Abs(dy) > fontSize/3
+		jumpsAlongLine := dx < 0 || dx > charWidth+fontSize/3
 		startsWord = unicode.IsSpace(r) || changesLine || jumpsAlongLine
 		// Correct the word's right edge. A word ends before a space. If it continues, it reaches the next character.
 		if unicode.IsSpace(r) {

@@ -71,7 +71,7 @@ func (e *extraction) readTar(ctx context.Context, r io.Reader, depth int) (first
 func (e *extraction) readArchive(ctx context.Context, data []byte, depth int) (firstErr error) {
 	err := runInChild(ctx, unpackJob, data, func(member childResult) error {
 		if member.Fault != "" {
-			firstErr = cmp.Or(firstErr, memberError(member.Name, member.knownError()))
+			firstErr = cmp.Or(firstErr, memberError(member.Name, member.faultError()))
 		}
 		before := e.bytesLeft
 		firstErr = cmp.Or(firstErr, e.readMember(ctx, member.Name, bytes.NewReader(member.Data), depth))
@@ -91,26 +91,26 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 	}
 	// ZIP method 12 is bzip2.
 	archive.RegisterDecompressor(12, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
-	has := func(names ...string) bool {
+	hasAnyMember := func(names ...string) bool {
 		return slices.ContainsFunc(archive.File, func(f *zip.File) bool { return slices.Contains(names, f.Name) })
 	}
 	readXML := e.readXML
-	skip := func(string) bool { return false }
+	alreadyRead := func(string) bool { return false }
 	switch {
-	case has("Encryptions.xml") && has("OFD.xml"):
+	case hasAnyMember("Encryptions.xml") && hasAnyMember("OFD.xml"):
 		return ErrEncrypted
-	case has("OFD.xml"):
+	case hasAnyMember("OFD.xml"):
 		readXML = e.readOFD
-	case has("META-INF/manifest.xml") && odfEncrypted(archive):
+	case hasAnyMember("META-INF/manifest.xml") && odfEncrypted(archive):
 		return ErrEncrypted
-	case has("xl/workbook.bin"), has("FixedDocumentSequence.fdseq", "FixedDocSeq.fdseq"), has("Index/Document.iwa"):
+	case hasAnyMember("xl/workbook.bin"), hasAnyMember("FixedDocumentSequence.fdseq", "FixedDocSeq.fdseq"), hasAnyMember("Index/Document.iwa"):
 		// These are XLSB, XPS and iWork files, which are not supported.
 		return ErrFormat
-	case has("xl/workbook.xml"):
+	case hasAnyMember("xl/workbook.xml"):
 		firstErr = e.readXLSX(ctx, archive)
-		skip = func(name string) bool { return path.Dir(name) == "xl/worksheets" || name == "xl/sharedStrings.xml" }
+		alreadyRead = func(name string) bool { return path.Dir(name) == "xl/worksheets" || name == "xl/sharedStrings.xml" }
 	// This is a plain archive, not a document, so its XML files are ordinary members.
-	case !has("[Content_Types].xml", "META-INF/manifest.xml"):
+	case !hasAnyMember("[Content_Types].xml", "META-INF/manifest.xml"):
 		readXML = nil
 	}
 	for _, f := range archive.File {
@@ -118,7 +118,7 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 			return cmp.Or(firstErr, err)
 		}
 		isDocument := readXML != nil
-		if skip(f.Name) || (isDocument && isNonContentPart(f.Name)) {
+		if alreadyRead(f.Name) || (isDocument && isNonContentPart(f.Name)) {
 			continue
 		}
 		firstErr = cmp.Or(firstErr, e.readZipMember(ctx, f, readXML, depth))

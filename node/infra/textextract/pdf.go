@@ -23,7 +23,7 @@ const pageTextMin = 40
 // readPDF extracts the text of all pages. It then runs OCR on the pages that have hardly any text, unreadable
 // characters or an image. depth is how deeply the PDF is nested in other files.
 func (e *extraction) readPDF(ctx context.Context, data []byte, depth int) error {
-	boxes, firstErr := runTool(ctx, data, "pdftotext", "-bbox", "-enc", "UTF-8", inputPath, "-")
+	bboxHTML, firstErr := runTool(ctx, data, "pdftotext", "-bbox", "-enc", "UTF-8", inputPath, "-")
 	// A complete PDF has an end-of-file marker within its last headSize bytes.
 	if !containsAny(sliceFrom(data, max(0, len(data)-headSize)), "%%EOF") {
 		firstErr = cmp.Or(firstErr, errDamaged)
@@ -31,7 +31,7 @@ func (e *extraction) readPDF(ctx context.Context, data []byte, depth int) error 
 	var needsOCR []bool
 	// Drop everything up to and including the "<" of the first page tag, so that splitting gives one piece per page.
 	pageTag := []byte("<page ")
-	pages := sliceFrom(boxes, bytes.Index(boxes, pageTag)+1)
+	pages := sliceFrom(bboxHTML, bytes.Index(bboxHTML, pageTag)+1)
 	for page := range bytes.SplitSeq(pages, pageTag) {
 		text, _ := pageText(rotateUpright(pdfWords(page)))
 		if err := cmp.Or(e.write(text), context.Cause(ctx)); err != nil {
@@ -39,10 +39,10 @@ func (e *extraction) readPDF(ctx context.Context, data []byte, depth int) error 
 		}
 		needsOCR = append(needsOCR, !hasUsableText(text))
 	}
-	if !containsAny(boxes, "<page ") || errors.Is(firstErr, ErrNoTool) {
+	if !containsAny(bboxHTML, "<page ") || errors.Is(firstErr, ErrNoTool) {
 		return cmp.Or(firstErr, errDamaged)
 	}
-	firstErr = cmp.Or(firstErr, markPictures(ctx, data, needsOCR), markUnmapped(ctx, data, needsOCR),
+	firstErr = cmp.Or(firstErr, markPagesWithImages(ctx, data, needsOCR), markUnmappedFonts(ctx, data, needsOCR),
 		e.readPDFAttachments(ctx, data, depth))
 	for i, needed := range needsOCR {
 		if !needed {
@@ -128,9 +128,9 @@ func hasUsableText(text string) bool {
 	return size >= pageTextMin && garbage*10 < size
 }
 
-// markPictures sets needsOCR for the pages that have an image larger than an official stamp. A repeated image, such as
+// markPagesWithImages sets needsOCR for the pages that have an image larger than an official stamp. A repeated image, such as
 // a letterhead, counts once.
-func markPictures(ctx context.Context, data []byte, needsOCR []bool) error {
+func markPagesWithImages(ctx context.Context, data []byte, needsOCR []bool) error {
 	const stampInches = 2
 	list, err := runTool(ctx, data, "pdfimages", "-list", inputPath)
 	seen := map[string]bool{}
@@ -165,9 +165,9 @@ func markPictures(ctx context.Context, data []byte, needsOCR []bool) error {
 // unmappedFont matches a line of pdffonts for an embedded font that has no Unicode map.
 var unmappedFont = regexp.MustCompile(`(?m)(Identity-[HV]|Type 3 +\S+) +yes +\S+ +no +\d+ +\d+$`)
 
-// markUnmapped sets needsOCR for all pages if a font has no character map, because poppler then omits its characters or
+// markUnmappedFonts sets needsOCR for all pages if a font has no character map, because poppler then omits its characters or
 // prints different ones.
-func markUnmapped(ctx context.Context, data []byte, needsOCR []bool) error {
+func markUnmappedFonts(ctx context.Context, data []byte, needsOCR []bool) error {
 	list, err := runTool(ctx, data, "pdffonts", inputPath)
 	if unmappedFont.Match(list) {
 		for i := range needsOCR {

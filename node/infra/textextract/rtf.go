@@ -13,10 +13,10 @@ import (
 
 // rtfGroup is the state that braces save and restore.
 type rtfGroup struct {
-	ignored       bool   // the group holds settings, not text
-	fallbackImage bool   // a second form of an image, for old readers
-	binaryKind    string // "pict" or "objdata"
-	fallbackCount int    // number of substitute characters, for old readers, that follow each Unicode escape \u
+	ignored          bool   // the group holds settings, not text
+	isAlternateImage bool   // a second form of an image, for old readers
+	binaryKind       string // "pict" or "objdata"
+	fallbackCount    int    // number of substitute characters, for old readers, that follow each Unicode escape \u
 }
 
 // rtfReader is the state of the reader of one file.
@@ -27,7 +27,7 @@ type rtfReader struct {
 	hexDigits    []byte // data of the current picture or object
 	fallbackLeft int    // substitute characters still to be skipped after a Unicode escape
 	inCell       bool   // the current paragraph is in a table cell
-	utf8         bool
+	isUTF8       bool
 }
 
 // ignoredDestinations lists the control words that begin a group without document text. Each word has a space on both
@@ -38,14 +38,14 @@ const ignoredDestinations = " fonttbl colortbl stylesheet info listtable listove
 func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (firstErr error) {
 	const groupsMax = 1000
 	r := rtfReader{rtfGroup: rtfGroup{fallbackCount: 1}}
-	var outer []rtfGroup
+	var enclosing []rtfGroup
 	data = trimStart(data)
-	for len(data) > 0 && len(outer) < groupsMax {
+	for len(data) > 0 && len(enclosing) < groupsMax {
 		c := data[0]
 		data = data[1:]
 		switch c {
 		case '{':
-			outer = append(outer, r.rtfGroup)
+			enclosing = append(enclosing, r.rtfGroup)
 			// A group that is nested in a picture or an object holds settings, not data or text.
 			if r.binaryKind != "" {
 				r.ignored = true
@@ -53,14 +53,14 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 			r.binaryKind = ""
 		case '}':
 			if r.binaryKind != "" {
-				if !r.fallbackImage {
+				if !r.isAlternateImage {
 					firstErr = cmp.Or(firstErr, e.readRTFBinary(ctx, r.binaryKind, r.hexDigits, depth))
 				}
 				r.hexDigits = nil
 			}
-			if len(outer) > 0 {
-				r.rtfGroup = outer[len(outer)-1]
-				outer = outer[:len(outer)-1]
+			if len(enclosing) > 0 {
+				r.rtfGroup = enclosing[len(enclosing)-1]
+				enclosing = enclosing[:len(enclosing)-1]
 				r.fallbackLeft = 0
 			}
 		case '\\':
@@ -72,7 +72,7 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 		}
 	}
 	r.flush()
-	if len(outer) > 0 {
+	if len(enclosing) > 0 {
 		firstErr = errDamaged
 	}
 	return cmp.Or(e.write(r.text.String()), firstErr)
@@ -109,7 +109,7 @@ func (r *rtfReader) addByte(c byte) {
 func (r *rtfReader) flush() {
 	if len(r.undecoded) > 0 {
 		text, _ := simplifiedchinese.GB18030.NewDecoder().Bytes(r.undecoded) // the decoder replaces invalid bytes
-		if r.utf8 {
+		if r.isUTF8 {
 			text = r.undecoded
 		}
 		r.text.add(string(text))
@@ -135,11 +135,11 @@ func (r *rtfReader) readControl(data []byte) []byte {
 	case "uc":
 		r.fallbackCount = n
 	case "ansicpg":
-		r.utf8 = n == 65001
+		r.isUTF8 = n == 65001
 	case "pict", "objdata":
 		r.binaryKind = word
 	case "nonshppict":
-		r.fallbackImage = true
+		r.isAlternateImage = true
 	case "bin":
 		raw, _ := sliceAt(data, 0, n)
 		r.hexDigits = hex.AppendEncode(r.hexDigits, raw)

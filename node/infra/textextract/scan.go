@@ -20,14 +20,14 @@ type ocrResult struct {
 	text                  string
 	characters, confident int // all characters, and those recognised with confidence
 	misread               int // identity card numbers whose check digit fails
-	lines                 int // lines of text that the page seems to have
+	expectedLines         int // lines of text that the page seems to have
 }
 
 // isLegible reports whether OCR succeeded: it has at least one confident character for each expected line, and at least
 // half of all characters are confident. The second condition is waived if OCR found fewer than minTextCharacters
 // characters, as it does in a photograph.
 func (r ocrResult) isLegible() bool {
-	return r.confident >= r.lines && (r.characters < minTextCharacters || r.confident*2 >= r.characters)
+	return r.confident >= r.expectedLines && (r.characters < minTextCharacters || r.confident*2 >= r.characters)
 }
 
 // minTextCharacters is the number of characters from which the result of OCR counts as text instead of noise.
@@ -42,25 +42,25 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 		return nil
 	}
 	e.scanned[sum] = true
-	var best []ocrResult // by page
-	for _, turns := range []int{0, 1, 3, 2} {
-		isRetry := turns > 0
+	var bestByPage []ocrResult // by page
+	for _, quarterTurns := range []int{0, 1, 3, 2} {
+		isRetry := quarterTurns > 0
 		page := -1
 		// A sandboxed child process decodes the image, rotates it by this many quarter turns, and sends back each page
 		// prepared for OCR.
-		err := runInChild(ctx, strconv.Itoa(turns), data, func(result childResult) error {
+		err := runInChild(ctx, strconv.Itoa(quarterTurns), data, func(result childResult) error {
 			if result.Fault != "" {
-				return result.knownError()
+				return result.faultError()
 			}
 			page++
-			if turns == 0 {
-				best = append(best, ocrResult{})
+			if quarterTurns == 0 {
+				bestByPage = append(bestByPage, ocrResult{})
 			}
 			// Skip an empty page, a page that the first pass did not have, and a page that is already legible.
-			if result.Page.Image == nil || page >= len(best) || (isRetry && best[page].isLegible()) {
+			if result.Page.Image == nil || page >= len(bestByPage) || (isRetry && bestByPage[page].isLegible()) {
 				return nil
 			}
-			if turns == 0 {
+			if quarterTurns == 0 {
 				e.scansLeft--
 				if e.scansLeft < 0 {
 					return errTooManyScans
@@ -69,20 +69,20 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 			r, err := recognise(ctx, result.Page)
 			// A rotation wins if it has more confident characters, unless it is legible only because it found almost
 			// nothing.
-			moreConfident := r.confident > best[page].confident
+			moreConfident := r.confident > bestByPage[page].confident
 			triviallyLegible := r.characters < minTextCharacters && r.isLegible()
 			if !isRetry || (moreConfident && !triviallyLegible) {
-				best[page] = r
+				bestByPage[page] = r
 			}
 			return err
 		})
-		if errors.Is(err, ErrFormat) && len(best) == 0 { // the child process cannot decode the image, but tesseract may
+		if errors.Is(err, ErrFormat) && len(bestByPage) == 0 { // the child process cannot decode the image, but tesseract may
 			e.scansLeft--
 			if e.scansLeft < 0 {
 				return errTooManyScans
 			}
 			r, err := recognise(ctx, scanpage.Page{Image: data})
-			best = []ocrResult{r}
+			bestByPage = []ocrResult{r}
 			firstErr = err
 			break
 		}
@@ -90,12 +90,12 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 			firstErr = err
 			break
 		}
-		anyIllegible := slices.ContainsFunc(best, func(r ocrResult) bool { return !r.isLegible() })
+		anyIllegible := slices.ContainsFunc(bestByPage, func(r ocrResult) bool { return !r.isLegible() })
 		if !anyIllegible {
 			break
 		}
 	}
-	for _, r := range best {
+	for _, r := range bestByPage {
 		firstErr = cmp.Or(firstErr, e.write(r.text))
 		if !r.isLegible() || r.misread > 0 {
 			firstErr = cmp.Or(firstErr, ErrIllegible)
@@ -115,12 +115,12 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 		// The image is already a single column of lines.
 		mode = "6"
 	}
-	table, err := runTool(ctx, page.Image, "tesseract", "stdin", "stdout", "-l", "chi_sim", "--psm", mode, "-c",
+	tsv, err := runTool(ctx, page.Image, "tesseract", "stdin", "stdout", "-l", "chi_sim", "--psm", mode, "-c",
 		"tessedit_create_tsv=1", "-c", "tessedit_do_invert=0")
-	r := ocrResult{lines: max(len(page.Lines), page.Rows)}
+	r := ocrResult{expectedLines: max(len(page.Lines), page.Rows)}
 	var words []word
-	var lastLine string
-	for row := range strings.Lines(string(table)) {
+	var lastLineKey string
+	for row := range strings.Lines(string(tsv)) {
 		// The columns are: level page block paragraph line word left top width height confidence text. Level 5 is a
 		// word.
 		columns := strings.Split(strings.TrimRight(row, "\r\n"), "\t")
@@ -141,18 +141,18 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 			right:  number(leftColumn) + number(widthColumn),
 			bottom: number(topColumn) + number(heightColumn) + pageOffset,
 		}
-		size := utf8.RuneCountInString(w.text)
-		r.characters += size
+		runeCount := utf8.RuneCountInString(w.text)
+		r.characters += runeCount
 		if number(confidenceColumn) >= minConfidence || isPersonalNumber(w.text) {
-			r.confident += size
+			r.confident += runeCount
 		}
-		line := strings.Join(columns[1:5], " ") // page, block, paragraph and line together identify the line
-		if line == lastLine {
+		lineKey := strings.Join(columns[1:5], " ") // page, block, paragraph and line together identify the line
+		if lineKey == lastLineKey {
 			words = appendOnSameLine(words, w, page.Lines)
 		} else {
 			words = append(words, w)
 		}
-		lastLine = line
+		lastLineKey = lineKey
 	}
 	for i := range words {
 		words[i].text = fixDigits(words[i].text)
@@ -192,7 +192,7 @@ func appendOnSameLine(words []word, w word, lines []scanpage.Line) []word {
 // tesseract was given, and its Place field is its position on the original page.
 func lineAt(lines []scanpage.Line, w word) int {
 	return min(len(lines)-1,
-		sort.Search(len(lines), func(i int) bool { return float64(lines[i].Shown.Max.Y) >= w.middle() }))
+		sort.Search(len(lines), func(i int) bool { return float64(lines[i].Shown.Max.Y) >= w.centreY() }))
 }
 
 // mapToPage maps words from the column of lines that tesseract was given back to their positions on the page. A line

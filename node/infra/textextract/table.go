@@ -34,21 +34,21 @@ func cellText(text string) string {
 		out.WriteString(words[i])
 		// Extend the word's trailing digits with the leading digits of the next words. last is the final word of the
 		// longest personal number found in this way, or i if there is none.
-		last := i
+		lastJoined := i
 		number := trailingDigits(words[i])
 		for n := 1; number != "" && n < wrapLinesMax && i+n < len(words); n++ {
 			nextDigits := leadingDigits(words[i+n])
 			number += nextDigits
 			if nextDigits != "" && isPersonalNumber(number) {
-				last = i + n
+				lastJoined = i + n
 			}
 			// The number cannot continue past a word that has other characters after its digits.
 			if nextDigits != words[i+n] {
 				break
 			}
 		}
-		out.WriteString(strings.Join(words[i+1:last+1], ""))
-		i = last
+		out.WriteString(strings.Join(words[i+1:lastJoined+1], ""))
+		i = lastJoined
 	}
 	return out.String()
 }

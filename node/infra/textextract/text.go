@@ -37,7 +37,7 @@ var (
 var (
 	errDamaged          = errors.New("it is damaged or truncated")
 	errTooManyScans     = fmt.Errorf("%w: it has too many scanned pages and images", ErrTooLarge)
-	errExhausted        = fmt.Errorf("%w: it exceeds the memory or time limit for a file", ErrTooLarge)
+	errResourceLimit    = fmt.Errorf("%w: it exceeds the memory or time limit for a file", ErrTooLarge)
 	errUnsupportedImage = fmt.Errorf("%w: it contains a vector image or an embedded object", ErrFormat)
 )
 
@@ -59,7 +59,7 @@ type Limits struct {
 // the format. It only decides the error for unknown content: ErrFormat if the name is that of a document, and otherwise
 // ErrNoText.
 func Extract(ctx context.Context, w io.Writer, name string, file io.Reader, l Limits) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, cmp.Or(l.Time, 5*time.Minute), errExhausted)
+	ctx, cancel := context.WithTimeoutCause(ctx, cmp.Or(l.Time, 5*time.Minute), errResourceLimit)
 	defer cancel()
 	x := extraction{
 		out:       w,
@@ -67,8 +67,8 @@ func Extract(ctx context.Context, w io.Writer, name string, file io.Reader, l Li
 		scansLeft: cmp.Or(l.Scans, 20),
 		scanned:   map[[32]byte]bool{},
 	}
-	size := int64(streamedMax)
-	err := x.readFile(ctx, name, budgetReader{file, &size}, 0)
+	inputBytesLeft := int64(streamedMax)
+	err := x.readFile(ctx, name, budgetReader{file, &inputBytesLeft}, 0)
 	if errors.Is(err, io.ErrUnexpectedEOF) && errors.Unwrap(err) == nil {
 		return errDamaged
 	}
@@ -109,8 +109,8 @@ func (r budgetReader) Read(p []byte) (int, error) {
 }
 
 func readAllLimited(r io.Reader) ([]byte, error) {
-	size := int64(inMemoryMax)
-	return io.ReadAll(budgetReader{r, &size})
+	bytesLeft := int64(inMemoryMax)
+	return io.ReadAll(budgetReader{r, &bytesLeft})
 }
 
 // formatReader reads a format that must be held in memory.
@@ -158,24 +158,24 @@ func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, dep
 		return err
 	}
 	return map[format]formatReader{
-		zipFile:      e.readZip,
-		otherArchive: e.readArchive,
-		pdfFile:      e.readPDF,
-		compoundFile: e.readCompound,
-		bareWorkbook: e.readXLS,
-		rtfFile:      e.readRTF,
-		officeXML:    e.readXML,
-		mailFile:     e.readMail,
-		imageFile:    e.readImage,
+		zipFile:         e.readZip,
+		otherArchive:    e.readArchive,
+		pdfFile:         e.readPDF,
+		oleCompoundFile: e.readCompound,
+		bareExcelStream: e.readXLS,
+		rtfFile:         e.readRTF,
+		officeXML:       e.readXML,
+		mailFile:        e.readMail,
+		imageFile:       e.readImage,
 	}[kind](ctx, data, depth)
 }
 
 // readText decodes text in chunks, and detects the encoding of each chunk separately. One detection at the start would
 // not do, because a data dump may have its first Chinese word only after megabytes of ASCII.
 func (e *extraction) readText(ctx context.Context, r io.Reader) error {
-	pieces := bufio.NewScanner(r)
-	pieces.Buffer(nil, chunkSize)
-	pieces.Split(func(data []byte, atEOF bool) (int, []byte, error) {
+	chunks := bufio.NewScanner(r)
+	chunks.Buffer(nil, chunkSize)
+	chunks.Split(func(data []byte, atEOF bool) (int, []byte, error) {
 		needsMoreData := len(data) < chunkSize && !atEOF
 		if len(data) == 0 || needsMoreData {
 			return 0, nil, nil
@@ -188,12 +188,12 @@ func (e *extraction) readText(ctx context.Context, r io.Reader) error {
 		}
 		return len(data), data, nil
 	})
-	for ctx.Err() == nil && pieces.Scan() {
-		if _, err := e.out.Write(Plain(pieces.Bytes())); err != nil {
+	for ctx.Err() == nil && chunks.Scan() {
+		if _, err := e.out.Write(Plain(chunks.Bytes())); err != nil {
 			return err
 		}
 	}
-	return cmp.Or(context.Cause(ctx), pieces.Err(), e.write("\n"))
+	return cmp.Or(context.Cause(ctx), chunks.Err(), e.write("\n"))
 }
 
 // Plain returns the plain text of a piece of text or HTML. It may return body itself.

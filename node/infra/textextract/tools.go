@@ -68,7 +68,7 @@ func runTool(ctx context.Context, data []byte, program string, args ...string) (
 	case strings.HasPrefix(message, "confine "): // the sandbox could not start the tool
 		err = fmt.Errorf("%w: %.200s", ErrNoTool, strings.TrimSpace(message))
 	case cmd.ProcessState != nil && !cmd.ProcessState.Exited(): // killed by a signal, as when it exceeds a limit
-		err = errExhausted
+		err = errResourceLimit
 	case err != nil, lostContent.MatchString(message):
 		err = errDamaged
 	}

@@ -10,21 +10,21 @@ import (
 // Offsets in the header of a Word file ([MS-DOC] 2.5.1). Each of the two tables is given by its 4-byte offset in the
 // table stream, followed by its 4-byte length.
 const (
-	docFlagsAt          = 0x0a
-	docCharCountAt      = 0x4c
-	docParagraphTableAt = 0x102
-	docPieceTableAt     = 0x1a2
+	docFlagsAt      = 0x0a
+	docCharCountAt  = 0x4c
+	docPageIndexAt  = 0x102
+	docPieceTableAt = 0x1a2
 )
 
 // readDOC extracts the text of a binary Word file, whose streams are in s. It reads the text through the piece table,
 // which maps the text to ranges of the file and also covers headers, notes and text boxes. depth is the nesting depth
 // of the document.
 func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
-	const encryptedFlag, secondTable, oneByteFlag = 0x100, 0x200, 1 << 30
+	const encryptedFlag, use1TableFlag, oneByteFlag = 0x100, 0x200, 1 << 30
 	document := s["worddocument"]
-	table := s["0table"]
-	if u16(document, docFlagsAt)&secondTable != 0 {
-		table = s["1table"]
+	metadata := s["0table"]
+	if u16(document, docFlagsAt)&use1TableFlag != 0 {
+		metadata = s["1table"]
 	}
 	switch {
 	case u16(document, docFlagsAt)&encryptedFlag != 0:
@@ -33,7 +33,7 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	case u16(document, 0) != 0xa5ec || u16(document, 2) < 0xc0:
 		return ErrFormat
 	}
-	pieceTable, _ := sliceAt(table, u32(document, docPieceTableAt), u32(document, docPieceTableAt+4))
+	pieceTable, _ := sliceAt(metadata, u32(document, docPieceTableAt), u32(document, docPieceTableAt+4))
 	// Skip the blocks of formatting data. Each has the type byte 1, a 2-byte length and the data.
 	for hasPrefix(pieceTable, "\x01") {
 		pieceTable = sliceFrom(pieceTable, 3+u16(pieceTable, 1))
@@ -43,7 +43,7 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	// The piece table holds count+1 character positions of 4 bytes, and then count descriptors of 8 bytes. A descriptor
 	// has the piece's file offset at byte 2.
 	count := (len(pieceTable) - 4) / 12
-	marks := paragraphMarks(document, table)
+	kinds := paragraphKinds(document, metadata)
 	coversAllText := count > 0 && u32(pieceTable, 4*count) >= u32(document, docCharCountAt)
 	complete = complete && coversAllText
 	var text textBuilder
@@ -63,19 +63,19 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 			return cmp.Or(e.write(text.String()), err)
 		}
 		complete = complete && ok
-		addDOCPiece(&text, data, charBytes, func(end int) paragraphMark { return marks[offset+end] })
+		addDOCPiece(&text, data, charBytes, func(end int) paragraphKind { return kinds[offset+end] })
 	}
 	err := e.write(text.String())
 	if !complete {
 		err = errDamaged
 	}
 	return cmp.Or(err, e.readDrawings(ctx, s["data"], depth), e.readDrawings(ctx, document, depth),
-		e.readDrawings(ctx, table, depth))
+		e.readDrawings(ctx, metadata, depth))
 }
 
 // addDOCPiece adds one piece of text, whose characters have charBytes bytes each. markAt returns the kind of the
 // paragraph that ends at an offset in data.
-func addDOCPiece(text *textBuilder, data []byte, charBytes int, markAt func(end int) paragraphMark) {
+func addDOCPiece(text *textBuilder, data []byte, charBytes int, kindAt func(end int) paragraphKind) {
 	const cellEnd, optionalHyphen = 7, 0x1f
 	start := 0
 	for at := 0; at+charBytes <= len(data); at += charBytes {
@@ -87,12 +87,12 @@ func addDOCPiece(text *textBuilder, data []byte, charBytes int, markAt func(end 
 		text.add(decodeOfficeText(data[start:at], charBytes == 2))
 		start = at + charBytes
 		switch {
-		case c == cellEnd && markAt(start) == endsRow && strings.TrimSpace(text.pending.String()) == "":
+		case c == cellEnd && kindAt(start) == endsRow && strings.TrimSpace(text.pending.String()) == "":
 			text.endRow()
 		case c == cellEnd:
 			text.endCell()
 		case c == '\r':
-			inCell := markAt(start) != outsideTable
+			inCell := kindAt(start) != outsideTable
 			text.endParagraph(inCell)
 		case c != optionalHyphen:
 			text.add(" ")
@@ -101,25 +101,25 @@ func addDOCPiece(text *textBuilder, data []byte, charBytes int, markAt func(end 
 	text.add(decodeOfficeText(data[start:], charBytes == 2))
 }
 
-type paragraphMark byte
+type paragraphKind byte
 
 const (
-	outsideTable paragraphMark = iota
+	outsideTable paragraphKind = iota
 	inTable
 	endsRow
 )
 
-// paragraphMarks maps the end offset of each paragraph in a table to its kind. It is needed because the end of a row
+// paragraphKinds maps the end offset of each paragraph in a table to its kind. It is needed because the end of a row
 // and the end of an empty cell are written as the same character.
-func paragraphMarks(document, table []byte) map[int]paragraphMark {
+func paragraphKinds(document, metadata []byte) map[int]paragraphKind {
 	const pageSize, entrySize = 512, 13
-	pageTable, _ := sliceAt(table, u32(document, docParagraphTableAt), u32(document, docParagraphTableAt+4))
-	marks := map[int]paragraphMark{}
+	pageIndex, _ := sliceAt(metadata, u32(document, docPageIndexAt), u32(document, docPageIndexAt+4))
+	kinds := map[int]paragraphKind{}
 	// The table holds pages+1 file offsets, and then the numbers of the pages with paragraph properties, all of 4
 	// bytes.
-	pages := (len(pageTable) - 4) / 8
+	pages := (len(pageIndex) - 4) / 8
 	for i := range max(0, min(pages, len(document)/pageSize)) {
-		pageNumber := u32(pageTable, 4*(pages+1+i)) & 0x3fffff // the upper 10 bits are not part of the number
+		pageNumber := u32(pageIndex, 4*(pages+1+i)) & 0x3fffff // the upper 10 bits are not part of the number
 		page, complete := sliceAt(document, pageSize*pageNumber, pageSize)
 		if !complete {
 			continue
@@ -129,14 +129,14 @@ func paragraphMarks(document, table []byte) map[int]paragraphMark {
 		const entriesMax = 29 // no more fit into a page
 		count := min(int(page[pageSize-1]), entriesMax)
 		for j := range count {
-			at := 2 * int(page[4*(count+1)+entrySize*j])
-			if at == 0 {
+			propertiesAt := 2 * int(page[4*(count+1)+entrySize*j])
+			if propertiesAt == 0 {
 				continue
 			}
 			// The first byte gives the size in 16-bit words. If it is zero, the second byte does.
-			properties, _ := sliceAt(page, at+1, 2*int(page[at])-1)
-			if page[at] == 0 {
-				properties, _ = sliceAt(page, at+2, 2*int(page[at+1]))
+			properties, _ := sliceAt(page, propertiesAt+1, 2*int(page[propertiesAt])-1)
+			if page[propertiesAt] == 0 {
+				properties, _ = sliceAt(page, propertiesAt+2, 2*int(page[propertiesAt+1]))
 			}
 			// Skip the style index.
 			properties = sliceFrom(properties, 2)
@@ -150,11 +150,11 @@ func paragraphMarks(document, table []byte) map[int]paragraphMark {
 			switch {
 			// The end of a wide row has such large properties, so storedElsewhere counts as the end of a row.
 			case bytes.Contains(properties, []byte(rowEndProperty)), hasPrefix(properties, storedElsewhere):
-				marks[paragraphEnd] = endsRow
+				kinds[paragraphEnd] = endsRow
 			case bytes.Contains(properties, []byte(inTableProperty)):
-				marks[paragraphEnd] = inTable
+				kinds[paragraphEnd] = inTable
 			}
 		}
 	}
-	return marks
+	return kinds
 }
