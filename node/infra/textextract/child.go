@@ -74,6 +74,9 @@ func childErrorText(err error) string {
 
 // runInChild runs a job in a sandboxed copy of this program, and calls onResult for every result. It stops at the first
 // error that onResult returns.
+//
+// It returns ErrNoTool if the child cannot be started or sandboxed. A child that fails later is assumed to have
+// exceeded its memory or time limit.
 func runInChild(ctx context.Context, job string, data []byte, onResult func(childResult) error) error {
 	childCtx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -152,7 +155,8 @@ func runChildJob(job string, data []byte, send func(childResult)) (err error) {
 	})
 }
 
-// unpack calls member for each file in a compound file, 7z or RAR archive, or for the content of an xz or zstd stream.
+// unpack calls onMember for each file in a compound file (the container of older Office documents), a 7z archive or a
+// RAR archive. For an xz or zstd stream, it calls onMember once, with an empty name.
 func unpack(data []byte, onMember func(name string, r io.Reader, err error)) error {
 	const dictionaryMax = 256 << 20
 	in := bytes.NewReader(data)
@@ -173,9 +177,11 @@ func unpack(data []byte, onMember func(name string, r io.Reader, err error)) err
 		if err != nil {
 			return err
 		}
-		// Look for the ID of the AES coder in the 7z header. The header is at the end of the file, at 32 plus the
-		// 64-bit offset that is stored at byte 12. Only the low half of that offset is used, so its high half, at byte
-		// 16, must be zero. If the header is compressed, the library detects the encryption itself.
+		// Look for the ID of the AES coder in the 7z header. If the header is compressed, the library detects the
+		// encryption itself.
+		//
+		// The header is at the end of the file. Its offset, counted from byte 32, is stored as a 64-bit number at byte
+		// 12. Only the low 32 bits are read here, so the high 32 bits, at byte 16, must be zero.
 		const aes = "\x24\x06\xf1\x07\x01"
 		encrypted := containsAny(sliceFrom(data, 32+u32(data, 12)), aes) && u32(data, 16) == 0
 		for _, f := range z.File {
@@ -220,7 +226,7 @@ func unpackRAR(in *bytes.Reader, dictionaryMax int64, onMember func(string, io.R
 }
 
 // crcReader verifies the checksum of a member of a 7z archive, which the library does not do. An encrypted but
-// uncompressed member would otherwise look like an ordinary binary file.
+// uncompressed member would otherwise look like an ordinary binary file. If want is zero, nothing is verified.
 type crcReader struct {
 	io.Reader
 	want, sum uint32

@@ -18,7 +18,10 @@ import (
 type storage map[string][]byte
 
 // readCompound reads an OLE compound file, the container of DOC, XLS, PPT and the WPS formats. Each embedded object is
-// a separate storage. The container is unpacked in a sandboxed child process.
+// a separate storage. depth is the number of archives or documents that enclose the file.
+//
+// The container is unpacked in a sandboxed child process, which passes back each stream together with any error in
+// reading it. trimStart removes white space and a byte order mark before the file's signature.
 func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (firstErr error) {
 	storages := map[string]storage{".": {}}
 	err := runInChild(ctx, unpackJob, trimStart(data), func(stream childResult) error {
@@ -35,6 +38,7 @@ func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (
 	firstErr = cmp.Or(firstErr, err)
 	for _, dir := range slices.Sorted(maps.Keys(storages)) {
 		known, err := e.readStorage(ctx, storages[dir], depth)
+		// An embedded OLE object has a CompObj stream, which names its class.
 		_, hasCompObj := storages[dir]["compobj"]
 		// Unknown content is an error in the root storage, and in an object that is embedded in a Word (ObjectPool) or
 		// Excel (MBD) file.
@@ -96,8 +100,8 @@ func unwrapNativeFile(stream []byte) (name string, file []byte) {
 	return "object.doc", sliceFrom(stream, 4) // unknown layout: the .doc name makes unrecognized content an error
 }
 
-// readPPT reads the text atoms of a presentation ([MS-PPT] 2.3.1). Containers hold their records inline, so it steps
-// into them.
+// readPPT reads the text records and embedded objects of a presentation ([MS-PPT] 2.3.1). A container is a record whose
+// body consists of further records, which are read too.
 func (e *extraction) readPPT(ctx context.Context, stream []byte, depth int) (firstErr error) {
 	const container, wideText, narrowText, embeddedObject = 0xf, 0x0fa0, 0x0fa8, 0x1011
 	var text textBuilder
@@ -174,7 +178,7 @@ func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int)
 		case !complete:
 			continue // not a valid record, so search on from the next byte
 		case slices.Contains(readableImageKinds, kind):
-			// A one-byte tag precedes the image.
+			// A one-byte tag precedes the image. The same placeholder name is used for all of these formats.
 			firstErr = cmp.Or(firstErr, e.readMember(ctx, "picture.jpg", bytes.NewReader(sliceFrom(data, 1)), depth))
 		case slices.Contains(unsupportedImageKinds, kind):
 			// The image may be compressed, so also consider the size that its header declares.

@@ -49,7 +49,9 @@ type xlsBook struct {
 	damaged       bool
 }
 
-// readXLS reads all sheets, including hidden ones, and the comments and text boxes.
+// readXLS reads all sheets, including hidden ones, and the comments and text boxes. stream consists of substreams, such
+// as one for each sheet. A substream runs from an xlsBegin record to an xlsEnd record, and may contain others. depth is
+// the nesting depth of the workbook within the file being extracted.
 func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) error {
 	// The first record gives its length at offset 2 and the format version at offset 4. Version 0x600 is BIFF8 (Excel
 	// 97).
@@ -59,7 +61,8 @@ func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) erro
 	b.damaged = u16(stream, 0) != xlsBegin
 	for len(stream) >= 4 && (openSubstreams > 0 || u16(stream, 0) == xlsBegin) { // padding follows the last sheet
 		kind, r := u16(stream, 0), xlsRecord{}
-		// Collect the record and its continuations. Each has a 2-byte type and a 2-byte length.
+		// Collect the record and its continuations. Each has a 2-byte type and a 2-byte length. charge deducts their
+		// memory from the extraction's budget. If that fails, the cells read so far are still written.
 		for len(r.parts) == 0 || u16(stream, 0) == xlsContinue {
 			body, _ := sliceAt(stream, 4, u16(stream, 2))
 			r.parts = append(r.parts, body)
@@ -197,7 +200,8 @@ type xlsRecord struct {
 	truncated bool // a read went past its end
 }
 
-// hasData advances to the next continuation when a part is used up, and reports whether data remains.
+// hasData advances to the next continuation when a part is used up, and reports whether data remains. It is called only
+// when more data is needed, so it marks the record as truncated if none remains.
 func (r *xlsRecord) hasData() bool {
 	for len(r.parts[0]) == 0 && len(r.parts) > 1 {
 		r.parts = r.parts[1:]
@@ -258,6 +262,7 @@ func (r *xlsRecord) readCharacters(count int, wide bool) string {
 		if wide {
 			size = 2
 		}
+		// Rounding up ensures progress when only half of a wide character is left in this part.
 		n := min(count, (len(r.parts[0])+size-1)/size)
 		text.WriteString(decodeOfficeText(r.readBytes(n*size), wide))
 		count -= n

@@ -54,6 +54,7 @@ func sliceFrom(data []byte, at int) []byte {
 const compoundMagic = "\xd0\xcf\x11\xe0"
 
 var (
+	// mailHeader matches any number of header lines, followed by a MIME-Version or Received header.
 	mailHeader = regexp.MustCompile(`(?i)\A(?:[a-z-]+:.*\n(?:[ \t].*\n)*)*(?:mime-version: *1|received: from )`)
 	pdfHeader  = regexp.MustCompile(`(?m)^\s*%PDF-\d\.\d\s`)
 )
@@ -75,7 +76,7 @@ func formatOf(head []byte) format {
 		return otherArchive
 	case hasPrefix(text, compoundMagic):
 		return oleCompoundFile
-	// An Excel stream that is not inside a compound file.
+	// An Excel stream that is not inside an OLE compound file, the container of the older Office formats.
 	case hasPrefix(head, "\x09\x08\x08\x00", "\x09\x08\x10\x00"):
 		return bareExcelStream
 	// A PDF header may also follow other data within the first 1024 bytes.
@@ -91,8 +92,8 @@ func formatOf(head []byte) format {
 		return imageFile
 	case hasPrefix(head, "Salted__", "age-encryption.org/", "-----BEGIN PGP MESSAGE", "LUKS\xba\xbe"):
 		return encrypted
-	// Databases, mailboxes, archives and images that may hold personal data, but whose text this package cannot
-	// extract.
+	// Formats that may hold personal data, but whose text this package cannot extract: SQLite, PostgreSQL dumps,
+	// Access, Outlook PST, Parquet, CAB, split ZIP, LZ4, compress, WMF, JPEG 2000, JBIG2, DjVu, EMF, HEIF and AVIF.
 	case hasPrefix(head, "SQLite format", "PGDMP", "\x00\x01\x00\x00Standard ", "!BDN", "PAR1", "MSCF\x00",
 		"PK\x07\x08", "\x04\x22\x4d\x18", "\x1f\x9d", "\xd7\xcd\xc6\x9a",
 		"\x00\x00\x00\x0cjP  ", "\x97JB2", "AT&TFORM"),
@@ -137,6 +138,7 @@ func textFormat(text []byte) format {
 	return plainText
 }
 
+// trimStart removes leading white space and a UTF-8 byte order mark.
 func trimStart(data []byte) []byte {
 	return bytes.TrimLeft(bytes.TrimPrefix(bytes.TrimLeft(data, " \t\r\n"), []byte("\ufeff")), " \t\r\n")
 }
@@ -179,7 +181,8 @@ func isUTF16(head []byte) bool {
 		switch c := u16(head, i); {
 		case c >= ' ' && c < 0x7f, c == '\t', c == '\r', c == '\n':
 			ascii++
-		// Chinese characters, punctuation and full-width forms count as neither.
+		// Chinese characters, punctuation and full-width forms are acceptable, so they are counted in neither ascii nor
+		// other.
 		case c >= 0x4e00 && c < 0xa000, c>>8 == 0x30, c>>8 == 0x20, c>>8 == 0xff:
 		default:
 			other++

@@ -17,7 +17,9 @@ type word struct {
 	left, top, right, bottom float64
 }
 
-func (w *word) height() float64  { return w.bottom - w.top }
+func (w *word) height() float64 { return w.bottom - w.top }
+
+// centreY and centreX return the vertical and the horizontal centre of the word.
 func (w *word) centreY() float64 { return (w.top + w.bottom) / 2 }
 func (w *word) centreX() float64 { return (w.left + w.right) / 2 }
 
@@ -75,6 +77,7 @@ func linesOf(words []word) (lines [][]*word) {
 	sorted := make([]*word, 0, len(words))
 	for i := range words {
 		if w := &words[i]; strings.TrimSpace(w.text) != "" && w.height() > 0 {
+			// Convert full-width characters to ASCII. "×" is taken as the X that may end an identity card number.
 			w.text = strings.ReplaceAll(width.Fold.String(w.text), "×", "X")
 			sorted = append(sorted, w)
 		}
@@ -119,17 +122,21 @@ func mergeTouching(line []*word) (merged []*word) {
 // shorter forms may be prefixes of longer ones.
 func isIdentityNumber(text string) bool { return personal.IsIdentity([]byte(text)) }
 
-// wrappedNumber is a number whose parts are stacked on several lines.
+// wrappedNumber is a number that wraps within a table cell, so that its parts are stacked on several lines. The
+// variables named wraps hold lists of these.
 type wrappedNumber struct {
 	parts       []*word
-	first, last int // line indexes
+	first, last int // indexes of the lines that hold the first and the last part
 	number      string
 }
 
-// wordBelow returns the word that continues a cell, and its line. Lines of other columns may come between them.
+// wordBelow returns the word directly below w that continues w's table cell, and the index of its line. line is the
+// index of w's own line. Lines of other columns may come between the two. If no word is close enough, it returns nil
+// and 0.
 func wordBelow(lines [][]*word, w *word, line int) (*word, int) {
 	const linesBetween = 6
 	for i := line + 1; i < min(len(lines), line+linesBetween); i++ {
+		// Find the first word of this line that overlaps w horizontally.
 		j := sort.Search(len(lines[i]), func(j int) bool { return lines[i][j].right > w.left })
 		if j == len(lines[i]) || lines[i][j].left >= w.right {
 			continue
@@ -142,8 +149,8 @@ func wordBelow(lines [][]*word, w *word, line int) (*word, int) {
 	return nil, 0
 }
 
-// findWraps returns the stacks of digits that have the form of a personal number, such as an identity card, phone or
-// bank card number.
+// findWraps returns the wrapped numbers of a page. It joins the digits of words that are stacked vertically, and keeps
+// the result if it has the form of a personal number, such as an identity card, phone or bank card number.
 func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 	used := map[*word]bool{}
 	for i, line := range lines {
@@ -153,8 +160,9 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 				continue
 			}
 			var longest wrappedNumber
-			// linesFillCell records whether all lines but the last are about as long as the first, as in a cell that
-			// wraps. An identity card number need not meet this condition, because it may have been broken by hand.
+			// linesFillCell records whether the parts have the lengths of text that wraps in a cell. No part may be
+			// much longer than the first, and only the last may be much shorter. A valid identity card number need not
+			// meet this condition, because it may have been broken by hand.
 			linesFillCell := true
 			next, lastLine := top, i
 			parts := []*word{top}
@@ -167,13 +175,16 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 				number = number + nextDigits
 				parts = append(parts, next)
 				linesFillCell = linesFillCell && len(nextDigits) <= len(top.text)+1
-				// Remember the longest stack so far that is a valid identity card number, or that fills its cell and is
-				// another personal number or resembles an identity card number.
+				// Remember the longest stack so far that is plausible. A valid identity card number is always
+				// plausible. If the parts fill their cell, any other personal number is plausible too. So is a number
+				// that resembles an identity card number and has 18 or 20 digits, because OCR may have misread it.
 				maybeMisreadIdentity := len(number)%2 == 0 && resemblesIdentity(number)
 				plausibleWrap := linesFillCell && (isPersonalNumber(number) || maybeMisreadIdentity)
 				if plausibleWrap || isIdentityNumber(number) {
 					longest = wrappedNumber{parts: slices.Clone(parts), first: i, last: lastLine, number: number}
 				}
+				// If this part is much shorter than the first, it must be the last one. This check therefore affects
+				// only the next iterations.
 				linesFillCell = linesFillCell && len(nextDigits) >= len(trailingDigits(top.text))-1
 				// The number cannot continue below a word that has more than digits.
 				if nextDigits != next.text {
@@ -192,8 +203,8 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 }
 
 // keepLikely removes accidental matches: two amounts, one above the other, can look like a phone or bank card number.
-// Such numbers are kept only if most digits of their column join in the same way. An identity card number is always
-// kept, because its birth date is sufficient evidence.
+// Such a number is kept only if at least two thirds of the possible fragments in its column are also parts of wrapped
+// numbers. An identity card number is always kept, because its birth date is sufficient evidence.
 func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
 	var fragmentCentres, joinedCentres []float64
 	for _, line := range lines {
@@ -221,7 +232,9 @@ func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
 	})
 }
 
-// mayBeFragment reports whether text is a number that could be part of a longer, wrapped one.
+// mayBeFragment reports whether text is a number that could be part of a longer, wrapped one. That holds if it is
+// shorter than a phone number. It also holds if it is shorter than the longest bank card number and is not a personal
+// number by itself.
 func mayBeFragment(text string) bool {
 	const phoneLength, bankCardLengthMax = 11, 19
 	if len(text) < phoneLength && leadingDigits(text) == text {
@@ -230,8 +243,10 @@ func mayBeFragment(text string) bool {
 	return len(text) < bankCardLengthMax && trailingDigits(text) == text && !isPersonalNumber(text)
 }
 
-// joinCentred joins the two lines of a cell that are above and below the line of its row, so that a heading such as
-// 订单/号 is aligned with its column.
+// joinCentred repairs table rows whose cells are vertically centred. A two-line cell in such a row has one line above
+// and one line below the line of the other cells. joinCentred joins the two and moves them to the line in between, so
+// that a heading such as 订单/号 is aligned with its column. It handles only non-ASCII text, and leaves the parts of
+// wrapped numbers alone.
 func joinCentred(lines [][]*word, wraps []wrappedNumber) {
 	mergedByLine := map[int][]*word{}
 	taken := map[*word]bool{}
@@ -245,7 +260,8 @@ func joinCentred(lines [][]*word, wraps []wrappedNumber) {
 			if w.text == "" || isASCII(w.text[0]) || taken[w] {
 				continue
 			}
-			// The second line of the cell is two lines down, and close below the first.
+			// The second line of the cell must be two lines down, and close below the first. If next is nil, nextLine
+			// is 0, so the first condition already skips the word.
 			next, nextLine := wordBelow(lines, w, i)
 			if nextLine != i+2 || next.text == "" || taken[next] {
 				continue
@@ -264,8 +280,9 @@ func joinCentred(lines [][]*word, wraps []wrappedNumber) {
 	}
 }
 
-// joinWraps puts each number on the line that holds most of its row. That is its first line if cells are top-aligned,
-// and a later one if they are centred.
+// joinWraps replaces the parts of each wrapped number with a single word. Among the lines that the number spans, it
+// puts that word on the line with the most other words, which is the line of the number's table row. That is the first
+// line if cells are top-aligned, and a later one if they are centred.
 func joinWraps(lines [][]*word, wraps []wrappedNumber) {
 	joined := make([]word, len(wraps))
 	for i, w := range wraps {

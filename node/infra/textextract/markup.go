@@ -20,7 +20,7 @@ import (
 	"golang.org/x/net/html/charset"
 )
 
-// eachToken calls visit for each XML token, and fails if the data ends inside an element.
+// eachToken calls handle for each XML token, and fails if the data ends inside an element.
 func eachToken(ctx context.Context, data []byte, handle func(xml.Token)) error {
 	const maxTokenBytes, maxBinaryBytes = 1 << 20, 16 << 20
 	var bytesLeft int64
@@ -47,13 +47,13 @@ func eachToken(ctx context.Context, data []byte, handle func(xml.Token)) error {
 		case errors.Is(err, ErrTooLarge):
 			return err
 		case err != nil:
-			return errDamaged // the parser's message may quote the file
+			return errDamaged // do not return the parser's message, which may quote the file's content
 		}
 		limit = maxTokenBytes
 		switch t := token.(type) {
 		case xml.StartElement:
 			openElements++
-			// The larger limit is only for text, so it does not apply if another tag comes next.
+			// Raise the limit for the next token if it is the base64 text of a binary element, rather than another tag.
 			remaining := sliceFrom(data, int(decoder.InputOffset()))
 			if isBinaryElement(t.Name.Local) && !hasPrefix(remaining, "<") {
 				limit = maxBinaryBytes
@@ -80,9 +80,9 @@ func attribute(e xml.StartElement, name string) string {
 	return ""
 }
 
-// readXML extracts the text of an office document in XML, or of one part of such a document. It handles all these
-// formats at once, because they differ only in their element names for paragraphs, rows and cells. depth is the nesting
-// level of embedded files.
+// readXML extracts the text of an office document in XML, or of one part of such a document. It handles Office Open
+// XML, OpenDocument and SpreadsheetML at once, because they differ only in their element names for paragraphs, rows and
+// cells. depth is the nesting level of embedded files.
 func (e *extraction) readXML(ctx context.Context, data []byte, depth int) error {
 	var text textBuilder
 	var embeddedErr error
@@ -103,7 +103,7 @@ func (e *extraction) readXML(ctx context.Context, data []byte, depth int) error 
 			switch t.Name.Local {
 			case "tc", "table-cell", "Cell":
 				openCells++
-			case "s": // a string in a pivot table's copy of its source data
+			case "s": // in a pivot table's copy of its source data, <s v="…"> holds a string
 				if value := attribute(t, "v"); value != "" {
 					text.add(value + "\n")
 				}
@@ -146,7 +146,8 @@ func (e *extraction) readHTML(ctx context.Context, r io.Reader, depth int) error
 		data = rest
 		if i := bytes.Index(rest[:min(len(rest), 32)], []byte(";base64,")); i >= 0 {
 			encoded := rest[i+len(";base64,"):]
-			// The image ends at the first character that can end a URL, or else at the end of the data.
+			// The image ends at the first character that can end a URL, and data becomes the input after the image. If
+			// there is no such character, the index is -1, data becomes nil, and the image extends to the end.
 			data = sliceFrom(encoded, bytes.IndexAny(encoded, `"')<>&\`))
 			firstErr = cmp.Or(firstErr, e.readBase64(ctx, encoded[:len(encoded)-len(data)], depth))
 		}
@@ -160,7 +161,7 @@ func (e *extraction) readMail(ctx context.Context, data []byte, depth int) error
 	if err != nil {
 		return e.readText(ctx, bytes.NewReader(data))
 	}
-	// a bad subject must not stop the body from being read
+	// The error is ignored, because a malformed subject must not stop the body from being read.
 	subject, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(m.Header.Get("Subject"))
 	return cmp.Or(e.write(subject+"\n"), e.readMIMEPart(ctx, textproto.MIMEHeader(m.Header), m.Body, depth))
 }
@@ -168,7 +169,7 @@ func (e *extraction) readMail(ctx context.Context, data []byte, depth int) error
 func (e *extraction) readMIMEPart(
 	ctx context.Context, header textproto.MIMEHeader, body io.Reader, depth int,
 ) (firstErr error) {
-	kind, parameters, _ := mime.ParseMediaType(header.Get("Content-Type")) // without a valid type it is a single part
+	kind, parameters, _ := mime.ParseMediaType(header.Get("Content-Type")) // without a valid type, the body is read as a single part
 	if !strings.HasPrefix(kind, "multipart/") {
 		switch strings.ToLower(header.Get("Content-Transfer-Encoding")) {
 		case "base64":
@@ -188,5 +189,6 @@ func (e *extraction) readMIMEPart(
 		}
 		firstErr = cmp.Or(firstErr, e.readMIMEPart(ctx, p.Header, p, depth+1))
 	}
+	// The parts are nested too deeply, or the extraction has run out of budget or time.
 	return cmp.Or(firstErr, ErrTooLarge)
 }

@@ -14,10 +14,11 @@ import (
 // wordCost is the memory that one word of a page takes, in bytes.
 const wordCost = 128
 
-// readOFD reads a part of an OFD file (GB/T 33190). Pages, templates and annotations have positioned text, and other
-// parts are plain XML.
+// readOFD reads one XML part of an OFD file, the Chinese fixed-layout document format (GB/T 33190). Pages, templates
+// and annotations have positioned text in TextCode elements, and drawn paths in AbbreviatedData elements. A part with
+// neither is read as plain XML.
 func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error {
-	const outlineCurvesMin = 300 // a page with this many curves and hardly any text has its characters drawn as outlines
+	const outlineCurvesMin = 300 // see the check for outlines below
 	if !containsAny(data, "TextCode", "AbbreviatedData") {
 		return e.readXML(ctx, data, depth)
 	}
@@ -97,8 +98,8 @@ func parseNumberList(list string, limit int) (out []float64) {
 // whole row, or all lines of a cell. object is the enclosing TextObject, whose CTM attribute is the transformation
 // matrix.
 //
-// serial is the number of words found on the page so far. If object has no Boundary attribute, and thus no position,
-// serial is used to place the text on a line of its own.
+// wordsSoFar is the number of words already found on the page. If object has no Boundary attribute, and thus no
+// position, wordsSoFar is used to make up a y coordinate that puts the text on a line of its own.
 func placeCharacters(object, code xml.StartElement, text string, wordsSoFar int) (words []word) {
 	numberAttr := func(e xml.StartElement, name string) float64 {
 		if numbers := parseNumberList(attribute(e, name), 1); len(numbers) > 0 {
@@ -108,7 +109,8 @@ func placeCharacters(object, code xml.StartElement, text string, wordsSoFar int)
 	}
 	const defaultFontSize = 3.5
 	fontSize := cmp.Or(numberAttr(object, "Size"), defaultFontSize)
-	// box holds the x and y of the object's origin. In ctm, elements 0 and 3 scale x and y, and 4 and 5 shift them.
+	// origin holds the x and y of the object's origin. In ctm, elements 0 and 3 scale x and y, and elements 4 and 5
+	// shift them.
 	origin := parseNumberList(attribute(object, "Boundary"), 2)
 	ctm := parseNumberList(attribute(object, "CTM"), 6)
 	if len(origin) < 2 {

@@ -18,11 +18,15 @@ import (
 	"fengsui/node/infra/spreadsheet"
 )
 
-// bytes deducted from the extraction's budget for each member of an archive, even an empty one
+// memberCost is the number of bytes deducted from the extraction's budget for each member of an archive, even an empty
+// one. The budget limits the total bytes that one file may unpack to, and extraction.charge deducts from it.
 const memberCost = 16 << 10
 
 // memberError adds the name of an archive member to an error. The name is redacted, because files are often named after
-// a person's ID or phone number. An io.ErrUnexpectedEOF that nothing has wrapped becomes errDamaged.
+// a person's ID or phone number.
+//
+// A bare io.ErrUnexpectedEOF means that the member is truncated, and becomes errDamaged. A wrapped one already carries
+// its own explanation, and is kept.
 func memberError(name string, err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) && errors.Unwrap(err) == nil {
 		err = errDamaged
@@ -70,6 +74,8 @@ func (e *extraction) readTar(ctx context.Context, r io.Reader, depth int) (first
 // after a member fails, and returns the first error.
 func (e *extraction) readArchive(ctx context.Context, data []byte, depth int) (firstErr error) {
 	err := runInChild(ctx, unpackJob, data, func(member childResult) error {
+		// Fault is the text of the error that the child had with this member. Any data that it did unpack is still
+		// read.
 		if member.Fault != "" {
 			firstErr = cmp.Or(firstErr, memberError(member.Name, member.faultError()))
 		}
@@ -82,8 +88,8 @@ func (e *extraction) readArchive(ctx context.Context, data []byte, depth int) (f
 	return cmp.Or(firstErr, err)
 }
 
-// readZip reads a ZIP file. The names of its members show whether it is an OFD, OpenDocument or Office document, or a
-// plain archive.
+// readZip reads a ZIP file. The names of its members show whether it is a plain archive or a document: OFD (the Chinese
+// fixed-layout format), OpenDocument or Office.
 func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (firstErr error) {
 	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
@@ -94,6 +100,7 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 	hasAnyMember := func(names ...string) bool {
 		return slices.ContainsFunc(archive.File, func(f *zip.File) bool { return slices.Contains(names, f.Name) })
 	}
+	// readXML reads the XML parts of a document. It is set to nil for a plain archive.
 	readXML := e.readXML
 	alreadyRead := func(string) bool { return false }
 	switch {

@@ -24,7 +24,8 @@ const pageTextMin = 40
 // characters or an image. depth is how deeply the PDF is nested in other files.
 func (e *extraction) readPDF(ctx context.Context, data []byte, depth int) error {
 	bboxHTML, firstErr := runTool(ctx, data, "pdftotext", "-bbox", "-enc", "UTF-8", inputPath, "-")
-	// A complete PDF has an end-of-file marker within its last headSize bytes.
+	// A complete PDF has an end-of-file marker near its end. Search as many bytes there as format detection reads from
+	// the start of a file (headSize).
 	if !containsAny(sliceFrom(data, max(0, len(data)-headSize)), "%%EOF") {
 		firstErr = cmp.Or(firstErr, errDamaged)
 	}
@@ -56,7 +57,8 @@ func (e *extraction) readPDF(ctx context.Context, data []byte, depth int) error 
 		if err != nil {
 			firstErr = cmp.Or(firstErr, fmt.Errorf("on page %d: %w", i+1, err))
 		}
-		// scansLeft is the number of images on which OCR may still be run for this file.
+		// scansLeft counts down the images on which OCR may be run for this file, and is negative once that limit is
+		// exceeded. errTooManyScans is only the fallback, because the other two reasons to stop have their own errors.
 		if e.scansLeft < 0 || ctx.Err() != nil || errors.Is(err, ErrNoTool) {
 			return cmp.Or(firstErr, context.Cause(ctx), errTooManyScans)
 		}
@@ -102,6 +104,8 @@ func rotateUpright(words []word) []word {
 	if tallMinusWide <= 0 {
 		return words
 	}
+	// If the text runs downward, its lines follow each other from right to left, so the last word is left of the first.
+	// Rotate such a page by 90 degrees counterclockwise, and any other page clockwise.
 	downward := words[len(words)-1].left < words[0].left
 	for i, w := range words {
 		if downward {
@@ -113,7 +117,8 @@ func rotateUpright(words []word) []word {
 	return words
 }
 
-// hasUsableText reports whether a page has enough text that is not the garbage of fonts without a character map.
+// hasUsableText reports whether a page has enough text, of which less than a tenth is garbage. Garbage means the
+// replacement, private-use and control characters that come from fonts without a character map.
 func hasUsableText(text string) bool {
 	size, garbage := 0, 0
 	for _, r := range text {
@@ -128,15 +133,16 @@ func hasUsableText(text string) bool {
 	return size >= pageTextMin && garbage*10 < size
 }
 
-// markPagesWithImages sets needsOCR for the pages that have an image larger than an official stamp. A repeated image, such as
-// a letterhead, counts once.
+// markPagesWithImages sets needsOCR for the pages that have an image larger than an official stamp. A repeated image,
+// such as a letterhead, counts once.
 func markPagesWithImages(ctx context.Context, data []byte, needsOCR []bool) error {
 	const stampInches = 2
 	list, err := runTool(ctx, data, "pdfimages", "-list", inputPath)
 	seen := map[string]bool{}
 	for line := range strings.Lines(string(list)) {
 		// The columns are: page num type width height color comp bpc enc interp object ID x-ppi y-ppi size ratio. An
-		// inline picture has no ID, and so only 15 columns.
+		// inline picture has no ID, and so only 15 columns. The type "smask" is only the transparency mask of another
+		// image.
 		columns := strings.Fields(line)
 		if len(columns) < 15 || columns[2] == "smask" {
 			continue
@@ -165,8 +171,8 @@ func markPagesWithImages(ctx context.Context, data []byte, needsOCR []bool) erro
 // unmappedFont matches a line of pdffonts for an embedded font that has no Unicode map.
 var unmappedFont = regexp.MustCompile(`(?m)(Identity-[HV]|Type 3 +\S+) +yes +\S+ +no +\d+ +\d+$`)
 
-// markUnmappedFonts sets needsOCR for all pages if a font has no character map, because poppler then omits its characters or
-// prints different ones.
+// markUnmappedFonts sets needsOCR for all pages if a font has no character map, because poppler then omits its
+// characters or prints different ones.
 func markUnmappedFonts(ctx context.Context, data []byte, needsOCR []bool) error {
 	list, err := runTool(ctx, data, "pdffonts", inputPath)
 	if unmappedFont.Match(list) {
@@ -181,6 +187,7 @@ func (e *extraction) readPDFAttachments(ctx context.Context, data []byte, depth 
 	const attachmentsMax = 20
 	list, firstErr := runTool(ctx, data, "pdfdetach", "-list", "-enc", "UTF-8", inputPath)
 	for line := range strings.Lines(string(list)) {
+		// Each attachment is listed as "1: name".
 		number, name, _ := strings.Cut(strings.TrimSpace(line), ": ")
 		n, parseErr := strconv.Atoi(number)
 		if parseErr != nil {

@@ -14,8 +14,8 @@ import (
 // rtfGroup is the state that braces save and restore.
 type rtfGroup struct {
 	ignored          bool   // the group holds settings, not text
-	isAlternateImage bool   // a second form of an image, for old readers
-	binaryKind       string // "pict" or "objdata"
+	isAlternateImage bool   // the group repeats an image in a second format for old readers, so the image is not read again
+	binaryKind       string // "pict" if the group holds a picture, "objdata" if it holds an embedded object, and otherwise ""
 	fallbackCount    int    // number of substitute characters, for old readers, that follow each Unicode escape \u
 }
 
@@ -35,6 +35,8 @@ type rtfReader struct {
 const ignoredDestinations = " fonttbl colortbl stylesheet info listtable listoverridetable rsidtbl generator themedata colorschememapping datastore latentstyles xmlnstbl" +
 	" sp fldinst bkmkstart bkmkend blipuid objclass pntext pntxta pntxtb pgdsctbl "
 
+// readRTF extracts the text of an RTF file, and of the pictures and objects in it. depth is how deeply the file is
+// nested in other files. An error in an embedded file does not stop the reading.
 func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (firstErr error) {
 	const groupsMax = 1000
 	r := rtfReader{rtfGroup: rtfGroup{fallbackCount: 1}}
@@ -73,13 +75,14 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 	}
 	r.flush()
 	if len(enclosing) > 0 {
+		// Some groups were not closed, or the nesting reached groupsMax.
 		firstErr = errDamaged
 	}
 	return cmp.Or(e.write(r.text.String()), firstErr)
 }
 
-// readRTFBinary reads an embedded picture or object from its hexadecimal digits. A small picture in an unsupported
-// format is ignored.
+// readRTFBinary reads an embedded picture or object from its hexadecimal digits. A picture in an unsupported format is
+// ignored if it is smaller than metafileMin, because it is then an icon rather than a table.
 func (e *extraction) readRTFBinary(ctx context.Context, kind string, digits []byte, depth int) error {
 	data, _ := hex.AppendDecode(nil, bytes.ReplaceAll(digits, []byte(" "), nil)) // truncated data fails below
 	// An object is read from the start of the OLE compound file inside it. Anything else must be a supported image.
@@ -138,6 +141,7 @@ func (r *rtfReader) readControl(data []byte) []byte {
 		r.isUTF8 = n == 65001
 	case "pict", "objdata":
 		r.binaryKind = word
+	// \nonshppict begins the copy of a picture for old readers.
 	case "nonshppict":
 		r.isAlternateImage = true
 	case "bin":

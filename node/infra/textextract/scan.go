@@ -20,7 +20,7 @@ type ocrResult struct {
 	text                  string
 	characters, confident int // all characters, and those recognised with confidence
 	misread               int // identity card numbers whose check digit fails
-	expectedLines         int // lines of text that the page seems to have
+	expectedLines         int // number of text lines that the page seems to have, estimated before OCR
 }
 
 // isLegible reports whether OCR succeeded: it has at least one confident character for each expected line, and at least
@@ -33,8 +33,12 @@ func (r ocrResult) isLegible() bool {
 // minTextCharacters is the number of characters from which the result of OCR counts as text instead of noise.
 const minTextCharacters = 30
 
-// readImage runs OCR on an image. An illegible page is retried sideways and upside down. The last parameter is the
-// nesting depth that every formatReader receives; an image has no nested files, so it is unused.
+// readImage runs OCR on an image, which may have several pages, and writes the text. An illegible page is retried
+// sideways and upside down. readImage returns ErrIllegible if a page stays illegible or has a misread identity card
+// number. Each page counts once against e.scansLeft, the number of pages that this extraction may still scan.
+//
+// The last parameter is the nesting depth that every formatReader receives. An image has no nested files, so it is
+// unused.
 func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstErr error) {
 	// An image that occurs more than once is read only the first time.
 	sum := sha256.Sum256(data)
@@ -42,13 +46,15 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 		return nil
 	}
 	e.scanned[sum] = true
-	var bestByPage []ocrResult // by page
+	var bestByPage []ocrResult // the best result so far for each page
+	// Try the image upright, then turned to either side, and finally upside down.
 	for _, quarterTurns := range []int{0, 1, 3, 2} {
 		isRetry := quarterTurns > 0
 		page := -1
 		// A sandboxed child process decodes the image, rotates it by this many quarter turns, and sends back each page
 		// prepared for OCR.
 		err := runInChild(ctx, strconv.Itoa(quarterTurns), data, func(result childResult) error {
+			// Fault is the text of an error in the child process.
 			if result.Fault != "" {
 				return result.faultError()
 			}
@@ -104,7 +110,8 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 	return firstErr
 }
 
-// recognise runs tesseract on one page, and assembles the words that it finds into text.
+// recognise runs tesseract on one page, and assembles the words that it finds into text. A word counts as confident if
+// tesseract rates it highly, or if it has the form of a personal number, such as an identity card number.
 //
 // A page with a ruled table has already been cut into lines of text, which are stacked in a single column in page.Image
 // and listed in page.Lines. For any other page, page.Lines is empty, and page.Rows counts the rows that look like text.
@@ -210,6 +217,7 @@ func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
 	}
 	for _, w := range words {
 		i := lineAt(lines, w)
+		// inColumn and onPage are the bounds of the word's whole line, in the column and on the page.
 		inColumn := wordAt("", lines[i].Shown)
 		onPage := wordAt(w.text, lines[i].Place)
 		if lines[i].Cell {

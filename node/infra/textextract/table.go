@@ -21,8 +21,9 @@ func cellText(text string) string {
 	words := strings.Fields(text)
 	var out strings.Builder
 	for i := 0; i < len(words); i++ {
-		// Keep a space between ASCII words, and between all words of a long text. Join other words without a space,
-		// because Chinese wraps without one: the heading 身份证号 (identity card number) may wrap after 身份.
+		// Chinese text wraps without a space: the heading 身份证号 (identity card number) may wrap after 身份. Words are
+		// therefore joined without a space, with two exceptions. The space stays between ASCII words. It also stays
+		// between all words of a text that is too long to be one wrapped heading or value.
 		if i > 0 {
 			previous := words[i-1]
 			betweenASCII := isASCII(previous[len(previous)-1]) && isASCII(words[i][0])
@@ -32,8 +33,8 @@ func cellText(text string) string {
 			}
 		}
 		out.WriteString(words[i])
-		// Extend the word's trailing digits with the leading digits of the next words. last is the final word of the
-		// longest personal number found in this way, or i if there is none.
+		// Extend the word's trailing digits with the leading digits of the next words. lastJoined is the index of the
+		// final word of the longest personal number found in this way, or i if there is none.
 		lastJoined := i
 		number := trailingDigits(words[i])
 		for n := 1; number != "" && n < wrapLinesMax && i+n < len(words); n++ {
@@ -122,6 +123,8 @@ type sheetWriter struct {
 	width int // rows are padded to this many cells, so that they match their heading
 }
 
+// writeRow writes one row as a line of tab-separated cells. It calls charge to deduct the row's size from the
+// extraction's budget of bytes, and fails if that budget is exhausted.
 func (s *sheetWriter) writeRow(ctx context.Context, cells []string) error {
 	s.width = max(s.width, len(cells))
 	var row strings.Builder

@@ -43,8 +43,8 @@ var (
 
 const (
 	chunkSize   = 1 << 20
-	inMemoryMax = 64 << 20 // size of a file that must be held in memory
-	streamedMax = 4 << 30  // size of a file that is streamed
+	inMemoryMax = 64 << 20 // maximum size of a file that must be held in memory
+	streamedMax = 4 << 30  // maximum size of a file that is streamed
 	depthMax    = 5        // maximum nesting of archives, compression and encodings
 )
 
@@ -55,9 +55,9 @@ type Limits struct {
 	Time     time.Duration // default five minutes
 }
 
-// Extract writes the text of a file to w. On error, w has received the part that could be read. The name never selects
-// the format. It only decides the error for unknown content: ErrFormat if the name is that of a document, and otherwise
-// ErrNoText.
+// Extract writes the text of a file to w. On error, w has received the part that could be read. The file's name never
+// selects the format. The name only decides the error for unknown content: ErrFormat if it is the name of a document,
+// and otherwise ErrNoText.
 func Extract(ctx context.Context, w io.Writer, name string, file io.Reader, l Limits) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, cmp.Or(l.Time, 5*time.Minute), errResourceLimit)
 	defer cancel()
@@ -69,6 +69,8 @@ func Extract(ctx context.Context, w io.Writer, name string, file io.Reader, l Li
 	}
 	inputBytesLeft := int64(streamedMax)
 	err := x.readFile(ctx, name, budgetReader{file, &inputBytesLeft}, 0)
+	// Replace a bare "unexpected EOF" with a message that users understand. A wrapped one is kept, because it carries
+	// more detail.
 	if errors.Is(err, io.ErrUnexpectedEOF) && errors.Unwrap(err) == nil {
 		return errDamaged
 	}
@@ -116,6 +118,8 @@ func readAllLimited(r io.Reader) ([]byte, error) {
 // formatReader reads a format that must be held in memory.
 type formatReader func(ctx context.Context, data []byte, depth int) error
 
+// readFile detects the format of a file from its first bytes, and extracts its text. depth counts the layers that
+// enclose the file.
 func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, depth int) error {
 	in := bufio.NewReaderSize(r, headSize)
 	head, err := in.Peek(headSize)
@@ -153,6 +157,7 @@ func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, dep
 		}
 		return ErrNoText
 	}
+	// The remaining formats cannot be streamed.
 	data, err := readAllLimited(in)
 	if err != nil {
 		return err
@@ -180,7 +185,9 @@ func (e *extraction) readText(ctx context.Context, r io.Reader) error {
 		if len(data) == 0 || needsMoreData {
 			return 0, nil, nil
 		}
-		// none of these can begin inside a GB 18030 character
+		// End the chunk at a separator in its second half, so that no character is split: none of these separators can
+		// begin inside a GB 18030 character. They are tried in order of preference, starting with the beginning of an
+		// HTML table row.
 		for _, separator := range []string{"<tr", "\n", ",", " "} {
 			if i := bytes.LastIndex(data, []byte(separator)); i > chunkSize/2 && !atEOF {
 				return i, data[:i], nil
@@ -196,7 +203,9 @@ func (e *extraction) readText(ctx context.Context, r io.Reader) error {
 	return cmp.Or(context.Cause(ctx), chunks.Err(), e.write("\n"))
 }
 
-// Plain returns the plain text of a piece of text or HTML. It may return body itself.
+// Plain returns the plain text of a piece of text or HTML. personal.Plain decodes the character encoding and strips the
+// markup. In HTML tables, joinInCells then rejoins numbers that are written in groups of digits. Plain may return body
+// itself.
 func Plain(body []byte) []byte {
 	if isMarkup(body) {
 		return joinInCells(personal.Plain(body))
@@ -204,10 +213,10 @@ func Plain(body []byte) []byte {
 	return personal.Plain(body)
 }
 
-// write outputs text that a parser has decoded. It passes the text through personal.Plain, which converts full-width
-// digits to ASCII. A dot is prepended for that call and removed again, because personal.Plain would treat a leading "<"
-// as markup.
+// write outputs text that a parser has already decoded.
 func (e *extraction) write(text string) error {
+	// personal.Plain converts full-width digits to ASCII; a single byte needs no conversion. It would treat a leading
+	// "<" as markup, so a dot is prepended for the call and removed afterwards.
 	if len(text) > 1 {
 		text = string(personal.Plain([]byte("." + text))[1:])
 	}

@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// Offsets in the header of a Word file ([MS-DOC] 2.5.1). Each of the two tables is given by its 4-byte offset in the
-// table stream, followed by its 4-byte length.
+// Offsets in the header of a Word file ([MS-DOC] 2.5.1). The page index and the piece table are stored in the file's
+// metadata stream, which is named "0Table" or "1Table". The header gives the 4-byte offset of each in that stream,
+// followed by its 4-byte length.
 const (
 	docFlagsAt      = 0x0a
 	docCharCountAt  = 0x4c
@@ -16,9 +17,9 @@ const (
 	docPieceTableAt = 0x1a2
 )
 
-// readDOC extracts the text of a binary Word file, whose streams are in s. It reads the text through the piece table,
-// which maps the text to ranges of the file and also covers headers, notes and text boxes. depth is the nesting depth
-// of the document.
+// readDOC extracts the text of a binary Word file, whose streams are in s. The text is stored in pieces, which are
+// ranges of the document stream. The piece table lists them in order, and also covers headers, notes and text boxes.
+// depth is the nesting depth of the document.
 func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	const encryptedFlag, use1TableFlag, oneByteFlag = 0x100, 0x200, 1 << 30
 	document := s["worddocument"]
@@ -73,7 +74,7 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 		e.readDrawings(ctx, metadata, depth))
 }
 
-// addDOCPiece adds one piece of text, whose characters have charBytes bytes each. markAt returns the kind of the
+// addDOCPiece adds one piece of text, whose characters have charBytes bytes each. kindAt returns the kind of the
 // paragraph that ends at an offset in data.
 func addDOCPiece(text *textBuilder, data []byte, charBytes int, kindAt func(end int) paragraphKind) {
 	const cellEnd, optionalHyphen = 7, 0x1f
@@ -101,6 +102,7 @@ func addDOCPiece(text *textBuilder, data []byte, charBytes int, kindAt func(end 
 	text.add(decodeOfficeText(data[start:], charBytes == 2))
 }
 
+// paragraphKind is the role of a paragraph in a table of the document.
 type paragraphKind byte
 
 const (
@@ -109,14 +111,14 @@ const (
 	endsRow
 )
 
-// paragraphKinds maps the end offset of each paragraph in a table to its kind. It is needed because the end of a row
-// and the end of an empty cell are written as the same character.
+// paragraphKinds maps the end offset of each paragraph that is inside a table to its kind. It is needed because the end
+// of a row and the end of an empty cell are written as the same character.
 func paragraphKinds(document, metadata []byte) map[int]paragraphKind {
 	const pageSize, entrySize = 512, 13
 	pageIndex, _ := sliceAt(metadata, u32(document, docPageIndexAt), u32(document, docPageIndexAt+4))
 	kinds := map[int]paragraphKind{}
-	// The table holds pages+1 file offsets, and then the numbers of the pages with paragraph properties, all of 4
-	// bytes.
+	// Paragraph properties are stored in pages of the document stream. The page index holds pages+1 file offsets, and
+	// then the page numbers. Each value has 4 bytes.
 	pages := (len(pageIndex) - 4) / 8
 	for i := range max(0, min(pages, len(document)/pageSize)) {
 		pageNumber := u32(pageIndex, 4*(pages+1+i)) & 0x3fffff // the upper 10 bits are not part of the number
