@@ -51,9 +51,9 @@ type Line struct {
 }
 
 // Each prepares each page of an image, rotated clockwise by turns quarter turns, and passes it to page.
-func Each(file []byte, turns int, page func(Page)) error {
+func Each(file []byte, turns int, yield func(Page)) error {
 	for range pagesMax {
-		config, kind, err := image.DecodeConfig(bytes.NewReader(file))
+		config, format, err := image.DecodeConfig(bytes.NewReader(file))
 		if err == nil && config.Width*config.Height > pixelsMax {
 			return ErrTooLarge
 		}
@@ -63,24 +63,24 @@ func Each(file []byte, turns int, page func(Page)) error {
 		}
 		if err != nil {
 			// Every error in a BMP file is treated as an unsupported encoding, and not as damage.
-			unsupported := kind == "bmp" || errors.As(err, new(tiff.UnsupportedError)) ||
+			unsupported := format == "bmp" || errors.As(err, new(tiff.UnsupportedError)) ||
 				errors.As(err, new(jpeg.UnsupportedError))
 			if unsupported {
 				return ErrFormat
 			}
 			return err
 		}
-		page(prepare(picture, turns))
-		if kind != "tiff" || !nextDirectory(file) {
+		yield(prepare(picture, turns))
+		if format != "tiff" || !advanceTIFFPage(file) {
 			return nil
 		}
 	}
 	return ErrTooLarge
 }
 
-// nextDirectory modifies a TIFF so that its next page becomes the first, which is the one that the decoder reads. It
+// advanceTIFFPage modifies a TIFF so that its next page becomes the first, which is the one that the decoder reads. It
 // reports whether there is a next page.
-func nextDirectory(file []byte) bool {
+func advanceTIFFPage(file []byte) bool {
 	var order binary.ByteOrder = binary.LittleEndian
 	if file[0] == 'M' {
 		order = binary.BigEndian
@@ -128,17 +128,17 @@ func prepare(picture image.Image, turns int) Page {
 	if column, lines := cutTable(g); column != nil {
 		return Page{Image: encodePGM(column), Lines: lines}
 	}
-	rows := countTextRows(g)
+	textLines := countTextLines(g)
 	if w, h := g.Rect.Dx(), g.Rect.Dy(); max(w, h) <= sideMax/2 { // a screenshot, or a coarse scan
 		g = resample(g, 2*w, 2*h, func(x, y float64) (float64, float64) { return x / 2, y / 2 })
 	}
-	return Page{Image: encodePGM(g), Rows: rows}
+	return Page{Image: encodePGM(g), Rows: textLines}
 }
 
-// countTextRows counts the thin bands of ink between empty rows. A photograph has almost none, so it does not matter if
+// countTextLines counts the thin bands of ink between empty rows. A photograph has almost none, so it does not matter if
 // OCR finds nothing in it.
-func countTextRows(g *image.Gray) (rows int) {
-	const minRows = 4
+func countTextLines(g *image.Gray) (lines int) {
+	const minLines = 4
 	w := g.Rect.Dx()
 	h := g.Rect.Dy()
 	bandHeight := 0
@@ -157,14 +157,14 @@ func countTextRows(g *image.Gray) (rows int) {
 		}
 		// A band is text if it is at least 3 pixels high and less than a fifteenth of the page's width.
 		if bandHeight >= 3 && bandHeight*15 < w {
-			rows++
+			lines++
 		}
 		bandHeight = 0
 	}
-	if rows < minRows {
+	if lines < minLines {
 		return 0
 	}
-	return rows
+	return lines
 }
 
 func newWhiteImage(width, height int) *image.Gray {
@@ -267,18 +267,18 @@ func estimateSkew(g *image.Gray) (best float64, ink int) {
 			}
 		}
 	}
-	rows := make([]int, h+2*w)
+	pointsInRow := make([]int, h+2*w)
 	stride := 1 + len(points)/pointsMax
 	sharpest := 0
 	// try projects the ink along slope. Sharpness is the number of pairs of points that fall into the same row.
 	try := func(slope float64) {
-		clear(rows)
+		clear(pointsInRow)
 		sharpness := 0
 		for i := 0; i < len(points); i += stride {
 			x, y := float64(points[i][0]), float64(points[i][1])
 			row := int(float64(w) + y - slope*x + 0.5) // adding w keeps the index positive
-			sharpness += rows[row]
-			rows[row]++
+			sharpness += pointsInRow[row]
+			pointsInRow[row]++
 		}
 		if sharpness > sharpest {
 			best, sharpest = slope, sharpness

@@ -33,7 +33,7 @@ func cutTable(page *image.Gray) (*image.Gray, []Line) {
 	// as a short ruling line.
 	vertical := slices.DeleteFunc(g.findRuns(g.w, g.h, 1, g.w, minVerticalLength), func(r run) bool {
 		for i := range r.length {
-			if g.area[r.start+i*g.w] == ruleArea {
+			if g.area[r.startIndex+i*g.w] == ruleArea {
 				return false
 			}
 		}
@@ -50,17 +50,17 @@ func cutTable(page *image.Gray) (*image.Gray, []Line) {
 		return nil, nil
 	}
 	var lines []textLine
-	cells := 0
+	areasWithText := 0
 	for i := range g.area {
 		if g.area[i] == 0 {
 			if found := g.floodFill(i); len(found) > 0 {
 				lines = append(lines, found...)
-				cells = cells + 1
+				areasWithText = areasWithText + 1
 			}
 		}
 	}
 	// A table needs at least four areas with text, and a vertical line.
-	if cells >= 4 && len(vertical) > 0 {
+	if areasWithText >= 4 && len(vertical) > 0 {
 		if column, columnLines := g.stackLines(lines); column != nil {
 			return column, columnLines
 		}
@@ -74,32 +74,32 @@ func cutTable(page *image.Gray) (*image.Gray, []Line) {
 }
 
 // run is a straight stretch of ink. start is the index of its first pixel.
-type run struct{ start, length int }
+type run struct{ startIndex, length int }
 
 // findRuns finds the runs of at least minLength pixels. It scans count rows or columns, each of size pixels. pitch is
 // the offset from one row or column to the next, and step is the offset from one of its pixels to the next. A run may
 // deviate sideways by a pixel and have small gaps.
 func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
 	const hairlineGrey = 215 // a hairline is lighter than text
-	for line := 1; line < count-1; line++ {
+	for scanline := 1; scanline < count-1; scanline++ {
 		start := -1
 		last := 0
-		onLine := 0
+		pixelsOnScanline := 0
 		for i := 0; i <= size; i++ {
-			at := line*pitch + i*step
+			at := scanline*pitch + i*step
 			if i < size && min(g.Pix[at], g.Pix[at-pitch], g.Pix[at+pitch]) <= hairlineGrey {
 				last = i
 				if start < 0 {
-					start, onLine = i, 0
+					start, pixelsOnScanline = i, 0
 				}
 				if g.Pix[at] <= hairlineGrey {
-					onLine++
+					pixelsOnScanline++
 				}
 			} else if start >= 0 && (i == size || i-last > 1) {
 				// The run has ended. Keep it if it is long enough, at least half of it lies on this line itself, and it
 				// is solid.
-				r := run{start: line*pitch + start*step, length: last - start + 1}
-				if r.length >= minLength && onLine*2 >= r.length && g.isSolid(r.start, r.length, pitch, step) {
+				r := run{startIndex: scanline*pitch + start*step, length: last - start + 1}
+				if r.length >= minLength && pixelsOnScanline*2 >= r.length && g.isSolid(r.startIndex, r.length, pitch, step) {
 					found = append(found, r)
 				}
 				start = -1
@@ -133,7 +133,7 @@ func (g grid) markRules(runs []run, pitch, step int) {
 	for _, r := range runs {
 		for i := -2; i < r.length+2; i++ {
 			for side := -1; side <= 1; side++ {
-				if at := r.start + i*step + side*pitch; at >= 0 && at < len(g.area) {
+				if at := r.startIndex + i*step + side*pitch; at >= 0 && at < len(g.area) {
 					g.area[at] = ruleArea
 				}
 			}
@@ -144,9 +144,9 @@ func (g grid) markRules(runs []run, pitch, step int) {
 // textLine is the content of one line for OCR: a line of text, or all lines of a cell. Each of its bands is the
 // bounding box of consecutive pixel rows that have ink.
 type textLine struct {
-	bands  []image.Rectangle
-	area   int32
-	middle int // vertical middle of the cell; 0 for text outside a cell
+	bands       []image.Rectangle
+	area        int32
+	cellMiddleY int // vertical middle of the cell; 0 for text outside a cell
 }
 
 // floodFill assigns a new area number to all pixels that are connected to start without crossing a ruling line. It
@@ -207,7 +207,7 @@ func (g grid) floodFill(start int) (lines []textLine) {
 	enclosed := top > 0 && top+len(rows) < g.h
 	isWide := func(b image.Rectangle) bool { return b.Dx() > g.w/2 }
 	if fewBands && enclosed && !slices.ContainsFunc(bands, isWide) {
-		return []textLine{{bands: bands, area: id, middle: top + len(rows)/2}}
+		return []textLine{{bands: bands, area: id, cellMiddleY: top + len(rows)/2}}
 	}
 	for _, b := range bands {
 		lines = append(lines, textLine{bands: []image.Rectangle{b}, area: id})
@@ -235,11 +235,11 @@ func (g grid) stackLines(textLines []textLine) (*image.Gray, []Line) {
 			continue
 		}
 		// The gap between bands is two thirds of a line's height.
-		text, place := g.joinBands(line, medianHeight*2/3)
+		text, onPage := g.joinBands(line, medianHeight*2/3)
 		inColumn := image.Rect(margin, size.Y, margin+int(scale*float64(text.Rect.Dx())),
 			size.Y+int(scale*float64(text.Rect.Dy())))
 		// Shown is the line's position in the new image, and Place its position on the original page.
-		lines = append(lines, Line{Shown: inColumn, Place: place, Cell: line.middle > 0})
+		lines = append(lines, Line{Shown: inColumn, Place: onPage, Cell: line.cellMiddleY > 0})
 		texts = append(texts, text)
 		size = image.Pt(max(size.X, inColumn.Max.X+margin), inColumn.Max.Y+margin)
 		if max(size.X, size.Y) > sizeMax || size.X*size.Y > pixelsMax {
@@ -260,18 +260,18 @@ func (g grid) stackLines(textLines []textLine) (*image.Gray, []Line) {
 // joinBands copies the bands of a line side by side into one image, gap pixels apart. place is the line's position on
 // the original page. For a cell, place is reduced to the height of one line (1.5 times gap) and centred vertically in
 // the cell.
-func (g grid) joinBands(line textLine, gap int) (text *image.Gray, place image.Rectangle) {
+func (g grid) joinBands(line textLine, gap int) (text *image.Gray, onPage image.Rectangle) {
 	const padding = 2
 	width, height := -gap, 0
 	for _, b := range line.bands {
 		width = width + gap + b.Dx()
 		height = max(height, b.Dy())
-		place = place.Union(b)
+		onPage = onPage.Union(b)
 	}
-	if isCell := line.middle > 0; isCell {
+	if isCell := line.cellMiddleY > 0; isCell {
 		halfLineHeight := gap * 3 / 4 // gap is two thirds of a line's height
-		place.Min.Y = line.middle - halfLineHeight
-		place.Max.Y = line.middle + halfLineHeight + 1
+		onPage.Min.Y = line.cellMiddleY - halfLineHeight
+		onPage.Max.Y = line.cellMiddleY + halfLineHeight + 1
 	}
 	text = newWhiteImage(width+2*padding, height+2*padding)
 	left := 0
@@ -288,5 +288,5 @@ func (g grid) joinBands(line textLine, gap int) (text *image.Gray, place image.R
 		}
 		left += b.Dx() + gap
 	}
-	return text, place
+	return text, onPage
 }
