@@ -22,7 +22,8 @@ import (
 	_ "golang.org/x/image/webp"
 )
 
-// SideMin is the minimum longer side, in pixels, of an image that can show a number.
+// SideMin is the minimum length, in pixels, of an image's longer side. A smaller image is treated as an icon, because
+// it is too small to show a legible number such as an ID number.
 const SideMin = 160
 
 const (
@@ -39,18 +40,19 @@ var (
 
 // Page is the input for OCR.
 type Page struct {
-	Image []byte // PGM; nil for an empty page or an icon
-	Lines []Line // top to bottom, if the page has a ruled table; otherwise Image is the page itself
-	Rows  int    // rows that look like text, on a page without such a table
+	Image []byte // the prepared image, in the PGM format; nil for an empty page or an icon
+	Lines []Line // for a page with a ruled table, the lines stacked in Image, top to bottom; otherwise empty
+	Rows  int    // for a page without a ruled table, the estimated number of text lines
 }
 
 // Line is one line of text.
 type Line struct {
-	Shown, Place image.Rectangle // position in Image, and on the original page
-	Cell         bool            // it holds all lines of a cell, separated by spaces
+	Shown, Place image.Rectangle // the line's position in Page.Image, and on the original page
+	Cell         bool            // the line joins all text lines of one table cell, separated by spaces
 }
 
-// Each prepares each page of an image, rotated clockwise by turns quarter turns, and passes it to page.
+// Each prepares each page of an image file, and passes it to yield. It rotates each page clockwise by the given number
+// of quarter turns. It modifies file if that is a TIFF with several pages.
 func Each(file []byte, turns int, yield func(Page)) error {
 	for range pagesMax {
 		config, format, err := image.DecodeConfig(bytes.NewReader(file))
@@ -79,7 +81,8 @@ func Each(file []byte, turns int, yield func(Page)) error {
 }
 
 // advanceTIFFPage modifies a TIFF so that its next page becomes the first, which is the one that the decoder reads. It
-// reports whether there is a next page.
+// reports whether there is a next page. Each page has an image file directory (IFD), and bytes 4 to 7 of the file hold
+// the offset of the first one.
 func advanceTIFFPage(file []byte) bool {
 	var order binary.ByteOrder = binary.LittleEndian
 	if file[0] == 'M' {
@@ -129,14 +132,15 @@ func prepare(picture image.Image, turns int) Page {
 		return Page{Image: encodePGM(column), Lines: lines}
 	}
 	textLines := countTextLines(g)
-	if w, h := g.Rect.Dx(), g.Rect.Dy(); max(w, h) <= sideMax/2 { // a screenshot, or a coarse scan
+	if w, h := g.Rect.Dx(), g.Rect.Dy(); max(w, h) <= sideMax/2 { // enlarge a screenshot or a coarse scan, whose characters are small
 		g = resample(g, 2*w, 2*h, func(x, y float64) (float64, float64) { return x / 2, y / 2 })
 	}
 	return Page{Image: encodePGM(g), Rows: textLines}
 }
 
-// countTextLines counts the thin bands of ink between empty rows. A photograph has almost none, so it does not matter if
-// OCR finds nothing in it.
+// countTextLines estimates the number of text lines by counting the thin bands of ink between empty pixel rows. It
+// returns 0 for fewer than minLines bands, as in a photograph. The count lets the caller distinguish a page on which
+// OCR failed from an image without text.
 func countTextLines(g *image.Gray) (lines int) {
 	const minLines = 4
 	w := g.Rect.Dx()
@@ -150,7 +154,7 @@ func countTextLines(g *image.Gray) (lines int) {
 				ink++
 			}
 		}
-		// A row belongs to a band if more than 2 % of it is ink.
+		// A pixel row belongs to a band if more than 2 % of it is ink.
 		if ink*50 > w {
 			bandHeight++
 			continue
@@ -233,7 +237,7 @@ func whiten(g *image.Gray) {
 					levels[v]++
 				}
 			}
-			background := 255 // the level that the lightest third reaches
+			background := 255 // the background is the grey level of the darkest pixel in the block's lightest third, but at least darkestBackground
 			const darkestBackground = 110
 			pixels := (right - left) * (bottom - top)
 			lighter := levels[background]
@@ -268,6 +272,7 @@ func estimateSkew(g *image.Gray) (best float64, ink int) {
 		}
 	}
 	pointsInRow := make([]int, h+2*w)
+	// Use only every stride-th point, so that at most pointsMax points are projected.
 	stride := 1 + len(points)/pointsMax
 	sharpest := 0
 	// try projects the ink along slope. Sharpness is the number of pairs of points that fall into the same row.

@@ -8,7 +8,8 @@ import (
 // ruleArea is the area number of the pixels of a table's ruling lines.
 const ruleArea = -1
 
-// grid is a page with the area number of each pixel. An area is a cell, or the space around the tables.
+// grid is a page with the area number of each pixel. An area is a region that ruling lines enclose: a cell, or the
+// space around the tables. The number 0 means that the pixel has not been assigned to an area yet.
 type grid struct {
 	*image.Gray
 	w, h int
@@ -73,18 +74,21 @@ func cutTable(page *image.Gray) (*image.Gray, []Line) {
 	return nil, nil
 }
 
-// run is a straight stretch of ink. start is the index of its first pixel.
+// run is a straight stretch of ink. startIndex is the index of its first pixel.
 type run struct{ startIndex, length int }
 
-// findRuns finds the runs of at least minLength pixels. It scans count rows or columns, each of size pixels. pitch is
-// the offset from one row or column to the next, and step is the offset from one of its pixels to the next. A run may
-// deviate sideways by a pixel and have small gaps.
+// findRuns finds the runs of at least minLength pixels. It scans count scanlines (pixel rows or columns), each of size
+// pixels. pitch is the offset from one scanline to the next, and step is the offset from one of its pixels to the next.
+// A run may deviate sideways by a pixel and have small gaps.
 func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
 	const hairlineGrey = 215 // a hairline is lighter than text
 	for scanline := 1; scanline < count-1; scanline++ {
+		// start and last are the positions of the first and the latest ink of the current run. start is -1 between
+		// runs.
 		start := -1
 		last := 0
 		pixelsOnScanline := 0
+		// The extra iteration with i == size ends a run that reaches the edge of the page.
 		for i := 0; i <= size; i++ {
 			at := scanline*pitch + i*step
 			if i < size && min(g.Pix[at], g.Pix[at-pitch], g.Pix[at+pitch]) <= hairlineGrey {
@@ -96,8 +100,8 @@ func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
 					pixelsOnScanline++
 				}
 			} else if start >= 0 && (i == size || i-last > 1) {
-				// The run has ended. Keep it if it is long enough, at least half of it lies on this line itself, and it
-				// is solid.
+				// The run has ended. Keep it if it is long enough, at least half of it lies on this scanline rather
+				// than on a neighbour, and it is solid.
 				r := run{startIndex: scanline*pitch + start*step, length: last - start + 1}
 				if r.length >= minLength && pixelsOnScanline*2 >= r.length && g.isSolid(r.startIndex, r.length, pitch, step) {
 					found = append(found, r)
@@ -149,13 +153,15 @@ type textLine struct {
 	cellMiddleY int // vertical middle of the cell; 0 for text outside a cell
 }
 
-// floodFill assigns a new area number to all pixels that are connected to start without crossing a ruling line. It
-// returns the area's text: one textLine for a cell, and otherwise one for each band.
+// floodFill assigns a new area number to all pixels that are connected to start without crossing a ruling line. The
+// number is start+1, which is unique and never 0. floodFill returns the area's text: one textLine for a cell, and
+// otherwise one for each band.
 func (g grid) floodFill(start int) (lines []textLine) {
 	const cellLinesMax = 5
 	const maxInkGrey = 160 // text is at least this dark, whereas the remains of a ruling line are lighter
 	type row struct{ ink, left, right int }
-	// This is a scanline fill. For each row from top down, rows records the amount and the extent of the ink.
+	// This is a scanline fill. For each pixel row, rows records the amount and the extent of the ink. The caller scans
+	// the page from the top, so start lies in the area's top row.
 	id, top := int32(start+1), start/g.w
 	var rows []row
 	for stack := []int{start}; len(stack) > 0; {
@@ -165,6 +171,7 @@ func (g grid) floodFill(start int) (lines []textLine) {
 			continue
 		}
 		y := at / g.w
+		// Move to the left end of the unfilled span. The span is then filled from left to right.
 		for at > y*g.w && g.area[at-1] == 0 {
 			at--
 		}
@@ -257,9 +264,9 @@ func (g grid) stackLines(textLines []textLine) (*image.Gray, []Line) {
 	return column, lines
 }
 
-// joinBands copies the bands of a line side by side into one image, gap pixels apart. place is the line's position on
-// the original page. For a cell, place is reduced to the height of one line (1.5 times gap) and centred vertically in
-// the cell.
+// joinBands copies the bands of a line side by side into one image, gap pixels apart. onPage is the line's position on
+// the original page. For a cell, onPage is reduced to the height of one line of text, and centred vertically in the
+// cell.
 func (g grid) joinBands(line textLine, gap int) (text *image.Gray, onPage image.Rectangle) {
 	const padding = 2
 	width, height := -gap, 0
@@ -281,6 +288,7 @@ func (g grid) joinBands(line textLine, gap int) (text *image.Gray, onPage image.
 		from := padded.Intersect(g.Rect)
 		for y := from.Min.Y; y < from.Max.Y; y++ {
 			for x := from.Min.X; x < from.Max.X; x++ {
+				// Copy only the pixels of this area, to leave out ruling lines and neighbouring cells.
 				if g.area[y*g.w+x] == line.area {
 					text.Pix[text.PixOffset(x+shift.X, y+shift.Y)] = g.Pix[y*g.w+x]
 				}
