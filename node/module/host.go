@@ -181,8 +181,8 @@ func (h *Host) FinishProposal(ctx context.Context, err error) error {
 func (h *Host) Parent() *wire.Parent {
 	// The parent is the site at which this site enrolled, unless the topology document has moved it.
 	enrolledAt := h.Enrolment()
-	if moved := h.Lineage.Document().Place(h.Site).Parent.String(); moved != "" && moved != enrolledAt.GetSite() {
-		return &wire.Parent{Site: moved}
+	if assignedParent := h.Lineage.Document().Place(h.Site).Parent.String(); assignedParent != "" && assignedParent != enrolledAt.GetSite() {
+		return &wire.Parent{Site: assignedParent}
 	}
 	return enrolledAt
 }
