@@ -35,7 +35,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Host gives modules access to the shared facilities of their node. Modules embed it.
+// Host gives modules access to the shared facilities of their node. Modules embed it. A node opens (initializes) its
+// modules one after another, and the early modules set fields for the later ones.
 type Host struct {
 	Config  *config.Config                // the configuration at startup
 	Live    atomic.Pointer[config.Config] // the current configuration, including reloads
@@ -55,10 +56,11 @@ type Host struct {
 	Lifecycle  *lifecycle.Runner
 	Inventory  *datadir.Inventory // lists the data directory's files; damaged files are reported to it
 
-	// These fields are set by the mesh module, which opens first.
+	// These fields are set by the mesh module, which connects the site's nodes and opens first. Ledger is the site's
+	// replicated state, and Cluster is this node's part in replicating it.
 	Ledger  *ledger.Ledger
 	Cluster *replica.Replica
-	Lineage topology.Lineage // the tree of sites, including exceptions to the site codes
+	Lineage topology.Lineage // the tree of sites; a site's code implies its parent, unless the site has been moved
 
 	// These fields are set by the storage module, which opens second.
 	Codec        *journal.Codec
@@ -163,6 +165,7 @@ func NewID() (id [wire.IDBytes]byte, err error) {
 	return id, err
 }
 
+// PolicyStore returns the store of policies, the signed documents that distribute rules and settings to sites.
 func (h *Host) PolicyStore() issue.Store {
 	return issue.Store{Ledger: h.Table(schema.TableIssue), Sealer: h.Cred.Sealer}
 }
