@@ -66,7 +66,7 @@ func (f *Flags) ForNode() *Flags {
 
 // ParseArgs parses args and checks the number of positional arguments. A negative maxArgs means no limit. want
 // describes the expected arguments in the error.
-func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, want string) error {
+func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, expectedArgs string) error {
 	f.declareCommon()
 	defer f.applyFormat()
 	args = f.preprocessArgs(args)
@@ -90,10 +90,10 @@ func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, want string) erro
 	tooFew := len(f.Args) < minArgs
 	tooMany := maxArgs >= 0 && len(f.Args) > maxArgs
 	if tooFew || tooMany {
-		if want == "" {
+		if expectedArgs == "" {
 			return Usagef("unexpected argument %q", f.Args[0])
 		}
-		return Usagef("want %s", want)
+		return Usagef("want %s", expectedArgs)
 	}
 	return f.detectStreaming()
 }

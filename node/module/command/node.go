@@ -26,12 +26,12 @@ func AtNode(cmd Command, argUsage string, declare func(f *Flags) Action) Command
 		if argUsage != "" {
 			argCount = 1
 		}
-		do := declare(f)
+		action := declare(f)
 		c, err := f.ParseAndDial(args, argCount, argCount, argUsage)
 		if err != nil {
 			return err
 		}
-		return do(ctx, c)
+		return action(ctx, c)
 	}
 	return cmd
 }
@@ -124,15 +124,15 @@ func ForNode(name, argsUsage string, minArgs, maxArgs int, summary, help string,
 		Args:    argsUsage,
 		Summary: summary,
 		Help:    help + NodeFlagsHelp,
-		Run: func(ctx context.Context, e Env, given []string) error {
+		Run: func(ctx context.Context, e Env, args []string) error {
 			f := NewFlags(e).ForNode()
-			do := declare(f)
+			action := declare(f)
 			// The usage error names only the required arguments, which come before the first " [".
-			c, err := f.ParseAndDial(given, minArgs, maxArgs, strings.Split(argsUsage, " [")[0])
+			c, err := f.ParseAndDial(args, minArgs, maxArgs, strings.Split(argsUsage, " [")[0])
 			if err != nil {
 				return err
 			}
-			return do(ctx, c)
+			return action(ctx, c)
 		},
 	}
 }

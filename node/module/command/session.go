@@ -22,16 +22,16 @@ import (
 type session struct {
 	done <-chan struct{} // closed when the command's context ends
 	// noun is the first word of the command's name. It selects the context for translations.
-	noun       string
-	language   i18n.Language
-	json       bool             // --json, or a machine-readable -o format
-	converter  *formatConverter // converts --json output to the -o format; nil without a machine-readable one
-	shape      outputShape
-	wrote      atomic.Bool // something was written to standard output
-	showsTime  atomic.Bool // the output has a time without a zone
-	customZone atomic.Bool // the user chose a time zone
-	empty      atomic.Bool // a table had no rows
-	writeErr   error       // write error from Printf
+	noun          string
+	language      i18n.Language
+	json          bool             // --json, or a machine-readable -o format
+	converter     *formatConverter // converts --json output to the -o format; nil without a machine-readable one
+	shape         outputShape
+	wroteStdout   atomic.Bool // something was written to standard output
+	showsTime     atomic.Bool // the output has a time without a zone
+	customZone    atomic.Bool // the user chose a time zone
+	hadEmptyTable atomic.Bool // a table had no rows
+	writeErr      error       // write error from Printf
 
 	stdout, stderr *escapingWriter // stdout is nil unless it is a terminal, because a pipe may carry binary data
 }
@@ -71,7 +71,7 @@ func (e Env) End(err error) error {
 		err = cmp.Or(err, s.converter.close(err != nil))
 	}
 	// If the only output was an empty table, tell a user at a terminal that there were no results.
-	onlyEmptyTable := s.empty.Load() && !s.wrote.Load()
+	onlyEmptyTable := s.hadEmptyTable.Load() && !s.wroteStdout.Load()
 	if err == nil && onlyEmptyTable && terminal.IsTerminal(e.Stdout) && terminal.IsTerminal(e.Stderr) {
 		e.Notef("no results\n")
 	}
@@ -200,7 +200,7 @@ type stream struct {
 
 func (s *stream) Write(p []byte) (int, error) {
 	if s.isStdout && len(p) > 0 {
-		s.session.wrote.Store(true)
+		s.session.wroteStdout.Store(true)
 		if s.session.converter != nil {
 			return s.session.converter.Write(p)
 		}
@@ -220,4 +220,4 @@ func (s *stream) Write(p []byte) (int, error) {
 func (s *stream) Unwrap() io.Writer     { return s.w }
 func (s *stream) IsTerminal() bool      { return s.terminal }
 func (s *stream) Printer() i18n.Printer { return s.session.printer() }
-func (s *stream) EmptyTable()           { s.session.empty.Store(true) }
+func (s *stream) EmptyTable()           { s.session.hadEmptyTable.Store(true) }

@@ -60,10 +60,10 @@ const maxBufferedBytes = 256 << 20
 // formatConverter converts a command's --json output to an -o format. It works on bytes, so that it is independent of
 // the encoder. Output that is not JSON, such as an exported file, passes through unchanged.
 type formatConverter struct {
-	out      io.Writer
-	format   string
-	shape    *outputShape
-	terminal bool
+	out        io.Writer
+	format     string
+	shape      *outputShape
+	toTerminal bool
 
 	mu            sync.Mutex
 	pending       []byte // an incomplete value
@@ -204,7 +204,7 @@ func (c *formatConverter) finish() (err error) {
 	case c.format == FormatJSONL || c.shape.stream:
 		return nil
 	case c.format == FormatCSV:
-		err = writeCSV(c.out, c.buffered, c.terminal)
+		err = writeCSV(c.out, c.buffered, c.toTerminal)
 	case c.rowCount == 0 && c.shape.list:
 		_, err = io.WriteString(c.out, "[]\n")
 	case c.rowCount == 1 && !c.shape.list:

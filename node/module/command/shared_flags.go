@@ -17,16 +17,16 @@ import (
 
 // declareCommon adds the flags common to all commands, except those that this command has declared itself.
 func (f *Flags) declareCommon() {
-	add := func(name string, declare func()) {
+	addIfMissing := func(name string, declare func()) {
 		if f.Lookup(name) == nil {
 			declare()
 			f.skipInVisit[name] = true
 		}
 	}
-	add("lang", func() { f.Func("lang", "zh or en", f.Env.setLanguage) })
-	add("yes", func() { f.BoolVar(&f.yes, "yes", false, "do not ask for confirmation") })
+	addIfMissing("lang", func() { f.Func("lang", "zh or en", f.Env.setLanguage) })
+	addIfMissing("yes", func() { f.BoolVar(&f.yes, "yes", false, "do not ask for confirmation") })
 	for _, name := range []string{"output", "o"} {
-		add(name, func() { f.Func(name, "table, json, jsonl or csv", f.setFormat) })
+		addIfMissing(name, func() { f.Func(name, "table, json, jsonl or csv", f.setFormat) })
 	}
 }
 
@@ -58,10 +58,10 @@ func (f *Flags) applyFormat() {
 	s.converter = nil
 	if s.json && f.format != "" {
 		s.converter = &formatConverter{
-			out:      terminal.Unwrap(f.Env.Stdout),
-			format:   f.format,
-			shape:    &s.shape,
-			terminal: terminal.IsTerminal(f.Env.Stdout),
+			out:        terminal.Unwrap(f.Env.Stdout),
+			format:     f.format,
+			shape:      &s.shape,
+			toTerminal: terminal.IsTerminal(f.Env.Stdout),
 		}
 		if s.stdout != nil {
 			s.converter.out = s.stdout
@@ -154,8 +154,8 @@ func (f *Flags) flagError(err error) error {
 	if errors.Is(err, flag.ErrHelp) {
 		return HelpRequest{Flags: f}
 	}
-	name, unknown := strings.CutPrefix(err.Error(), "flag provided but not defined: -")
-	if !unknown {
+	name, isUnknownFlag := strings.CutPrefix(err.Error(), "flag provided but not defined: -")
+	if !isUnknownFlag {
 		return Usagef("%s", err)
 	}
 	// Suggest a similar flag. Hidden and one-letter flags are not suggested, and very short input gets no suggestion.
@@ -210,13 +210,13 @@ func CommonFlags(e Env, args []string, streaming bool) ([]string, error) {
 // Alias gives one flag several names: listed, which users are shown, and older names, which keep working but are
 // hidden. One of the names must already be declared. Visit and ApplyGivenFlags see the flag under the declared name,
 // whichever name was typed.
-func (f *Flags) Alias(listed string, older ...string) {
-	names := append([]string{listed}, older...)
+func (f *Flags) Alias(preferred string, older ...string) {
+	names := append([]string{preferred}, older...)
 	// The target is the first of the names that is already declared.
 	declaredIndex := slices.IndexFunc(names, func(name string) bool { return f.Lookup(name) != nil })
 	target := f.Lookup(names[declaredIndex])
 	for _, name := range names {
-		f.hidden[name] = name != listed
+		f.hidden[name] = name != preferred
 		if name == target.Name {
 			continue
 		}
