@@ -18,7 +18,8 @@ import (
 // DefaultDataDir is the data directory of a node installed from a package.
 const DefaultDataDir = "/var/lib/fengsui"
 
-// Flags parses one command's flags. Unlike package flag, it also accepts flags after positional arguments.
+// Flags parses one command's flags. Unlike package flag, it also accepts flags after positional arguments, which it
+// collects in Args.
 type Flags struct {
 	*flag.FlagSet
 	JSON *bool
@@ -33,7 +34,7 @@ type Flags struct {
 	// streamFlags names the flags that make the command print until it is interrupted.
 	streamFlags []string
 	hidden      map[string]bool // older flags, omitted from suggestions and completion
-	skipInVisit map[string]bool // common flags and aliases, which are left out when the given flags are visited
+	skipInVisit map[string]bool // common flags and aliases, which Flags.Visit leaves out
 	completers  map[string]Completer
 }
 
@@ -64,8 +65,8 @@ func (f *Flags) ForNode() *Flags {
 	return f
 }
 
-// ParseArgs parses args and checks the number of positional arguments. A negative maxArgs means no limit. want
-// describes the expected arguments in the error.
+// ParseArgs parses args and checks the number of positional arguments. A negative maxArgs means no limit. expectedArgs
+// describes the positional arguments for the error message, and is empty for a command that takes none.
 func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, expectedArgs string) error {
 	f.declareCommon()
 	defer f.applyFormat()
@@ -128,7 +129,7 @@ func dataDirFromConfig(path string) (string, error) {
 
 // Client returns a client for the target node.
 func (f *Flags) Client() (*api.Client, error) {
-	if url, _ := f.remoteNode(); url != "" { // DataDir reports the error
+	if url, _ := f.remoteNode(); url != "" { // on an error, url is empty and DataDir below returns that error
 		return remoteClient(f.Env, url)
 	}
 	dir, err := f.DataDir()
@@ -191,8 +192,8 @@ func ParseTime(s string) (time.Time, error) {
 	return t, nil
 }
 
-// ApplyGivenFlags stores the value of each flag that was given in the entry of fields with the same name, which is a
-// *string, a *bool or a *[]string.
+// ApplyGivenFlags copies the flags that the user gave into variables. fields maps a flag's name to its variable, which
+// is a *string, a *bool or a *[]string. The variables of the other flags keep their values.
 func ApplyGivenFlags(f *Flags, fields map[string]any) {
 	f.Visit(func(given *flag.Flag) {
 		value := given.Value.String()

@@ -16,8 +16,9 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// AtNode is like ForNode, but fills in an existing cmd that takes no argument or exactly one. argUsage describes that
-// argument, or is "" if there is none. declare adds the command's flags and returns its action.
+// AtNode completes cmd as a command that calls a node. It is a variant of the function ForNode, for a command that
+// takes no argument or exactly one. argUsage describes that argument, or is "" if there is none. declare adds the
+// command's flags and returns its action.
 func AtNode(cmd Command, argUsage string, declare func(f *Flags) Action) Command {
 	cmd.Help += NodeFlagsHelp
 	cmd.Run = func(ctx context.Context, e Env, args []string) error {
@@ -81,8 +82,8 @@ func ConfigEnviron(e Env) []string {
 	return out
 }
 
-// ConfigPath returns the path of the target node's configuration file. It uses --config or, if --data is not given
-// either, the path in the environment. Otherwise it uses the file in the data directory.
+// ConfigPath returns the path of the target node's configuration file. The --config flag comes first. If neither
+// --config nor --data is given, the path in the environment is used. The default is the file in the data directory.
 func (f *Flags) ConfigPath() (string, error) {
 	path := *f.Config
 	if path == "" && *f.dataDir == "" {
@@ -104,8 +105,9 @@ func (f *Flags) LoadConfig(flags ConfigFlags) (*config.Config, error) {
 	}
 	overrides := config.Overrides{Environ: ConfigEnviron(f.Env), Flags: flags.Values}
 	cfg, err := config.Load(path, overrides)
-	// Loading may have failed because the file has keys of a newer release. In that case the format check of the data
-	// directory fails too, and gives the more useful error. Peek finds that directory despite the failure.
+	// Loading may have failed because a newer release wrote the file, with keys that this release does not know.
+	// format.Check then rejects the data directory as too new, which is the more useful error. Peek finds that
+	// directory even if the file is invalid.
 	if err != nil {
 		if dir := config.Peek(path, overrides).Data; dir != "" {
 			return nil, cmp.Or(format.Check(dir), err)
@@ -117,7 +119,8 @@ func (f *Flags) LoadConfig(flags ConfigFlags) (*config.Config, error) {
 // Action is the body of a command. It runs once the flags are parsed and the target node is selected.
 type Action func(ctx context.Context, c *api.Client) error
 
-// ForNode returns a command that calls a node and takes minArgs to maxArgs arguments. declare adds its flags.
+// ForNode returns a command that calls a node and takes minArgs to maxArgs arguments. The command gets the flags that
+// select the node from the method Flags.ForNode. declare adds the command's own flags and returns its action.
 func ForNode(name, argsUsage string, minArgs, maxArgs int, summary, help string, declare func(*Flags) Action) Command {
 	return Command{
 		Name:    name,
@@ -158,6 +161,7 @@ func remoteClient(e Env, url string) (_ *api.Client, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("read FENGSUI_CLIENT_ROOT: %w", err)
 		}
+		// PlainText converts a file that was saved in another text encoding to UTF-8.
 		r.Roots = document.PlainText(r.Roots)
 	}
 	token, err := ReadSecretFile(e, "FENGSUI_CLIENT_TOKEN_FILE")

@@ -33,7 +33,7 @@ type session struct {
 	hadEmptyTable atomic.Bool // a table had no rows
 	writeErr      error       // write error from Printf
 
-	stdout, stderr *escapingWriter // stdout is nil unless it is a terminal, because a pipe may carry binary data
+	stdout, stderr *escapingWriter // escape control characters; stdout is nil unless it is a terminal, as a pipe may carry binary data
 }
 
 // Begin returns the Env in which to run a command. name is the command's name as help lists it, such as "alert list".
@@ -82,6 +82,7 @@ func (e Env) End(err error) error {
 		e.Notef("times are Beijing time (UTC+8), not this machine's\n")
 	}
 	_ = s.stderr.flush() // there is nowhere to report this error
+	// flush does nothing if s.stdout is nil.
 	return cmp.Or(err, s.writeErr, s.stdout.flush())
 }
 
@@ -116,7 +117,7 @@ func (s *session) printer() i18n.Printer {
 // Printer returns a printer for the user's language, or for English if the output is machine-readable.
 func (e Env) Printer() i18n.Printer { return e.session.printer() }
 
-// Lang is "zh" or "en", for api.Wording.In.
+// Lang returns the code of the output language, "zh" or "en", in the form that api.Wording.In takes.
 func (e Env) Lang() string { return string(e.Printer().Language) }
 
 // T translates a fixed text.
@@ -153,8 +154,8 @@ func (e Env) Notef(format string, args ...any) {
 // Progress returns a progress indicator on standard error.
 func (e Env) Progress() *terminal.Progress { return terminal.NewProgress(e.Stderr) }
 
-// TranslatingWriter wraps a buffer, so that tables and PrintPairs output written to it are translated as they are on
-// Stdout.
+// TranslatingWriter wraps w, typically a buffer. Tables and PrintPairs translate the output that they write to the
+// result, as they do for Stdout.
 func (e Env) TranslatingWriter(w io.Writer) io.Writer {
 	if e.session == nil {
 		return w

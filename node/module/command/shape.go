@@ -42,6 +42,7 @@ func (f *Flags) Rows(member string) {
 // are read.
 func (f *Flags) Stream(flags ...string) {
 	f.streamFlags = flags
+	// Without flags, the command always streams. Otherwise that is decided once the flags have been parsed.
 	f.Env.session.shape.stream = len(flags) == 0
 }
 
@@ -141,7 +142,7 @@ func (c *formatConverter) addValue(v json.RawMessage) error {
 			return err
 		}
 		v = members[c.shape.member]
-		if v == nil { // omitted when empty
+		if v == nil { // the command omits the member if it has no rows
 			return nil
 		}
 	}

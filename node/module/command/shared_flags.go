@@ -15,7 +15,8 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// declareCommon adds the flags common to all commands, except those that this command has declared itself.
+// declareCommon adds the flags common to all commands, except those that this command has declared itself. It marks
+// them in skipInVisit, so that Visit reports only the command's own flags.
 func (f *Flags) declareCommon() {
 	addIfMissing := func(name string, declare func()) {
 		if f.Lookup(name) == nil {
@@ -58,8 +59,9 @@ func (f *Flags) applyFormat() {
 	s.converter = nil
 	if s.json && f.format != "" {
 		s.converter = &formatConverter{
-			out:        terminal.Unwrap(f.Env.Stdout),
-			format:     f.format,
+			out:    terminal.Unwrap(f.Env.Stdout),
+			format: f.format,
+			// The shape says whether the output is a list or a stream, and which JSON member holds the rows.
 			shape:      &s.shape,
 			toTerminal: terminal.IsTerminal(f.Env.Stdout),
 		}
@@ -98,8 +100,9 @@ func IsBoolFlag(f *flag.Flag) bool {
 	return ok && b.IsBoolFlag()
 }
 
-// preprocessArgs applies --lang and -o early, so that they also affect an error in an earlier flag. It also rewrites a
-// --wait without a duration to --wait=true, and converts days in --duration to hours.
+// preprocessArgs runs before the flags are parsed. It applies --lang and -o at once, so that they also govern the
+// message for an error in an earlier flag. It also rewrites a --wait without a duration to --wait=true, and converts
+// days in --duration to hours.
 func (f *Flags) preprocessArgs(args []string) []string {
 	args = slices.Clone(args)
 	for i := 0; i < len(args) && args[i] != "--"; i++ {
@@ -116,14 +119,15 @@ func (f *Flags) preprocessArgs(args []string) []string {
 			args[i] = "--wait=true"
 			continue
 		}
-		switch { // Parse reports invalid values
+		switch { // errors are ignored here, because parsing reports them later
 		case name == "duration" && hasValue:
 			args[i] = "--duration=" + daysInHours(value)
 		case name == "duration" && i+1 < len(args):
 			args[i+1] = daysInHours(value)
 		case name == "lang":
 			_ = f.Env.setLanguage(value)
-		// skipInVisit is set for the common flags, so a command's own flag of the same name is left alone.
+		// Apply -o only if it is the common flag, which declareCommon marks in skipInVisit. A command's own flag of
+		// that name is left alone.
 		case (name == "o" || name == "output") && f.skipInVisit[name]:
 			_ = f.setFormat(value)
 		}
@@ -187,6 +191,7 @@ func CommonFlags(e Env, args []string, streaming bool) ([]string, error) {
 			common = append(common, args[i])
 		case name != "lang" && name != "o" && name != "output":
 			rest = append(rest, args[i])
+		// The value is attached with "=", or is missing, which parsing reports below.
 		case hasValue || i+1 == len(args):
 			common = append(common, args[i])
 		default:
@@ -207,9 +212,9 @@ func CommonFlags(e Env, args []string, streaming bool) ([]string, error) {
 	return rest, err
 }
 
-// Alias gives one flag several names: listed, which users are shown, and older names, which keep working but are
-// hidden. One of the names must already be declared. Visit and ApplyGivenFlags see the flag under the declared name,
-// whichever name was typed.
+// Alias gives one flag several names. Users are shown preferred. The older names keep working, but are hidden. One of
+// the names must already be declared. Visit and ApplyGivenFlags see the flag under the declared name, whichever name
+// was typed.
 func (f *Flags) Alias(preferred string, older ...string) {
 	names := append([]string{preferred}, older...)
 	// The target is the first of the names that is already declared.
