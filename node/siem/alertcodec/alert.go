@@ -89,10 +89,10 @@ func AlertRecord(
 // compareLabelKeys orders the labels that the origin site adds ("fengsui_...") before all others. They are then kept
 // when a rule has more labels than an alert can hold.
 func compareLabelKeys(a, b string) int {
-	switch x, y := strings.HasPrefix(a, "fengsui_"), strings.HasPrefix(b, "fengsui_"); {
-	case x == y:
+	switch aIsOwn, bIsOwn := strings.HasPrefix(a, "fengsui_"), strings.HasPrefix(b, "fengsui_"); {
+	case aIsOwn == bIsOwn:
 		return strings.Compare(a, b)
-	case x:
+	case aIsOwn:
 		return -1
 	}
 	return 1
