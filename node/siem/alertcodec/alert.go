@@ -60,6 +60,8 @@ func AlertRecord(
 		Entity:    wireText(a.Entity),
 		Line:      wireText(a.Line),
 	}
+	// Each metadata value becomes a label. Labels that identify the parties go into the parties' part. The two parts
+	// together hold at most wire.AlertLabelsMax labels, and any further ones are dropped.
 	for _, key := range slices.SortedFunc(maps.Keys(a.Metadata), compareLabelKeys) {
 		part := detection
 		if key == labelAsset || key == labelUnit || key == labelZone || key == labelAttackerAsset {
@@ -98,8 +100,8 @@ func compareLabelKeys(a, b string) int {
 	return 1
 }
 
-// ledgerLevel converts an alert level, where 1 is the most severe as in GB/T 20986, to the ledger's scale, where 4 is
-// the most severe and 0 means none.
+// ledgerLevel converts an alert level, where 1 is the most severe as in GB/T 20986, to the scale of journal records in
+// the ledger, where 4 is the most severe and 0 means none.
 func ledgerLevel(l alert.Level) uint8 {
 	if l < alert.Critical || l > alert.Low {
 		return 0
@@ -123,6 +125,7 @@ func QueryRow(r *wire.Row) (api.Alert, bool) {
 		return api.Alert{}, false
 	}
 	out := ToAPI(a, r.GetOrigin(), r.GetId())
+	// alert.Level is one byte, so cap the level to keep a large value from wrapping around to a valid one.
 	out.Class = classOf(alert.Level(min(a.GetLevel(), 255))).Word()
 	return out, true
 }

@@ -11,9 +11,11 @@ import (
 	"fengsui/node/api"
 )
 
-// These are the metadata keys under which the origin, the site that raised an alert, records the alert's roles: its
-// attacker, victim and outcome. A value names a side, src_ip or dest_ip, and never repeats an address. If an alert's
-// addresses are removed, none therefore remains in its metadata.
+// These are the metadata keys (labels) under which an alert's origin, the site that raised it, records the alert's
+// roles: its attacker, victim and outcome.
+//
+// A side is one end of the alert's flow, and is written as src_ip or dest_ip. The values name sides and never contain
+// addresses. Removing the addresses from an alert therefore leaves none behind in its metadata.
 const (
 	labelVictim   = "fengsui_victim" // a side or "unknown"; older nodes omit it
 	labelAttacker = "fengsui_attacker"
@@ -32,7 +34,8 @@ func RoleLabels() []string {
 	return []string{labelVictim, labelAttacker, labelInside, labelStatus, LabelOutcome, labelAttackerAsset}
 }
 
-// labelRoles writes roles into metadata, replacing any values that a rule has put under these keys.
+// labelRoles writes roles into metadata, replacing any values that a rule has put under these keys. k holds the site's
+// information about its own addresses: its assets, zones and home network.
 func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correlate.Roles) {
 	for _, key := range RoleLabels() {
 		delete(metadata, key)
@@ -81,8 +84,8 @@ func firstOf(metadata map[string][]string, key string) string {
 	return ""
 }
 
-// readRoles returns the roles that the origin recorded, and which ends belong to the origin. For an alert from an older
-// node or a third-party platform, it infers them.
+// readRoles returns the roles that the origin recorded, and a function that reports whether the address on a side
+// belongs to the origin. For an alert from an older node or a third-party platform, it infers both.
 func readRoles(a *alert.Alert) (r correlate.Roles, inside func(alert.Side) bool) {
 	m := a.Metadata
 	if victimSide := firstOf(m, labelVictim); victimSide != "" {
@@ -117,6 +120,7 @@ func SetRoles(out *api.Alert) {
 		Src:       netip.AddrPortFrom(src, out.SrcPort),
 		Dst:       netip.AddrPortFrom(dst, out.DestPort),
 	})
+	// The element for alert.SideUnknown is "".
 	addrBySide := [...]string{alert.SideSource: out.SrcIP, alert.SideDestination: out.DestIP}
 	out.Attacker = addrBySide[r.Attacker]
 	if out.Attacker != "" {
