@@ -65,8 +65,8 @@ type Mirror struct {
 	log       *slog.Logger
 	flushNow  chan struct{} // signalled by IsUpToDate to skip batchDelay
 
-	rechecks atomic.Uint64 // calls of Recheck
-	checked  atomic.Uint64 // how many of them have completed
+	rechecksRequested atomic.Uint64 // calls of Recheck
+	rechecksDone      atomic.Uint64 // how many of them have completed
 
 	mu         sync.Mutex
 	position   records.Position // all alerts before this position are in the store
@@ -109,17 +109,17 @@ func (m *Mirror) Run(ctx context.Context) error {
 
 // follow copies alerts until the engine's generation changes or a recheck is requested.
 func (m *Mirror) follow(ctx context.Context, generation uint64) error {
-	rechecks := m.rechecks.Load()
+	rechecks := m.rechecksRequested.Load()
 	from, storedUpTo, err := m.findStart(ctx)
 	if err != nil {
 		return err
 	}
 	// A recheck starts at the beginning of both journals.
-	if rechecks != m.checked.Load() {
+	if rechecks != m.rechecksDone.Load() {
 		from = records.Position{1, 1}
 	}
 	var b, missing event.Batch
-	for m.store.Generation(event.ClassAlert) == generation && m.rechecks.Load() == rechecks && ctx.Err() == nil {
+	for m.store.Generation(event.ClassAlert) == generation && m.rechecksRequested.Load() == rechecks && ctx.Err() == nil {
 		ledgerChanged := m.ledger.Watch()
 		next, atEnd, err := m.ledger.Numbered(ctx, from, &b, batchAlerts)
 		if err != nil {
@@ -141,7 +141,7 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 		from = next
 		m.setPosition(from, generation)
 		if atEnd {
-			m.checked.Store(rechecks)
+			m.rechecksDone.Store(rechecks)
 			m.wait(ctx, ledgerChanged)
 		}
 	}
@@ -151,8 +151,8 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 // Recheck compares every alert of the ledger with the store, and returns once the missing alerts are inserted. Call it
 // when the store may have lost alerts.
 func (m *Mirror) Recheck(ctx context.Context) error {
-	wanted := m.rechecks.Add(1)
-	for m.checked.Load() < wanted {
+	wanted := m.rechecksRequested.Add(1)
+	for m.rechecksDone.Load() < wanted {
 		if !task.Sleep(ctx, batchDelay) {
 			return context.Cause(ctx)
 		}
@@ -228,14 +228,14 @@ func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error
 		b.Event(i, &e)
 		ids = append(ids, e.Text(event.EventID))
 	}
-	has := map[string]bool{}
+	inStore := map[string]bool{}
 	if len(ids) > 0 {
 		q := victorialogs.Query{
 			Query: fmt.Sprintf("{event.dataset=%q,%s=%q} event.id:in(%s) | fields event.id", alertcodec.KindAlert,
 				event.Node, m.node, strings.Join(ids, ",")),
 		}
 		if err := m.store.Query(ctx, event.ClassAlert, q, func(r victorialogs.Row) error {
-			has[r.Get("event.id")] = true
+			inStore[r.Get("event.id")] = true
 			return nil
 		}); err != nil {
 			return err
@@ -244,7 +244,7 @@ func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error
 	oldest := m.Clock.Now().Add(-m.retention).UnixNano()
 	for i := range b.Len() {
 		b.Event(i, &e)
-		if !has[ids[i]] && max(e.Time, e.Ingest) > oldest {
+		if !inStore[ids[i]] && max(e.Time, e.Ingest) > oldest {
 			missing.Add(&e)
 		}
 	}
@@ -261,7 +261,7 @@ func (m *Mirror) IsUpToDate(ctx context.Context) bool {
 		m.mu.Lock()
 		at := m.position
 		generation := m.generation
-		moved := m.advanced
+		advanced := m.advanced
 		m.mu.Unlock()
 		sameEngine := generation != 0 && generation == m.store.Generation(event.ClassAlert)
 		caughtUp := at[0] >= want[0] && at[1] >= want[1]
@@ -275,7 +275,7 @@ func (m *Mirror) IsUpToDate(ctx context.Context) bool {
 		select {
 		case <-ctx.Done():
 			return false
-		case <-moved:
+		case <-advanced:
 		}
 	}
 	return false
