@@ -61,12 +61,12 @@ type Mirror struct {
 	ledger    Ledger
 	store     Store
 	node      string        // the site/node whose rows belong to this mirror
-	retention time.Duration // older alerts are not sent, because the store would not keep them
+	retention time.Duration // alerts older than this are not resent, because the store would not keep them
 	log       *slog.Logger
 	flushNow  chan struct{} // signalled by IsUpToDate to skip batchDelay
 
 	rechecksRequested atomic.Uint64 // calls of Recheck
-	rechecksDone      atomic.Uint64 // how many of them have completed
+	rechecksDone      atomic.Uint64 // how many of those rechecks have completed
 
 	mu         sync.Mutex
 	position   records.Position // all alerts before this position are in the store
@@ -199,7 +199,8 @@ func (m *Mirror) findStart(ctx context.Context) (from, storedUpTo records.Positi
 	from = records.Position{1, 1}
 	storedUpTo = records.Position{1, 1}
 	q := victorialogs.Query{
-		// Ask for the highest sequence numbers stored for this node, in a column named m.
+		// Ask for the highest sequence number stored for this node, in a column named m. Grouping by event.kind gives
+		// one row for each journal. A sequence number encodes both the journal and the position in it.
 		Query: fmt.Sprintf("{event.dataset=%q,%s=%q} | stats by (event.kind) max(event.sequence) m",
 			alertcodec.KindAlert, event.Node, m.node),
 	}
@@ -219,7 +220,7 @@ func (m *Mirror) findStart(ctx context.Context) (from, storedUpTo records.Positi
 	return from, storedUpTo, err
 }
 
-// findMissing fills missing with the alerts of b that the store lacks.
+// findMissing fills missing with the alerts of b that the store lacks, except those older than the retention period.
 func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error {
 	missing.Reset()
 	var e event.Event
