@@ -48,7 +48,7 @@ type Service struct {
 	model   *dnswatch.Model // nil means the built-in model
 	running []*scenario.Scenario
 	// No detector is built until loaded is set. A detector without the issued scenarios would discard their baselines.
-	loaded bool // the issued scenarios have been built
+	issuedLoaded bool // the issued scenarios have been built
 }
 
 // SetHomeNet changes HomeNet for the scenarios that are built from now on.
@@ -108,12 +108,12 @@ type Scenarios struct{ *Service }
 func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*scenario.Scenario
 	refused := map[policy.Key]string{}
-	_, err := HomeNetMatcher(s.homeNet(), s.Vars)
+	_, homeNetErr := HomeNetMatcher(s.homeNet(), s.Vars)
 	for _, d := range sortHighestFirst(docs) {
 		var reasons []string
 		list, reasons = Read(list, sigma.Unbundle(d.Name, d.Body), rule.Options{Values: s.Values})
-		if err != nil {
-			reasons = append(reasons, err.Error())
+		if homeNetErr != nil {
+			reasons = append(reasons, homeNetErr.Error())
 		}
 		if len(reasons) > 0 {
 			refused[d.Key] = policy.JoinReasons(reasons)
@@ -123,7 +123,7 @@ func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, er
 		enabled := len(scenario.Enabled(list))
 		return enabled, s.rebuild(func() {
 			s.issued = list
-			s.loaded = true
+			s.issuedLoaded = true
 		})
 	}
 	return install, refused
@@ -164,8 +164,8 @@ func (mo Models) Build(docs []policy.Document) (func(context.Context) (int, erro
 	for _, d := range sortHighestFirst(docs) {
 		if model != nil {
 			refused[d.Key] = fmt.Sprintf("a node has one model, and that is %s", chosen)
-		} else if m, err := dnswatch.ReadModel(d.Body); err != nil {
-			refused[d.Key] = err.Error()
+		} else if m, homeNetErr := dnswatch.ReadModel(d.Body); homeNetErr != nil {
+			refused[d.Key] = homeNetErr.Error()
 		} else {
 			model = m
 			chosen = d.Key
@@ -186,11 +186,11 @@ func sortHighestFirst(docs []policy.Document) []policy.Document {
 
 // rebuild calls set while holding the lock, and then rebuilds the detector. If no scenario is enabled, it removes the
 // detector instead, so that no model is unpacked and no event is examined.
-func (svc *Service) rebuild(set func()) (err error) {
+func (svc *Service) rebuild(update func()) (err error) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	set()
-	if !svc.loaded {
+	update()
+	if !svc.issuedLoaded {
 		return nil
 	}
 	replaced := func(s *scenario.Scenario) bool {
@@ -246,10 +246,10 @@ func (svc *Service) Restore() error {
 
 // Run saves the baselines periodically, and once more when ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
-	for last := false; !last; {
+	for stopping := false; !stopping; {
 		select {
 		case <-ctx.Done():
-			last = true
+			stopping = true
 		case <-time.After(saveInterval):
 		}
 		text, err := svc.memory.Save()

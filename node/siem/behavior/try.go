@@ -162,7 +162,7 @@ type Verdict struct {
 // ScoreNames scores the domain name in the first column of each line, and passes each verdict to show. If batches is
 // true, every dnswatch.Batch consecutive names get one verdict with their mean score, as if one host had looked them
 // up. leftOver is then the number of names in the incomplete last batch, which gets no verdict.
-func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict) error) (leftOver int, err error) {
+func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict) error) (namesInBatch int, err error) {
 	if !utf8.Valid(text) {
 		return 0, errors.New("names are text in UTF-8, one a line: unpack or convert the file")
 	}
@@ -182,8 +182,8 @@ func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict)
 		name := dnswatch.Split(columns[0])
 		v.Name = cmp.Or(v.Name, columns[0])
 		v.Score = v.Score + m.ScoreName(name)/float64(batchSize)
-		leftOver = leftOver + 1
-		if leftOver < batchSize {
+		namesInBatch = namesInBatch + 1
+		if namesInBatch < batchSize {
 			continue
 		}
 		v.Generated = v.Score > threshold
@@ -196,7 +196,7 @@ func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict)
 		if err := show(v); err != nil {
 			return 0, err
 		}
-		v, leftOver = Verdict{}, 0
+		v, namesInBatch = Verdict{}, 0
 	}
-	return leftOver, nil
+	return namesInBatch, nil
 }
