@@ -34,7 +34,7 @@ type Service struct {
 	HomeNet         string              // the site's addresses, in rule syntax
 	Vars            map[string]string   // variables that HomeNet may refer to
 	Values          map[string][]string // values of placeholders
-	Places          *place.Table        // may be nil
+	Places          *place.Table        // maps addresses to geographic locations; may be nil
 	File            string              // stores the baselines, the normal behaviour that scenarios have learnt
 	Sealer          *gmcrypto.Sealer
 	InstallDetector func(engine.Detector) // installs the detector; called with nil when no scenario is on
@@ -42,13 +42,15 @@ type Service struct {
 	memory scenario.Memory
 
 	mu sync.Mutex
-	// from policies; includes those that are off, because they replace built-in ones of the same name
+	// issued holds the scenarios from policy documents. It includes the disabled ones, because they too replace
+	// built-in scenarios of the same name.
 	issued  []*scenario.Scenario
 	builtin []*scenario.Scenario
 	model   *dnswatch.Model // nil means the built-in model
 	running []*scenario.Scenario
-	// No detector is built until loaded is set. A detector without the issued scenarios would discard their baselines.
-	issuedLoaded bool // the issued scenarios have been built
+	// No detector is built before the issued scenarios are known, because a detector without them would discard their
+	// baselines.
+	issuedLoaded bool // Scenarios.Build has set issued
 }
 
 // SetHomeNet changes HomeNet for the scenarios that are built from now on.
@@ -104,7 +106,9 @@ func Read(
 // Scenarios is the policy.Builder for policy documents of the kind "scenario".
 type Scenarios struct{ *Service }
 
-// Build implements policy.Builder. If two documents have a scenario of the same name, the higher site's wins.
+// Build implements policy.Builder. It returns a function that installs the scenarios and returns how many are enabled,
+// and the reason for each document that is refused. If two documents have a scenario of the same name, the higher
+// site's wins. An invalid home network causes every document to be refused.
 func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*scenario.Scenario
 	refused := map[policy.Key]string{}
@@ -184,8 +188,8 @@ func sortHighestFirst(docs []policy.Document) []policy.Document {
 	})
 }
 
-// rebuild calls set while holding the lock, and then rebuilds the detector. If no scenario is enabled, it removes the
-// detector instead, so that no model is unpacked and no event is examined.
+// rebuild calls update while holding the lock, and then rebuilds the detector. If no scenario is enabled, it removes
+// the detector instead, so that no model is unpacked and no event is examined.
 func (svc *Service) rebuild(update func()) (err error) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -252,6 +256,7 @@ func (svc *Service) Run(ctx context.Context) error {
 			stopping = true
 		case <-time.After(saveInterval):
 		}
+		// text is nil if there are no baselines to save.
 		text, err := svc.memory.Save()
 		if text != nil {
 			err = durable.WriteFile(svc.File, svc.Sealer.Seal(nil, text, []byte(sealContext)), 0o600)

@@ -28,6 +28,7 @@ const findingsMax = 100_000
 
 // Play sends the events of a capture, a log or a folder of logs to sink, and the packets of a capture to inspectors.
 func Play(ctx context.Context, path string, sink pipeline.Sink, inspectors ...pipeline.Inspector) error {
+	// A path that is not a valid capture is read as logs, unless its extension says that it should be a capture.
 	if err := source.CheckPcapFile(path); err != nil {
 		if strings.HasSuffix(path, ".pcap") || strings.HasSuffix(path, ".pcapng") {
 			return err
@@ -58,6 +59,7 @@ func Load(paths []string, options rule.Options) (list []*scenario.Scenario, err 
 			return nil, err
 		}
 	}
+	// Read appends to a list, which starts empty here. refused holds the reasons why scenarios were rejected.
 	list, refused := Read(nil, texts, options)
 	if len(refused) > 0 {
 		return nil, errors.New(strings.Join(refused, "\n"))
@@ -161,7 +163,7 @@ type Verdict struct {
 
 // ScoreNames scores the domain name in the first column of each line, and passes each verdict to show. If batches is
 // true, every dnswatch.Batch consecutive names get one verdict with their mean score, as if one host had looked them
-// up. leftOver is then the number of names in the incomplete last batch, which gets no verdict.
+// up. ScoreNames returns the number of names in the incomplete last batch, which gets no verdict.
 func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict) error) (namesInBatch int, err error) {
 	if !utf8.Valid(text) {
 		return 0, errors.New("names are text in UTF-8, one a line: unpack or convert the file")
