@@ -42,10 +42,10 @@ type Config struct {
 type Service struct {
 	cfg Config
 
-	mu        sync.Mutex
-	isNew     bool // the site is new, and its own policy is not in the ledger yet
-	documents []activePolicy
-	installed chan struct{} // closed at the next change of documents
+	mu              sync.Mutex
+	isNew           bool // the site is new, and its own policy is not in the ledger yet
+	policies        []activePolicy
+	policiesChanged chan struct{} // closed at the next change of documents
 }
 
 // activePolicy is a parsed policy document that is in force.
@@ -57,7 +57,7 @@ type activePolicy struct {
 
 // New returns a Service. Nothing is in force before the first documents are built.
 func New(cfg Config) *Service {
-	return &Service{cfg: cfg, isNew: cfg.Founder && isMarkedNew(cfg.Data), installed: make(chan struct{})}
+	return &Service{cfg: cfg, isNew: cfg.Founder && isMarkedNew(cfg.Data), policiesChanged: make(chan struct{})}
 }
 
 func (s *Service) key(name string) policy.Key {
@@ -103,22 +103,22 @@ func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 	return func(context.Context) (int, error) { return s.install(parsed) }, refused
 }
 
-func (s *Service) install(docs []activePolicy) (running int, err error) {
+func (s *Service) install(policies []activePolicy) (running int, err error) {
 	s.mu.Lock()
-	hasOwnPolicy := slices.ContainsFunc(docs, func(d activePolicy) bool { return d.Key == s.key(NameSite) })
+	hasOwnPolicy := slices.ContainsFunc(policies, func(d activePolicy) bool { return d.Key == s.key(NameSite) })
 	if hasOwnPolicy {
 		s.isNew = false
 	}
 	// A new site acts as if it had already issued "on all", because the first packet must not wait for the ledger.
 	if s.isNew {
-		docs = append(docs, activePolicy{Key: s.key(NameSite), switches: allOn()})
+		policies = append(policies, activePolicy{Key: s.key(NameSite), switches: allOn()})
 	}
 	s.mu.Unlock()
 
 	var set catalog.Set
-	if len(docs) > 0 { // a site that has not switched it on avoids the cost of loading the catalog
+	if len(policies) > 0 { // a site that has not switched it on avoids the cost of loading the catalog
 		set = catalog.Select(func(d *builtin.Detection) bool {
-			on, _ := decide(docs, d)
+			on, _ := decide(policies, d)
 			if on {
 				running++
 			}
@@ -131,19 +131,19 @@ func (s *Service) install(docs []activePolicy) (running int, err error) {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	close(s.installed)
-	s.documents = docs
-	s.installed = make(chan struct{})
+	close(s.policiesChanged)
+	s.policies = policies
+	s.policiesChanged = make(chan struct{})
 	return running, nil
 }
 
 func allOn() builtin.Switches { return builtin.Switches{{On: true, Selector: builtin.All}} }
 
 // decide reports whether a detection runs, and returns the policy that switches it off, if any.
-func decide(docs []activePolicy, d *builtin.Detection) (on bool, offBy string) {
-	for _, doc := range docs {
-		switch wanted, matched := doc.switches.Lookup(d); {
-		case matched && !wanted:
+func decide(policies []activePolicy, d *builtin.Detection) (on bool, offBy string) {
+	for _, doc := range policies {
+		switch switchedOn, matched := doc.switches.Lookup(d); {
+		case matched && !switchedOn:
 			return false, doc.String()
 		case matched:
 			on = true
@@ -155,20 +155,20 @@ func decide(docs []activePolicy, d *builtin.Detection) (on bool, offBy string) {
 func (s *Service) inForce() ([]activePolicy, <-chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.documents, s.installed
+	return s.policies, s.policiesChanged
 }
 
 // State returns api.BuiltinOn, api.BuiltinOff or api.BuiltinOffered.
 func (s *Service) State() string {
-	docs, _ := s.inForce()
-	return state(docs)
+	policies, _ := s.inForce()
+	return state(policies)
 }
 
 // state returns api.BuiltinOffered while no decision has been made. A policy makes the decision by switching some
 // detection on, or all detections off. After that, state returns api.BuiltinOn if any detection runs, and
 // api.BuiltinOff otherwise.
-func state(docs []activePolicy) string {
-	decided := slices.ContainsFunc(docs, func(d activePolicy) bool {
+func state(policies []activePolicy) string {
+	decided := slices.ContainsFunc(policies, func(d activePolicy) bool {
 		return slices.ContainsFunc(d.switches, func(s builtin.Switch) bool { return s.On || s.Selector == builtin.All })
 	})
 	if !decided {
@@ -176,7 +176,7 @@ func state(docs []activePolicy) string {
 	}
 	all := catalog.Detections()
 	for i := range all {
-		if on, _ := decide(docs, &all[i]); on {
+		if on, _ := decide(policies, &all[i]); on {
 			return api.BuiltinOn
 		}
 	}

@@ -23,8 +23,8 @@ const (
 	// newSiteMarkerFile exists in a data directory from `node init` until the site's own policy is in the ledger.
 	newSiteMarkerFile = "new-site"
 
-	retryAfter  = 250 * time.Millisecond
-	installWait = 20 * time.Second // a large rule set must be recompiled with the built-in signatures
+	retryInterval = 250 * time.Millisecond
+	installWait   = 20 * time.Second // a large rule set must be recompiled with the built-in signatures
 )
 
 // MarkNewSite writes a marker file into a data directory. If the node of that directory founds a site, the marker makes
@@ -50,7 +50,7 @@ func (s *Service) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(retryAfter):
+		case <-time.After(retryInterval):
 		}
 	}
 	if err := os.Remove(filepath.Join(s.cfg.Data, newSiteMarkerFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -63,13 +63,13 @@ func (s *Service) Run(ctx context.Context) error {
 // Switch turns the selected built-in detections on or off. It appends switches (lines of the form "on SELECTOR" or "off
 // SELECTOR") to one of two policies: NameSite applies only to this site, and NameSubtree also to the sites below. It
 // then waits until this node runs the new version, and returns the selected detections.
-func (s *Service) Switch(ctx context.Context, builtinSwitch api.BuiltinSwitch) (api.Builtin, error) {
-	chosen, err := parseSelectors(builtinSwitch.On, builtinSwitch.Select)
+func (s *Service) Switch(ctx context.Context, req api.BuiltinSwitch) (api.Builtin, error) {
+	chosen, err := parseSelectors(req.On, req.Select)
 	if err != nil {
 		return api.Builtin{}, err
 	}
 	name := NameSite
-	if builtinSwitch.Subtree {
+	if req.Subtree {
 		name = NameSubtree
 	}
 	version, err := s.issueSwitches(ctx, name, chosen)
@@ -104,11 +104,11 @@ func (s *Service) issueSwitches(ctx context.Context, name string, added builtin.
 	if err != nil {
 		return 0, err
 	}
-	var list builtin.Switches
+	var switches builtin.Switches
 	newest := history.Newest()
 	switch {
 	case newest == nil && name == NameSite && s.cfg.Founder && isMarkedNew(s.cfg.Data):
-		list = allOn()
+		switches = allOn()
 	case len(added) == 0:
 		return newest.GetVersion(), nil
 	case newest != nil:
@@ -118,24 +118,24 @@ func (s *Service) issueSwitches(ctx context.Context, name string, added builtin.
 		}
 		text, err := policy.Text(body)
 		if err == nil {
-			list, err = builtin.ParseSwitches(text)
+			switches, err = builtin.ParseSwitches(text)
 		}
 		if err != nil {
 			return 0, api.Problemf(api.CodeConflict, "roll it back: fengsui policy rollback builtin "+name,
 				"the policy builtin %s cannot be read: %v", name, err)
 		}
 	}
-	for _, one := range added {
-		list = list.With(one, catalog.Detections())
+	for _, addedSwitch := range added {
+		switches = switches.With(addedSwitch, catalog.Detections())
 	}
-	if len(list) > builtin.SwitchesMax {
+	if len(switches) > builtin.SwitchesMax {
 		return 0, api.Problemf(api.CodeBadRequest, "switch whole categories",
 			"the policy would have more than %d switches", builtin.SwitchesMax)
 	}
 	draft := issue.Draft{
 		Kind:     policy.KindBuiltin,
 		Name:     name,
-		Body:     []byte(list.String()),
+		Body:     []byte(switches.String()),
 		Replaces: newest.GetVersion(),
 		First:    newest == nil,
 	}
