@@ -45,7 +45,7 @@ type Service struct {
 	mu              sync.Mutex
 	isNew           bool // the site is new, and its own policy is not in the ledger yet
 	policies        []activePolicy
-	policiesChanged chan struct{} // closed at the next change of documents
+	policiesChanged chan struct{} // closed and replaced each time that policies is set
 }
 
 // activePolicy is a parsed policy document that is in force.
@@ -55,7 +55,8 @@ type activePolicy struct {
 	switches builtin.Switches
 }
 
-// New returns a Service. Nothing is in force before the first documents are built.
+// New returns a Service. No detection runs until the result of the first Build has been installed. The site counts as
+// new if this node founded it and the data directory still holds the marker file of a new site.
 func New(cfg Config) *Service {
 	return &Service{cfg: cfg, isNew: cfg.Founder && isMarkedNew(cfg.Data), policiesChanged: make(chan struct{})}
 }
@@ -85,7 +86,8 @@ func badRequest(err error) error {
 	return api.Problemf(api.CodeBadRequest, "see: fengsui builtin list", "%v", err)
 }
 
-// Build implements policy.Builder.
+// Build implements policy.Builder. It parses the policy documents. It returns a function that puts them into force, and
+// the reason for each document that it refuses.
 func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var parsed []activePolicy
 	refused := map[policy.Key]string{}
@@ -103,6 +105,7 @@ func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 	return func(context.Context) (int, error) { return s.install(parsed) }, refused
 }
 
+// install puts the policies into force, and returns the number of detections that now run.
 func (s *Service) install(policies []activePolicy) (running int, err error) {
 	s.mu.Lock()
 	hasOwnPolicy := slices.ContainsFunc(policies, func(d activePolicy) bool { return d.Key == s.key(NameSite) })
@@ -116,7 +119,7 @@ func (s *Service) install(policies []activePolicy) (running int, err error) {
 	s.mu.Unlock()
 
 	var set catalog.Set
-	if len(policies) > 0 { // a site that has not switched it on avoids the cost of loading the catalog
+	if len(policies) > 0 { // without any policy nothing runs, so the cost of loading the catalog is avoided
 		set = catalog.Select(func(d *builtin.Detection) bool {
 			on, _ := decide(policies, d)
 			if on {
@@ -152,6 +155,7 @@ func decide(policies []activePolicy, d *builtin.Detection) (on bool, offBy strin
 	return on, ""
 }
 
+// inForce returns the policies in force, and a channel that is closed when they are replaced.
 func (s *Service) inForce() ([]activePolicy, <-chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -24,7 +24,7 @@ const (
 	newSiteMarkerFile = "new-site"
 
 	retryInterval = 250 * time.Millisecond
-	installWait   = 20 * time.Second // a large rule set must be recompiled with the built-in signatures
+	installWait   = 20 * time.Second // how long Switch waits; long, because the whole rule set is recompiled
 )
 
 // MarkNewSite writes a marker file into a data directory. If the node of that directory founds a site, the marker makes
@@ -39,7 +39,8 @@ func isMarkedNew(dataDir string) bool {
 	return err == nil
 }
 
-// Run issues the policy of a new site, and then waits for ctx to end.
+// Run issues the initial policy if this node has founded a new site, which means that it is the site's first node. It
+// retries until the ledger accepts the policy. It then removes the marker file and waits for ctx to end.
 func (s *Service) Run(ctx context.Context) error {
 	for s.cfg.Founder && isMarkedNew(s.cfg.Data) {
 		_, err := s.issueSwitches(ctx, NameSite, nil)
@@ -79,6 +80,7 @@ func (s *Service) Switch(ctx context.Context, req api.BuiltinSwitch) (api.Builti
 	ctx, cancel := context.WithTimeout(ctx, installWait)
 	defer cancel()
 	for {
+		// inForce returns the policies that this node runs, and a channel that signals when they change.
 		docs, changed := s.inForce()
 		installed := slices.ContainsFunc(docs, func(d activePolicy) bool {
 			return d.Key == s.key(name) && d.version >= version
@@ -95,9 +97,9 @@ func (s *Service) Switch(ctx context.Context, req api.BuiltinSwitch) (api.Builti
 	}
 }
 
-// issueSwitches issues a new version of the named policy with the added switches, and returns the version number. If
-// added is empty, it issues only the initial policy of a new site, which turns everything on. In any other case an
-// empty list changes nothing, and the current version is returned.
+// issueSwitches issues a new version of the named policy with the added switches, and returns the version number. The
+// first version of a new site's own policy starts with everything on, and is issued even if added is empty. In any
+// other case an empty added changes nothing, and the current version is returned.
 func (s *Service) issueSwitches(ctx context.Context, name string, added builtin.Switches) (uint64, error) {
 	policies := s.cfg.Policies()
 	history, err := policies.Store.DocumentInfo(issue.Key{Issuer: s.cfg.Site, Kind: policy.KindBuiltin, Name: name})
@@ -112,6 +114,7 @@ func (s *Service) issueSwitches(ctx context.Context, name string, added builtin.
 	case len(added) == 0:
 		return newest.GetVersion(), nil
 	case newest != nil:
+		// Start from the switches of the newest version.
 		body, err := policies.Store.Body(history.Version(newest.GetVersion()))
 		if err != nil {
 			return 0, err
@@ -133,9 +136,10 @@ func (s *Service) issueSwitches(ctx context.Context, name string, added builtin.
 			"the policy would have more than %d switches", builtin.SwitchesMax)
 	}
 	draft := issue.Draft{
-		Kind:     policy.KindBuiltin,
-		Name:     name,
-		Body:     []byte(switches.String()),
+		Kind: policy.KindBuiltin,
+		Name: name,
+		Body: []byte(switches.String()),
+		// Replaces and First make the issue fail if another version has been issued in the meantime.
 		Replaces: newest.GetVersion(),
 		First:    newest == nil,
 	}
