@@ -30,12 +30,12 @@ type worker struct {
 	awaitsRemainder bool // the last line is a fragment that waits for its remainder
 	evaluator       Evaluator
 
-	tally       []tally // scratch space of saveRecentLogs, which remembers each input's newest logs for display
-	batch       event.Batch
-	senders     []*logs.Sender // the sender of each event in the batch
-	batchStart  int64          // when the batch's first event arrived
-	batchCount  uint64         // number of batches flushed so far
-	lostBatches uint64         // number of those that the journal did not accept
+	recentLogsScratch []tally // scratch space of saveRecentLogs, which remembers each input's newest logs for display
+	batch             event.Batch
+	senders           []*logs.Sender // the sender of each event in the batch
+	batchStart        int64          // when the batch's first event arrived
+	batchCount        uint64         // number of batches flushed so far
+	lostBatches       uint64         // number of those that the journal did not accept
 }
 
 func newWorker(c *Collector, blocking bool) *worker {
@@ -148,12 +148,12 @@ func (c *Collector) isPlausible(logTime, now time.Time) bool {
 func (w *worker) add(from *logs.Sender, now time.Time) error {
 	e := &w.event
 	e.Ingest = now.UnixNano()
-	claimed := time.Unix(0, e.Time)
+	logTime := time.Unix(0, e.Time)
 	if e.Time == 0 {
 		e.Time = e.Ingest
-	} else if !w.c.isPlausible(claimed, now) {
+	} else if !w.c.isPlausible(logTime, now) {
 		// Keep the implausible timestamp in a separate field, and use the arrival time instead.
-		e.At(event.TimeClaimed, claimed)
+		e.At(event.TimeClaimed, logTime)
 		e.Time = e.Ingest
 	}
 	e.Remove(event.Collector)

@@ -31,7 +31,7 @@ const (
 func (c *Collector) newInput(in Input) *input {
 	return &input{
 		Input:     in,
-		c:         c,
+		collector: c,
 		senders:   map[string]*logs.Sender{},
 		log:       c.cfg.Logger.With("input", in.Name),
 		firstOpen: make(chan error, 1),
@@ -62,11 +62,11 @@ func (c *Collector) inputByName(name string) *input {
 }
 
 // setRunning starts all inputs or, if r is nil, prevents further starts.
-func (c *Collector) setRunning(r *runState) {
+func (c *Collector) setRunning(state *runState) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.running = r
-	if r != nil {
+	c.running = state
+	if state != nil {
 		for _, in := range c.inputs {
 			c.startLocked(in)
 		}
@@ -74,16 +74,16 @@ func (c *Collector) setRunning(r *runState) {
 }
 
 func (c *Collector) startLocked(in *input) {
-	r := c.running
-	if !r.housekeepingStarted { // started lazily, so that a node without inputs does not wake ten times a second
-		r.housekeepingStarted = true
-		r.tasks.Go(func() { c.runHousekeeping(r.ctx) })
+	state := c.running
+	if !state.housekeepingStarted { // started lazily, so that a node without inputs does not wake ten times a second
+		state.housekeepingStarted = true
+		state.tasks.Go(func() { c.runHousekeeping(state.ctx) })
 	}
-	ctx, cancel := context.WithCancel(r.ctx)
+	ctx, cancel := context.WithCancel(state.ctx)
 	ended := make(chan struct{})
 	in.cancel = cancel
 	in.ended = ended
-	r.tasks.Go(func() {
+	state.tasks.Go(func() {
 		defer close(ended)
 		defer cancel()
 		in.run(ctx)
@@ -92,8 +92,8 @@ func (c *Collector) startLocked(in *input) {
 
 // Add adds an input, whose name must be unique. While the collector runs, Add returns any error from opening the input.
 // Such an input is still added, and is retried like any that fails.
-func (c *Collector) Add(ctx context.Context, given Input) error {
-	in := c.newInput(given)
+func (c *Collector) Add(ctx context.Context, config Input) error {
+	in := c.newInput(config)
 	c.resetPositionExpiry(in.Name)
 	c.mu.Lock()
 	c.inputs = append(slices.Clip(c.inputs), in)

@@ -162,30 +162,30 @@ const shutdownGracePeriod = 10 * time.Second
 
 // runHousekeeping flushes batches that are not filling up, and checks for senders that have gone silent.
 func (c *Collector) runHousekeeping(ctx context.Context) {
-	batches := time.NewTicker(maxBatchAge)
-	silence := time.NewTicker(silenceCheckInterval)
-	decay := time.NewTicker(day)
-	defer batches.Stop()
-	defer silence.Stop()
-	defer decay.Stop()
+	flushTicker := time.NewTicker(maxBatchAge)
+	silenceTicker := time.NewTicker(silenceCheckInterval)
+	decayTicker := time.NewTicker(day)
+	defer flushTicker.Stop()
+	defer silenceTicker.Stop()
+	defer decayTicker.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case now := <-batches.C:
+		case now := <-flushTicker.C:
 			// Fragments are lines that wait to be joined into one record. Stop waiting after JoinWithin.
 			fragmentsErr := c.flushFragments(now.Add(-logread.JoinWithin))
 			batchesErr := c.flushBatches(maxBatchAge)
 			if err := errors.Join(fragmentsErr, batchesErr); err != nil && ctx.Err() == nil {
 				c.cfg.Logger.Error("logs could not be written to the journal", "error", err)
 			}
-		case now := <-silence.C:
+		case now := <-silenceTicker.C:
 			c.checkSilentSenders(now)
 			// Save the column layouts of W3C logs periodically. Otherwise they would be saved only before logs are
 			// acknowledged.
 			c.saveLayouts()
 			c.saveOwners()
-		case <-decay.C:
+		case <-decayTicker.C:
 			// Halve each sender's longest recorded pause, so that one long gap does not count forever.
 			c.eachSender(func(s *logs.Sender) { s.DecayLongestGap() })
 		}
@@ -212,9 +212,9 @@ func (c *Collector) flushBatches(age time.Duration) error {
 }
 
 // recordPanic counts an event that caused a panic in the named component, and logs at most one such panic a minute.
-func (c *Collector) recordPanic(part string, from *logs.Sender, e *event.Event, err error) {
+func (c *Collector) recordPanic(component string, from *logs.Sender, e *event.Event, err error) {
 	now := time.Now()
-	from.Malformed(part+" panicked", []byte(e.Text(event.EventOriginal)), now)
+	from.Malformed(component+" panicked", []byte(e.Text(event.EventOriginal)), now)
 	var p *task.Panic
 	last := c.lastPanicLog.Load()
 	if !errors.As(err, &p) || now.UnixNano()-last <= int64(time.Minute) {
@@ -222,7 +222,7 @@ func (c *Collector) recordPanic(part string, from *logs.Sender, e *event.Event, 
 	}
 	// Of several workers that get here at once, only the one that updates the time logs.
 	if c.lastPanicLog.CompareAndSwap(last, now.UnixNano()) {
-		c.cfg.Logger.Error(part+" panicked on a log: this is a bug, please report it", "sender", from.Name,
+		c.cfg.Logger.Error(component+" panicked on a log: this is a bug, please report it", "sender", from.Name,
 			"panic", p.Value, "stack", string(p.Stack))
 	}
 }

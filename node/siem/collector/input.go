@@ -28,23 +28,23 @@ import (
 // removed, and only its counters are kept, as part of a total.
 type input struct {
 	Input
-	c   *Collector
-	log *slog.Logger
+	collector *Collector
+	log       *slog.Logger
 
-	openCount atomic.Uint32 // counts the calls of Open, to spread their callers over the collector's workers
-	firstOpen chan error    // result of the first attempt to open
-	last      lastLines
+	openCount   atomic.Uint32 // counts the calls of Open, to spread their callers over the collector's workers
+	firstOpen   chan error    // result of the first attempt to open
+	recentLines lastLines
 
 	cancel context.CancelFunc // cancel and ended are guarded by the collector's lock; nil before the start
 	ended  chan struct{}
 
-	mu          sync.Mutex
-	senders     map[string]*logs.Sender
-	forgotten   logs.SenderStatus   // totals of the senders that were forgotten
-	silent      []logs.SenderStatus // forgotten senders that were expected to keep sending
-	listenAddrs []string            // addresses that it listens on
-	state       string
-	err         error
+	mu            sync.Mutex
+	senders       map[string]*logs.Sender
+	forgotten     logs.SenderStatus   // totals of the senders that were forgotten
+	silentSenders []logs.SenderStatus // forgotten senders that were expected to keep sending
+	listenAddrs   []string            // addresses that it listens on
+	state         string
+	err           error
 
 	unreadable []logs.UnreadableFile // copy-on-write
 }
@@ -121,7 +121,7 @@ func (in *input) setUnreadable(files []logs.UnreadableFile) {
 // Open implements logs.Intake.
 func (in *input) Open(onFull logs.Full) logs.Out {
 	in.clearFailure()
-	return in.c.open(onFull, int(in.openCount.Add(1)))
+	return in.collector.open(onFull, int(in.openCount.Add(1)))
 }
 
 // clearFailure moves a failed input back to the running state.
@@ -147,7 +147,7 @@ func (in *input) Standby(standby bool) {
 			in.forgotten.Add(s.Evict())
 		}
 		clear(in.senders)
-		in.silent = nil
+		in.silentSenders = nil
 	} else if in.state == StateStandby {
 		in.state = StateRunning
 	}
@@ -158,8 +158,8 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	s := in.senders[name]
-	if s == nil && len(in.senders) >= cmp.Or(in.c.cfg.SendersMax, sendersMax) {
-		in.c.senderOverflows.Add(1)
+	if s == nil && len(in.senders) >= cmp.Or(in.collector.cfg.SendersMax, sendersMax) {
+		in.collector.senderOverflows.Add(1)
 		name = overflowSender
 		addr = netip.Addr{}
 		s = in.senders[name]
@@ -189,12 +189,12 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 func (in *input) forgetSilent(now time.Time) (silences []Silence) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.silent = slices.DeleteFunc(in.silent, func(s logs.SenderStatus) bool {
+	in.silentSenders = slices.DeleteFunc(in.silentSenders, func(s logs.SenderStatus) bool {
 		return in.senders[s.Name] != nil || now.Sub(s.Last) > silentRetention
 	})
 	for key, s := range in.senders {
-		since, silent := s.Silent(now)
-		if !silent {
+		since, isSilent := s.Silent(now)
+		if !isSilent {
 			continue
 		}
 		expected := s.Expected()
@@ -203,12 +203,12 @@ func (in *input) forgetSilent(now time.Time) (silences []Silence) {
 		in.forgotten.Add(status)
 		if expected {
 			silences = append(silences, Silence{From: s, Since: since, lines: status.Lines})
-			in.silent = append(in.silent, status)
+			in.silentSenders = append(in.silentSenders, status)
 		}
 	}
 	// Keep the busiest senders, so that spoofed addresses cannot displace a real device.
-	slices.SortFunc(in.silent, func(a, b logs.SenderStatus) int { return cmp.Compare(b.Lines, a.Lines) })
-	in.silent = slices.Clone(in.silent[:min(len(in.silent), silentMax)])
+	slices.SortFunc(in.silentSenders, func(a, b logs.SenderStatus) int { return cmp.Compare(b.Lines, a.Lines) })
+	in.silentSenders = slices.Clone(in.silentSenders[:min(len(in.silentSenders), silentMax)])
 	slices.SortFunc(silences, func(a, b Silence) int {
 		return cmp.Or(cmp.Compare(b.lines, a.lines), cmp.Compare(a.From.Name, b.From.Name))
 	})
@@ -242,7 +242,7 @@ func (in *input) allSenders() []*logs.Sender {
 // of senders.
 func (in *input) positionFile(key string) string {
 	sum := sha256.Sum256([]byte(in.Name + "\x00" + key))
-	return filepath.Join(in.c.cfg.Dir, hex.EncodeToString(sum[:16]))
+	return filepath.Join(in.collector.cfg.Dir, hex.EncodeToString(sum[:16]))
 }
 
 // Position implements logs.Intake. It loads the read position saved under key, or returns nil if there is none.
@@ -255,19 +255,19 @@ func (in *input) Position(key string) ([]byte, error) {
 		return nil, fmt.Errorf("read the position of %s: %w", key, err)
 	}
 	// Record which input the file belongs to, so that it can expire after the input is removed.
-	in.c.recordOwner(in.Name, in.positionFile(key))
+	in.collector.recordOwner(in.Name, in.positionFile(key))
 	return b, nil
 }
 
 // Keep implements logs.Intake. It saves a read position under key.
 func (in *input) Keep(key string, position []byte) error {
-	if err := durable.EnsureDir(in.c.cfg.Dir, 0o700); err != nil {
+	if err := durable.EnsureDir(in.collector.cfg.Dir, 0o700); err != nil {
 		return err
 	}
 	if err := durable.WriteFile(in.positionFile(key), position, 0o600); err != nil {
 		return fmt.Errorf("save the position of %s: %w", key, err)
 	}
-	in.c.recordOwner(in.Name, in.positionFile(key))
+	in.collector.recordOwner(in.Name, in.positionFile(key))
 	return nil
 }
 
@@ -282,10 +282,10 @@ func (in *input) Listening(at net.Addr) {
 
 // TLS implements logs.Intake.
 func (in *input) TLS() (*tls.Config, error) {
-	if in.c.cfg.TLS == nil {
+	if in.collector.cfg.TLS == nil {
 		return nil, errors.New("this site has no certificate for TLS")
 	}
-	return in.c.cfg.TLS()
+	return in.collector.cfg.TLS()
 }
 
 // Log implements logs.Intake.
@@ -322,14 +322,14 @@ func (c *Collector) Status() []Status {
 			status.Faults = slices.Clone(status.Faults)
 			s.Senders = append(s.Senders, status)
 		}
-		for _, status := range in.silent {
+		for _, status := range in.silentSenders {
 			if in.senders[status.Name] == nil {
 				s.Silent = append(s.Silent, status)
 			}
 		}
 		in.mu.Unlock()
-		for _, from := range in.allSenders() {
-			s.Senders = append(s.Senders, from.Status())
+		for _, sender := range in.allSenders() {
+			s.Senders = append(s.Senders, sender.Status())
 		}
 		slices.SortFunc(s.Senders, func(a, b logs.SenderStatus) int {
 			return cmp.Or(cmp.Compare(b.Lines, a.Lines), cmp.Compare(a.Name, b.Name))

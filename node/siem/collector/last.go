@@ -36,15 +36,15 @@ type tally struct {
 // saveRecentLogs copies the last events of each input from the worker's batch to that input's ring buffer. That is much
 // cheaper than copying every line.
 func (w *worker) saveRecentLogs() {
-	w.tally = w.tally[:0]
+	w.recentLogsScratch = w.recentLogsScratch[:0]
 	tallyOf := func(name string) *tally {
-		for i := range w.tally {
-			if w.tally[i].name == name {
-				return &w.tally[i]
+		for i := range w.recentLogsScratch {
+			if w.recentLogsScratch[i].name == name {
+				return &w.recentLogsScratch[i]
 			}
 		}
-		w.tally = append(w.tally, tally{name: name, input: w.c.inputByName(name)})
-		return &w.tally[len(w.tally)-1]
+		w.recentLogsScratch = append(w.recentLogsScratch, tally{name: name, input: w.c.inputByName(name)})
+		return &w.recentLogsScratch[len(w.recentLogsScratch)-1]
 	}
 	for _, from := range w.senders {
 		// w.senders has one element for each event in the batch.
@@ -56,7 +56,7 @@ func (w *worker) saveRecentLogs() {
 		t.eventsLeft--
 		if t.eventsLeft < recentLinesMax && t.input != nil {
 			w.batch.Event(i, &e)
-			t.input.last.add(&e)
+			t.input.recentLines.add(&e)
 		}
 	}
 }
@@ -68,11 +68,11 @@ func (c *Collector) Last(name string) ([]*event.Event, bool) {
 	if in == nil {
 		return nil, false
 	}
-	in.last.mu.Lock()
-	defer in.last.mu.Unlock()
+	in.recentLines.mu.Lock()
+	defer in.recentLines.mu.Unlock()
 	var out []*event.Event
 	for i := range recentLinesMax {
-		kept := &in.last.ring[(in.last.next+i)%recentLinesMax]
+		kept := &in.recentLines.ring[(in.recentLines.next+i)%recentLinesMax]
 		if kept.Len() == 0 {
 			continue
 		}

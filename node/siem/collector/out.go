@@ -17,27 +17,27 @@ type lineWriter struct {
 	c *Collector
 	// onFull selects the behaviour when the journal is full: Wait blocks, Refuse returns ErrFull, and Shed drops the
 	// lines.
-	onFull     logs.Full
-	workers    []*worker
-	lastWorker int            // index of the worker that it used last
-	pending    []pendingBatch // for each worker, what was written since the last commit
-	held       []*logs.Sender // senders with line fragments held back since the last commit
+	onFull      logs.Full
+	workers     []*worker
+	lastWorker  int            // index of the worker that it used last
+	pending     []pendingBatch // for each worker, what was written since the last commit
+	heldSenders []*logs.Sender // senders with line fragments held back since the last commit
 }
 
 // pendingBatch tracks the lines that a writer has given to one worker since its last commit. batch is the number of the
 // worker's batch that received the last of these lines; it counts from 1, and 0 means that there were none. lost is the
 // worker's count of lost batches before the first of these lines. If that count has grown by the commit, some of the
 // lines may be lost.
-type pendingBatch struct{ batch, lost uint64 }
+type pendingBatch struct{ lastBatchNumber, lostBatchesBefore uint64 }
 
 func (c *Collector) open(onFull logs.Full, firstWorker int) *lineWriter {
-	o := &lineWriter{c: c, onFull: onFull, workers: c.blockingWorkers, lastWorker: firstWorker}
+	w := &lineWriter{c: c, onFull: onFull, workers: c.blockingWorkers, lastWorker: firstWorker}
 	if onFull == logs.Shed {
-		o.workers = c.droppingWorkers
+		w.workers = c.droppingWorkers
 	}
-	o.lastWorker %= len(o.workers)
-	o.pending = make([]pendingBatch, len(o.workers))
-	return o
+	w.lastWorker %= len(w.workers)
+	w.pending = make([]pendingBatch, len(w.workers))
+	return w
 }
 
 // lockWorker locks and returns a free worker, preferably the one used last.
@@ -68,8 +68,8 @@ func (w *lineWriter) Event(from *logs.Sender, fill func(*event.Event) error) err
 // err unchanged.
 func (w *lineWriter) trackHeld(wk *worker, from *logs.Sender, err error) error {
 	// A writer that sheds lines, such as one for datagrams, never commits, so it need not remember the sender.
-	if wk.awaitsRemainder && w.onFull != logs.Shed && !slices.Contains(w.held, from) {
-		w.held = append(w.held, from)
+	if wk.awaitsRemainder && w.onFull != logs.Shed && !slices.Contains(w.heldSenders, from) {
+		w.heldSenders = append(w.heldSenders, from)
 	}
 	wk.awaitsRemainder = false
 	return err
@@ -77,7 +77,7 @@ func (w *lineWriter) trackHeld(wk *worker, from *logs.Sender, err error) error {
 
 // saveHeld writes the held-back line fragments to the journal.
 func (w *lineWriter) saveHeld() error {
-	for _, from := range w.held {
+	for _, from := range w.heldSenders {
 		err := w.withWorker(func(wk *worker) error {
 			// Save turns each fragment into an event, and addDelayed adds those events to the worker's batch.
 			return wk.addDelayed(func(now time.Time, emit func(*logs.Sender)) {
@@ -88,7 +88,7 @@ func (w *lineWriter) saveHeld() error {
 			return err
 		}
 	}
-	w.held = nil
+	w.heldSenders = nil
 	for _, wk := range w.workers { // another goroutine may have put a fragment into any worker's batch
 		wk.mu.Lock()
 		// The maximum cutoff time flushes the batch regardless of its age.
@@ -119,10 +119,10 @@ func (w *lineWriter) withWorker(work func(*worker) error) error {
 	wk := w.lockWorker()
 	defer wk.mu.Unlock()
 	pending := &w.pending[w.lastWorker]
-	if pending.batch == 0 {
-		pending.lost = wk.lostBatches
+	if pending.lastBatchNumber == 0 {
+		pending.lostBatchesBefore = wk.lostBatches
 	}
-	pending.batch = wk.batchCount + 1
+	pending.lastBatchNumber = wk.batchCount + 1
 	return work(wk)
 }
 
@@ -131,7 +131,7 @@ func (w *lineWriter) Commit(ctx context.Context) error {
 	if w.onFull == logs.Refuse && w.c.blockedWorkers.Load() > 0 {
 		return logs.ErrFull
 	}
-	if len(w.held) > 0 {
+	if len(w.heldSenders) > 0 {
 		if err := w.saveHeld(); err != nil {
 			return err
 		}
@@ -139,7 +139,7 @@ func (w *lineWriter) Commit(ctx context.Context) error {
 	wrote := false
 	for i, wk := range w.workers {
 		pending := w.pending[i]
-		if pending.batch == 0 {
+		if pending.lastBatchNumber == 0 {
 			continue
 		}
 		wrote = true
@@ -162,12 +162,12 @@ func (w *worker) flushPending(pending pendingBatch) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	// Flush only if the batch that received the last line is still the worker's current one.
-	if pending.batch == w.batchCount+1 && w.batch.Len() > 0 {
+	if pending.lastBatchNumber == w.batchCount+1 && w.batch.Len() > 0 {
 		if err := w.flushBatch(); err != nil {
 			return err
 		}
 	}
-	if w.lostBatches != pending.lost {
+	if w.lostBatches != pending.lostBatchesBefore {
 		return logs.ErrFull
 	}
 	return nil

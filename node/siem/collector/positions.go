@@ -20,7 +20,7 @@ import (
 // deleted.
 const ownersFile = "owners.json"
 
-var positionName = regexp.MustCompile(`^[0-9a-f]{32}$`)
+var positionFileName = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
 // owner lists the position files of one input, and how long ago the input was removed.
 type owner struct {
@@ -34,7 +34,7 @@ type owner struct {
 type owners struct {
 	mu      sync.Mutex // acquired before the collector's lock
 	byInput map[string]*owner
-	changed bool // changed since it was last saved
+	unsaved bool // changed since it was last saved
 }
 
 func (c *Collector) positionsExpire() bool { return c.cfg.Dir != "" && c.cfg.PositionRetention > 0 }
@@ -77,7 +77,7 @@ func (c *Collector) recordOwner(input, path string) {
 	}
 	if file := filepath.Base(path); !o.Files[file] {
 		o.Files[file] = true
-		c.owners.changed = true
+		c.owners.unsaved = true
 	}
 }
 
@@ -88,7 +88,7 @@ func (c *Collector) resetPositionExpiry(input string) {
 	if o := c.owners.byInput[input]; o != nil && !o.Checked.IsZero() {
 		o.RemovedFor = 0
 		o.Checked = time.Time{}
-		c.owners.changed = true
+		c.owners.unsaved = true
 		c.saveOwnersLocked()
 	}
 }
@@ -100,14 +100,14 @@ func (c *Collector) saveOwners() {
 }
 
 func (c *Collector) saveOwnersLocked() {
-	if !c.owners.changed {
+	if !c.owners.unsaved {
 		return
 	}
 	text, err := json.Marshal(c.owners.byInput)
 	if err == nil {
 		err = durable.WriteFile(filepath.Join(c.cfg.Dir, ownersFile), text, 0o600)
 	}
-	c.owners.changed = err != nil
+	c.owners.unsaved = err != nil
 	if err != nil {
 		c.cfg.Logger.Error("the owners of positions cannot be saved", "error", err)
 	}
@@ -134,7 +134,7 @@ func (c *Collector) expirePositions(now time.Time) {
 		}
 		if inUse {
 			if wasRemoved := !o.Checked.IsZero(); wasRemoved {
-				c.owners.changed = true
+				c.owners.unsaved = true
 			}
 			o.RemovedFor = 0
 			o.Checked = time.Time{}
@@ -145,7 +145,7 @@ func (c *Collector) expirePositions(now time.Time) {
 			o.RemovedFor += min(max(now.Sub(o.Checked), 0), day) // a clock jump or downtime counts as one day at most
 		}
 		o.Checked = now
-		c.owners.changed = true
+		c.owners.unsaved = true
 		if o.RemovedFor < c.cfg.PositionRetention {
 			continue
 		}
@@ -165,7 +165,7 @@ func (c *Collector) deletePositions(o *owner) error {
 		remove = durable.Remove
 	}
 	for file := range o.Files {
-		if !positionName.MatchString(file) {
+		if !positionFileName.MatchString(file) {
 			continue
 		}
 		if err := remove(filepath.Join(c.cfg.Dir, file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -179,7 +179,7 @@ func (c *Collector) deletePositions(o *owner) error {
 func (c *Collector) Positions() (n uint64) {
 	files, _ := os.ReadDir(c.cfg.Dir) // the directory does not exist before the first position
 	for _, f := range files {
-		if positionName.MatchString(f.Name()) {
+		if positionFileName.MatchString(f.Name()) {
 			n++
 		}
 	}

@@ -32,18 +32,18 @@ func addTag(e *event.Event, from *logs.Sender) {
 type receipts struct{ in *input }
 
 func (in *input) withReceipts(ctx context.Context) context.Context {
-	if in.c.cfg.History == nil {
+	if in.collector.cfg.History == nil {
 		return ctx
 	}
 	return logs.WithReceipts(ctx, receipts{in})
 }
 
 // Next implements logs.Receipts.
-func (r receipts) Next() uint64 { return r.in.c.cfg.History.Next() }
+func (r receipts) Next() uint64 { return r.in.collector.cfg.History.Next() }
 
 // Since implements logs.Receipts. It returns the tags of this input's events from the sequence number point on.
 func (r receipts) Since(point uint64) (tags []uint64, err error) {
-	c := r.in.c
+	c := r.in.collector
 	if err := c.flushBatches(0); err != nil { // flush batches of any age: a failed input may have left lines in one
 		return nil, err
 	}
