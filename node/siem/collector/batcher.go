@@ -17,8 +17,10 @@ const (
 	batchBytes  = 1 << 20
 )
 
-// worker holds the memory for processing one line, and the batch that receives its event. It has no goroutine of its
-// own: an input's goroutine locks mu to use it.
+// worker holds the memory for processing one line, and the batch that receives its event. A batch is written to the
+// journal, the write-ahead log of events on this node's disk.
+//
+// A worker has no goroutine of its own: an input's goroutine locks mu to use it.
 type worker struct {
 	c        *Collector
 	blocking bool // wait while the journal is full; otherwise drop the batch
@@ -109,8 +111,8 @@ func (w *worker) finish(from *logs.Sender, raw []byte, result logread.Result, pa
 	return w.countAndAdd(from, len(raw), now)
 }
 
-// addDelayed adds the events that produce makes from fragments that were waiting to be joined. Their lines have already
-// been counted.
+// addDelayed adds events whose lines were held back as fragments of a longer log. produce must build each such event in
+// w.event, and then call emit with the event's sender. The lines have already been counted.
 func (w *worker) addDelayed(produce func(now time.Time, emit func(*logs.Sender))) error {
 	var errs []error
 	now := time.Now()
@@ -130,9 +132,10 @@ func (w *worker) countAndAdd(from *logs.Sender, size int, now time.Time) error {
 	return w.add(from, now)
 }
 
-// isPlausible reports whether a log's own timestamp can be kept. The timestamp must not lie in the future, and must
-// leave the log at least one day before its retention ends. If this node's clock has jumped, a timestamp is also
-// accepted if it passes that test at the time that the clock should show.
+// isPlausible reports whether a log's own timestamp can be kept. The timestamp must not lie in the future. It must also
+// be recent enough for the log to be retained for at least one more day.
+//
+// If there is evidence that this node's clock is wrong, the test is repeated with the time that the clock should show.
 func (c *Collector) isPlausible(logTime, now time.Time) bool {
 	if logs.Plausible(logTime, now.Add(day-c.cfg.Retention), now) {
 		return true
@@ -176,7 +179,8 @@ func (w *worker) add(from *logs.Sender, now time.Time) error {
 	}
 	w.batch.Add(e)
 	w.senders = append(w.senders, from)
-	// Flush when the batch is full, or after every line while the journal is failing.
+	// Flush when the batch is full. While the journal is failing, a blocking worker flushes every line, so that the
+	// caller gets the error for that line.
 	isFull := w.batch.Len() >= batchEvents || w.batch.Size() >= batchBytes
 	flushEachLine := w.blocking && w.c.journalFailing.Load()
 	if isFull || flushEachLine {
@@ -195,8 +199,11 @@ func (w *worker) flushAndUnlock(cutoff int64) error {
 	return w.flushBatch()
 }
 
-// flushBatch writes the batch to the journal, which assigns the events their sequence numbers, and then passes it to
-// detection.
+// flushBatch writes the batch to the journal, which assigns the events their sequence numbers, and then passes the
+// batch to detection.
+//
+// If the journal does not accept the batch, its events count as dropped. A blocking worker then returns the error. A
+// non-blocking worker still runs detection on the batch, and returns nil.
 func (w *worker) flushBatch() error {
 	defer func() {
 		w.batch.Reset()
@@ -227,6 +234,7 @@ func (w *worker) flushBatch() error {
 }
 
 // evaluateBatch passes the batch to detection. An event that causes a panic is skipped, and counted against its sender.
+// The outer loop then resumes with the next event.
 func (w *worker) evaluateBatch() {
 	var e event.Event
 	for next := 0; next < w.batch.Len(); {
@@ -253,8 +261,8 @@ func (w *worker) appendToJournal() error {
 		}
 		return nil
 	}
-	// Try once with a canceled context, which does not wait. The worker then counts as waiting only if the journal is
-	// full.
+	// blockedWorkers must count only the workers that really wait. So first append with a canceled context, which fails
+	// instead of waiting if the journal is full.
 	if j.Append(w.c.canceledCtx, &w.batch) == nil {
 		return nil
 	}

@@ -24,7 +24,8 @@ type runState struct {
 const (
 	openTimeout        = 10 * time.Second       // for an input to start listening
 	failureGracePeriod = 500 * time.Millisecond // for an input without a listener to report a failure
-	// for an input to stop; it has closed its port, but may be waiting for a full journal
+	// stopTimeout is how long Remove waits for an input to stop. A slow input has already closed its port, but may
+	// still be waiting to write to a full journal (the store of logs).
 	stopTimeout = 5 * time.Second
 )
 
@@ -38,7 +39,8 @@ func (c *Collector) newInput(in Input) *input {
 	}
 }
 
-// list returns the current inputs. The slice is never modified.
+// list returns the current inputs. The caller may use the slice without the lock, because Add and Remove replace it
+// instead of modifying it.
 func (c *Collector) list() []*input {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -61,7 +63,7 @@ func (c *Collector) inputByName(name string) *input {
 	return nil
 }
 
-// setRunning starts all inputs or, if r is nil, prevents further starts.
+// setRunning starts all inputs in the given state. A nil state means that Run has ended, and prevents further starts.
 func (c *Collector) setRunning(state *runState) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -90,10 +92,12 @@ func (c *Collector) startLocked(in *input) {
 	})
 }
 
-// Add adds an input, whose name must be unique. While the collector runs, Add returns any error from opening the input.
-// Such an input is still added, and is retried like any that fails.
+// Add adds an input, whose name must be unique. While the collector runs, Add also starts the input, and returns any
+// error from the first attempt to open it. The input stays added after such an error, and is retried like any input
+// that fails.
 func (c *Collector) Add(ctx context.Context, config Input) error {
 	in := c.newInput(config)
+	// If an input of this name was removed earlier, its read positions must no longer count as expiring.
 	c.resetPositionExpiry(in.Name)
 	c.mu.Lock()
 	c.inputs = append(slices.Clip(c.inputs), in)
@@ -120,7 +124,8 @@ func (c *Collector) Add(ctx context.Context, config Input) error {
 	}
 }
 
-// Remove stops and removes an input. Its logs are kept, and its read positions are kept for Config.PositionRetention.
+// Remove stops and removes an input. Its logs are kept. Its read positions, which record how far it has read each
+// source, are kept for Config.PositionRetention.
 func (c *Collector) Remove(name string) {
 	in := c.inputByName(name)
 	if in == nil {
@@ -130,6 +135,7 @@ func (c *Collector) Remove(name string) {
 	c.inputs = slices.DeleteFunc(slices.Clone(c.inputs), func(other *input) bool { return other == in })
 	cancel, ended := in.cancel, in.ended
 	c.mu.Unlock()
+	// An input that was never started has nothing to stop.
 	if cancel == nil {
 		return
 	}

@@ -40,10 +40,10 @@ type Config struct {
 	History      History                     // if nil, a crash can duplicate the last lines of files
 	Packs        *normalize.Packs            // mapping packs that parse lines into fields
 	NewEvaluator func() Evaluator            // called once for each worker; nil disables detection
-	Address      func(e *event.Event)        // enriches an event with information about its addresses; may be nil
+	Address      func(e *event.Event)        // enriches an event with information about its IP addresses; may be nil
 	OnSilence    func(s Silence)             // called once when a sender has stopped sending
 	TLS          func() (*tls.Config, error) // the site's TLS server configuration
-	Dir          string                      // directory of the read positions
+	Dir          string                      // directory for the read positions, which record how far each input has read
 	Retention    time.Duration               // retention of logs; older timestamps are not trusted
 	Clock        *clockguard.Guard           // optional
 	Logger       *slog.Logger
@@ -52,7 +52,8 @@ type Config struct {
 	SendersMax, MultilineMax int // senders per input, and records that wait for further lines; 0 = the default
 
 	PositionRetention time.Duration // how long the positions of a removed input are kept; 0 = for ever
-	// Configured reports whether an input is configured, even if it cannot be added. It may be nil.
+	// Configured reports whether an input is in the configuration, even if it could not be added to the collector. It
+	// may be nil.
 	Configured func(input string) bool
 	RemoveFile func(path string) error // deletes a position file; nil = durable.Remove
 }
@@ -62,7 +63,8 @@ type Silence struct {
 	From   *logs.Sender
 	Since  time.Time
 	Others int // further senders that went silent and are not reported individually
-	lines  uint64
+	// lines is the sender's line count. Senders with more lines are reported first.
+	lines uint64
 }
 
 // Input is one configured input.
@@ -83,7 +85,7 @@ type Collector struct {
 	cfg Config
 	// While the journal is full, a blocking worker waits and a dropping worker discards its batch.
 	blockingWorkers, droppingWorkers []*worker
-	// memory holds the parsing state that outlives a line, such as unfinished multi-line records.
+	// parserMemory holds the parsing state that outlives a line, such as unfinished multi-line records.
 	parserMemory logread.Memory
 	layouts      layoutSaver
 	// owners records which input each saved read position belongs to.
@@ -136,7 +138,8 @@ const (
 func (c *Collector) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// Workers may wait for the journal a little longer than inputs keep reading.
+	// drainCtx outlives ctx by shutdownGracePeriod, so that workers can still wait for the journal after the inputs
+	// have stopped reading.
 	drainCtx, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	c.ctx = drainCtx
@@ -181,8 +184,8 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 			}
 		case now := <-silenceTicker.C:
 			c.checkSilentSenders(now)
-			// Save the column layouts of W3C logs periodically. Otherwise they would be saved only before logs are
-			// acknowledged.
+			// Also save the column layouts of W3C logs, and the owners of the read positions. Otherwise the layouts
+			// would be saved only before logs are acknowledged.
 			c.saveLayouts()
 			c.saveOwners()
 		case <-decayTicker.C:
@@ -283,5 +286,6 @@ func (c *Collector) Senders() (maxSenders int64, overflows uint64) {
 	return maxSenders, c.senderOverflows.Load()
 }
 
-// Multiline returns the number of records that are waiting for further lines, and the number that could not wait.
+// Multiline returns the number of records that are waiting for further lines, and the number that were left unjoined
+// for lack of capacity.
 func (c *Collector) Multiline() (waiting int64, unjoined uint64) { return c.parserMemory.JoinStats() }

@@ -23,7 +23,9 @@ import (
 	"fengsui/federation/task"
 )
 
-// input runs one configured source of logs, such as a syslog port or a set of files, and implements logs.Intake for it.
+// input runs one configured source of logs, such as a syslog port or a set of files. It implements logs.Intake, through
+// which the source's implementation delivers its lines.
+//
 // A sender is one device or file that delivers lines to the input. A sender that goes silent is forgotten: it is
 // removed, and only its counters are kept, as part of a total.
 type input struct {
@@ -32,7 +34,7 @@ type input struct {
 	log       *slog.Logger
 
 	openCount   atomic.Uint32 // counts the calls of Open, to spread their callers over the collector's workers
-	firstOpen   chan error    // result of the first attempt to open
+	firstOpen   chan error    // tells Collector.Add whether the input's first start succeeded
 	recentLines lastLines
 
 	cancel context.CancelFunc // cancel and ended are guarded by the collector's lock; nil before the start
@@ -77,9 +79,9 @@ func (in *input) run(ctx context.Context) {
 	in.setState(StateRunning, nil)
 	for { // after a failure, the state stays StateFailed until the input listens or reaches its source
 		started := time.Now()
-		// A panic is treated as a failure, so this input is retried and the others are unaffected. The embedded Input's
-		// field Run is the implementation of the input. Receipts let it find out which lines were stored before a
-		// crash.
+		// The embedded Input's field Run is the implementation of the input, so in.Run.Run starts it. The receipts in
+		// its context let it find out which lines were stored before a crash. A panic is treated as a failure, so this
+		// input is retried and the others are unaffected.
 		err := task.Catch(func() error { return in.Run.Run(in.withReceipts(ctx), in) })
 		if ctx.Err() != nil {
 			return
@@ -118,7 +120,8 @@ func (in *input) setUnreadable(files []logs.UnreadableFile) {
 	in.unreadable = files
 }
 
-// Open implements logs.Intake.
+// Open implements logs.Intake. It returns an output for lines. onFull says how to handle lines for which there is no
+// space.
 func (in *input) Open(onFull logs.Full) logs.Out {
 	in.clearFailure()
 	return in.collector.open(onFull, int(in.openCount.Add(1)))
@@ -134,7 +137,8 @@ func (in *input) clearFailure() {
 	}
 }
 
-// Standby implements failover.Standby.
+// Standby implements failover.Standby. It is called with true while another node runs the input, and with false when
+// this node takes over.
 func (in *input) Standby(standby bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -166,10 +170,11 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 	}
 	if s == nil {
 		s = &logs.Sender{
-			Input:    in.Name,
-			Kind:     in.Kind,
-			Name:     name,
-			Addr:     addr,
+			Input: in.Name,
+			Kind:  in.Kind,
+			Name:  name,
+			Addr:  addr,
+			// Unit is the organization that the sender belongs to. Pack names the mapping pack that parses its lines.
 			Unit:     in.Unit,
 			Pack:     in.Pack,
 			Zone:     in.Zone,
@@ -177,7 +182,8 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 		}
 		in.senders[name] = s
 		if name == overflowSender {
-			// The shared overflow sender is never reported as silent.
+			// The shared overflow sender must never be reported as silent. MarkFinite has that effect: it marks a
+			// sender that is expected to end, like a file.
 			s.MarkFinite()
 		}
 	}
@@ -189,6 +195,7 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 func (in *input) forgetSilent(now time.Time) (silences []Silence) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
+	// Stop listing the senders that have returned, or that have been silent for too long.
 	in.silentSenders = slices.DeleteFunc(in.silentSenders, func(s logs.SenderStatus) bool {
 		return in.senders[s.Name] != nil || now.Sub(s.Last) > silentRetention
 	})
@@ -314,6 +321,7 @@ func (c *Collector) Status() []Status {
 			Err:         in.err,
 			Unreadable:  in.unreadable,
 		}
+		// The totals of the forgotten senders are listed as one sender named Gone.
 		if in.forgotten.Lines > 0 || len(in.forgotten.Faults) > 0 {
 			status := in.forgotten
 			status.Input = in.Name

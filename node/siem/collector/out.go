@@ -24,10 +24,13 @@ type lineWriter struct {
 	heldSenders []*logs.Sender // senders with line fragments held back since the last commit
 }
 
-// pendingBatch tracks the lines that a writer has given to one worker since its last commit. batch is the number of the
-// worker's batch that received the last of these lines; it counts from 1, and 0 means that there were none. lost is the
-// worker's count of lost batches before the first of these lines. If that count has grown by the commit, some of the
-// lines may be lost.
+// pendingBatch tracks the lines that a writer has given to one worker since the writer's last commit.
+//
+// lastBatchNumber is the number of the worker's batch that received the last of these lines. It counts from 1, and 0
+// means that there were no lines.
+//
+// lostBatchesBefore is the worker's count of lost batches before the first of these lines. If that count has grown by
+// the time of the commit, some of the lines may be lost.
 type pendingBatch struct{ lastBatchNumber, lostBatchesBefore uint64 }
 
 func (c *Collector) open(onFull logs.Full, firstWorker int) *lineWriter {
@@ -122,6 +125,7 @@ func (w *lineWriter) withWorker(work func(*worker) error) error {
 	if pending.lastBatchNumber == 0 {
 		pending.lostBatchesBefore = wk.lostBatches
 	}
+	// The batch that the worker is now filling has the number batchCount+1.
 	pending.lastBatchNumber = wk.batchCount + 1
 	return work(wk)
 }
@@ -151,13 +155,14 @@ func (w *lineWriter) Commit(ctx context.Context) error {
 	if !wrote {
 		return nil
 	}
-	// Changed log layouts are saved before the lines are acknowledged.
+	// A layout is the list of columns that a W3C log declares. Changed layouts are saved before the lines are
+	// acknowledged.
 	w.c.saveNewLayouts()
 	return w.c.cfg.Journal.Commit(ctx)
 }
 
-// flushPending ensures that the journal has the lines that pending records. It returns an error if any of them may have
-// been lost.
+// flushPending ensures that the lines tracked by pending have been written to the journal. It returns logs.ErrFull if
+// any of them may have been lost.
 func (w *worker) flushPending(pending pendingBatch) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()

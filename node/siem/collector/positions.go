@@ -15,14 +15,16 @@ import (
 	"fengsui/federation/task"
 )
 
-// ownersFile maps inputs to their position files, which record how far an input has read. The names of those files are
-// digests and do not reveal the input. ownersFile is in the same directory. A position that it does not list is never
-// deleted.
+// ownersFile lists the position files of each log input. A position file, or position for short, records how far an
+// input has read. The input is called its owner.
+//
+// ownersFile is needed because the names of position files are digests, which do not reveal the input. It is in the
+// same directory as they are. A position that it does not list is never deleted.
 const ownersFile = "owners.json"
 
 var positionFileName = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
-// owner lists the position files of one input, and how long ago the input was removed.
+// owner lists the position files of one input. RemovedFor is how long ago the input was removed from the configuration.
 type owner struct {
 	Files      map[string]bool `json:"files"`
 	RemovedFor time.Duration   `json:"removed,omitempty"`
@@ -34,7 +36,7 @@ type owner struct {
 type owners struct {
 	mu      sync.Mutex // acquired before the collector's lock
 	byInput map[string]*owner
-	unsaved bool // changed since it was last saved
+	unsaved bool // byInput has changed since it was last saved
 }
 
 func (c *Collector) positionsExpire() bool { return c.cfg.Dir != "" && c.cfg.PositionRetention > 0 }
@@ -129,6 +131,7 @@ func (c *Collector) expirePositions(now time.Time) {
 	defer c.owners.mu.Unlock()
 	for name, o := range c.owners.byInput {
 		inUse := c.inputByName(name) != nil
+		// An input that is configured, but could not be added, still counts as in use.
 		if !inUse && c.cfg.Configured != nil {
 			inUse = c.cfg.Configured(name)
 		}
