@@ -89,7 +89,7 @@ func New(
 	m.tree.Hooks.Vitals = func() api.Vitals { return m.Service.Vitals() }
 	m.tree.Hooks.NodeHealth = m.nodeHealth
 	m.sensor.Hooks.Hints = m.replayHints
-	m.collector.Hooks.Notifies = m.dispatch.CanNotify
+	m.collector.Hooks.CanNotify = m.dispatch.CanNotify
 	m.sensor.Hooks.Impaired = func() []api.BlindSpot { return blindspot.OfCapture(m.captureFacts()) }
 	return m
 }

@@ -19,25 +19,25 @@ type collectionKind struct {
 	commandName string
 	endpoints   CollectionEndpoints
 	firstArgKey string // the key that the first argument of add sets
-	// unit is the heading of the count column: "packets" or "lines".
-	unit string
-	list func(api.Settings) []api.CollectorItem
+	// countHeading is the heading of the count column: "packets" or "lines".
+	countHeading string
+	list         func(api.Settings) []api.CollectorItem
 }
 
 func collectCommands() []command.Command {
 	sources := collectionKind{
-		commandName: "capture",
-		endpoints:   SourceEndpoints,
-		firstArgKey: "interface",
-		unit:        "packets",
-		list:        func(s api.Settings) []api.CollectorItem { return s.Sources },
+		commandName:  "capture",
+		endpoints:    SourceEndpoints,
+		firstArgKey:  "interface",
+		countHeading: "packets",
+		list:         func(s api.Settings) []api.CollectorItem { return s.Sources },
 	}
 	inputs := collectionKind{
-		commandName: "input",
-		endpoints:   InputEndpoints,
-		firstArgKey: "type",
-		unit:        "lines",
-		list:        func(s api.Settings) []api.CollectorItem { return s.Inputs },
+		commandName:  "input",
+		endpoints:    InputEndpoints,
+		firstArgKey:  "type",
+		countHeading: "lines",
+		list:         func(s api.Settings) []api.CollectorItem { return s.Inputs },
 	}
 	const persistenceNote = "It takes effect at once and is kept over a restart."
 	// The two numbers after each help text are the minimum and maximum number of arguments, where -1 means no limit.
@@ -49,7 +49,7 @@ func collectCommands() []command.Command {
 		nodeCommand("capture list", "[--json]", "list what a node captures",
 			`Shows the sources of the configuration file, and those added since.
 
-    fengsui capture list`, 0, 0, sources.print),
+    fengsui capture list`, 0, 0, sources.printAll),
 		nodeCommand("capture add", "INTERFACE [KEY=VALUE…] [--json]",
 			"capture an interface",
 			persistenceNote+` An interface that cannot be opened is refused. Keys: name, filter, promiscuous,
@@ -80,7 +80,7 @@ workers, snaplen, ring, as under capture.sources in `+"`fengsui help config`"+`.
 		nodeCommand("input list", "[--json]", "list the log inputs of a node",
 			`Shows the inputs of the configuration file, and those added since.
 
-    fengsui input list`, 0, 0, inputs.print),
+    fengsui input list`, 0, 0, inputs.printAll),
 		nodeCommand("input add", "TYPE [KEY=VALUE…] [--json]",
 			"add a log input",
 			persistenceNote+` A port that cannot be opened is refused. Types and keys are those under inputs in
@@ -120,8 +120,8 @@ func nodeCommand(
 		Run: func(ctx context.Context, e command.Env, rest []string) error {
 			f := command.NewFlags(e).ForNode()
 			// The usage error names only the positional arguments.
-			want := strings.TrimSpace(strings.TrimSuffix(strings.TrimSuffix(args, "[--json]"), "[--yes]"))
-			c, err := f.ParseAndDial(rest, minArgs, maxArgs, want)
+			positionalUsage := strings.TrimSpace(strings.TrimSuffix(strings.TrimSuffix(args, "[--json]"), "[--yes]"))
+			c, err := f.ParseAndDial(rest, minArgs, maxArgs, positionalUsage)
 			if err != nil {
 				return err
 			}
@@ -154,16 +154,16 @@ func listInterfaces(ctx context.Context, f *command.Flags, c *api.Client) error 
 		})
 }
 
-func (k collectionKind) print(ctx context.Context, f *command.Flags, c *api.Client) error {
+func (k collectionKind) printAll(ctx context.Context, f *command.Flags, c *api.Client) error {
 	s, err := Settings.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return err
 	}
-	return k.table(f, k.list(s)...)
+	return k.printItems(f, k.list(s)...)
 }
 
-func (k collectionKind) table(f *command.Flags, list ...api.CollectorItem) error {
-	return command.PrintAll(f, list, []string{"name", "set by", "state", k.unit + ">", "settings"},
+func (k collectionKind) printItems(f *command.Flags, list ...api.CollectorItem) error {
+	return command.PrintAll(f, list, []string{"name", "set by", "state", k.countHeading + ">", "settings"},
 		func(c api.CollectorItem) []any {
 			var settings []string
 			for _, key := range slices.Sorted(maps.Keys(c.Settings)) {
@@ -198,9 +198,9 @@ func (k collectionKind) change(ctx context.Context, f *command.Flags, c *api.Cli
 	}
 	var found *api.CollectorItem
 	// An item from the configuration file is not rejected here, because the node explains why it cannot be changed.
-	for _, one := range k.list(s) {
-		if one.Name == f.Args[0] {
-			found = &one
+	for _, item := range k.list(s) {
+		if item.Name == f.Args[0] {
+			found = &item
 		}
 	}
 	if found == nil {
@@ -236,7 +236,7 @@ func (k collectionKind) put(
 	if err != nil {
 		return err
 	}
-	return k.table(f, saved)
+	return k.printItems(f, saved)
 }
 
 func (k collectionKind) remove(ctx context.Context, f *command.Flags, c *api.Client) error {

@@ -112,8 +112,8 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	dir := f.String("packs", "", "")
 	f.Rows("") // each printed JSON object is one row
-	from := &logs.Sender{}
-	f.Func("encoding", "", func(name string) (err error) { from.Encoding, err = logs.ParseEncoding(name); return err })
+	sender := &logs.Sender{}
+	f.Func("encoding", "", func(name string) (err error) { sender.Encoding, err = logs.ParseEncoding(name); return err })
 	if err := f.ParseArgs(args, 1, 1, "the name of a pack, or auto"); err != nil {
 		return err
 	}
@@ -127,22 +127,22 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	} else if !set.Has(hints.Pack) {
 		return command.Usagef("there is no pack %q; there are auto, %s", hints.Pack, strings.Join(set.Names(), ", "))
 	}
-	from.Pack = hints.Pack
-	r := logread.New(normalize.NewPacks(set), &logread.Memory{})
-	r.Explain = true
+	sender.Pack = hints.Pack
+	parser := logread.New(normalize.NewPacks(set), &logread.Memory{})
+	parser.Explain = true
 	var ev event.Event
-	var b strings.Builder
-	show := func(*logs.Sender) {
+	var output strings.Builder
+	showEvent := func(*logs.Sender) {
 		if ev.Time == 0 { // a node would use the time of arrival
 			ev.Time = time.Now().UnixNano()
 		}
 		if *f.JSON {
-			b.Write(append(ev.AppendJSON(nil), '\n'))
+			output.Write(append(ev.AppendJSON(nil), '\n'))
 			return
 		}
-		t := r.Trace()
+		trace := parser.Trace()
 		ev.Remove(event.EventOriginal)
-		printExplanation(e.TranslatingWriter(&b), t.Line, &t.Header, &t.Packs, &ev)
+		printExplanation(e.TranslatingWriter(&output), trace.Line, &trace.Header, &trace.Packs, &ev)
 	}
 	in, err := logfile.NewReader(e.Stdin)
 	for err == nil && ctx.Err() == nil {
@@ -152,19 +152,19 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 		if err != nil {
 			cutoff = time.Now()
 		} else {
-			completedEvent := r.Line(from, line, time.Now(), &ev).IsEvent()
+			completedEvent := parser.Line(sender, line, time.Now(), &ev).IsEvent()
 			// A line that a pack has deliberately dropped is explained too.
-			if completedEvent || r.Trace().Packs.Fate == normalize.Dropped {
-				show(from)
+			if completedEvent || parser.Trace().Packs.Fate == normalize.Dropped {
+				showEvent(sender)
 			}
 		}
 		// A log entry may span several lines. Flush emits the incomplete entries that have been pending since before
 		// cutoff. At the end of the input, that is all of them. Until then, the zero cutoff flushes none.
-		r.Flush(cutoff, time.Now(), &ev, show)
-		if _, err := fmt.Fprint(e.Stdout, b.String()); err != nil {
+		parser.Flush(cutoff, time.Now(), &ev, showEvent)
+		if _, err := fmt.Fprint(e.Stdout, output.String()); err != nil {
 			return err
 		}
-		b.Reset()
+		output.Reset()
 	}
 	if errors.Is(err, io.EOF) {
 		return nil
@@ -179,26 +179,26 @@ func printExplanation(w io.Writer, line []byte, h *logs.Header, explanation *nor
 		orDash(h.PID), command.FormatTime(h.Time))
 	// Each try is one mapping pack. Its steps extract slots, the named parts of the line; Fits means that a pack or
 	// step matched.
-	for _, t := range explanation.Tries {
+	for _, attempt := range explanation.Tries {
 		verdict := "does not read it"
-		if t.Fits {
+		if attempt.Fits {
 			verdict = "reads it"
 		}
-		localize.Fprintf(w, "pack     %s %s\n", t.Pack, localize.T(w, verdict))
-		for _, s := range t.Steps {
+		localize.Fprintf(w, "pack     %s %s\n", attempt.Pack, localize.T(w, verdict))
+		for _, step := range attempt.Steps {
 			switch {
-			case s.Fits:
-				localize.Fprintf(w, "  fits   %s\n", terminal.Clean(localize.Sprintf(w, "%s on %s", s.Reader, s.Slot)))
-			case s.Want != "":
+			case step.Fits:
+				localize.Fprintf(w, "  fits   %s\n", terminal.Clean(localize.Sprintf(w, "%s on %s", step.Reader, step.Slot)))
+			case step.Want != "":
 				localize.Fprintf(w, "  stops  %s\n",
-					terminal.Clean(localize.Sprintf(w, "%s at column %d: expected %q", s.Reader, s.At+1, s.Want)))
+					terminal.Clean(localize.Sprintf(w, "%s at column %d: expected %q", step.Reader, step.At+1, step.Want)))
 			default:
 				localize.Fprintf(w, "  stops  %s\n",
-					terminal.Clean(localize.Sprintf(w, "%s on %s: nothing found", s.Reader, s.Slot)))
+					terminal.Clean(localize.Sprintf(w, "%s on %s: nothing found", step.Reader, step.Slot)))
 			}
 		}
-		if t.Fits {
-			printSlots(w, "slot", t.Slots)
+		if attempt.Fits {
+			printSlots(w, "slot", attempt.Slots)
 		}
 	}
 	if explanation.Fate == normalize.Dropped {
@@ -221,9 +221,9 @@ func printExplanation(w io.Writer, line []byte, h *logs.Header, explanation *nor
 	fmt.Fprintln(w)
 }
 
-func printSlots(b io.Writer, title string, list []normalize.Slot) {
+func printSlots(w io.Writer, title string, list []normalize.Slot) {
 	for _, s := range list {
-		localize.Fprintf(b, "  %s %s = %s\n", localize.T(b, title), terminal.Clean(s.Name), terminal.Clean(s.Value))
+		localize.Fprintf(w, "  %s %s = %s\n", localize.T(w, title), terminal.Clean(s.Name), terminal.Clean(s.Value))
 	}
 }
 
@@ -249,7 +249,7 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 	if err != nil {
 		return err
 	}
-	r := normalize.NewReader(normalize.NewPacks(set))
+	parser := normalize.NewReader(normalize.NewPacks(set))
 	table := terminal.NewTable("file", "lines>", "all fields>", "severity>", "fields>", "expected>")
 	var notes strings.Builder
 	total := sampleCount{}
@@ -258,17 +258,17 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 		if err != nil {
 			return err
 		}
-		c := sampleCount{}
+		fileCount := sampleCount{}
 		for _, l := range lines {
-			res := sample.Check(r, l, time.Now())
-			c.add(&res)
+			res := sample.Check(parser, l, time.Now())
+			fileCount.add(&res)
 			if *all || !res.FieldsCorrect() || !res.SeverityCorrect() {
 				printSampleResult(e.TranslatingWriter(&notes), file, &res)
 			}
 		}
-		table.Row(filepath.Base(file), c.Lines, c.AllFieldsCorrect, c.SeverityCorrect, c.CorrectFields,
-			c.ExpectedFields)
-		total.merge(c)
+		table.Row(filepath.Base(file), fileCount.Lines, fileCount.AllFieldsCorrect, fileCount.SeverityCorrect, fileCount.CorrectFields,
+			fileCount.ExpectedFields)
+		total.merge(fileCount)
 	}
 	if *f.JSON {
 		if err := command.PrintJSON(e.Stdout, total); err != nil {
@@ -319,21 +319,21 @@ func (c *sampleCount) merge(count sampleCount) {
 }
 
 // printSampleResult writes whether a sample line was parsed as expected, and lists the differences.
-func printSampleResult(b io.Writer, file string, r *sample.Result) {
+func printSampleResult(w io.Writer, file string, r *sample.Result) {
 	pack := r.Pack
 	if pack == "" {
-		pack = localize.T(b, "no pack")
+		pack = localize.T(w, "no pack")
 	}
 	verdict := "differs"
 	if r.FieldsCorrect() && r.SeverityCorrect() {
 		verdict = "holds"
 	}
-	localize.Fprintf(b, "%s:%d: %s, read by %s\n", filepath.Base(file), r.Line.Number, localize.T(b, verdict), pack)
+	localize.Fprintf(w, "%s:%d: %s, read by %s\n", filepath.Base(file), r.Line.Number, localize.T(w, verdict), pack)
 	for _, d := range r.Wrong {
-		localize.Fprintf(b, "  %s: expected %s, found %s\n", d.Field, terminal.Clean(d.Want), terminal.Clean(d.Got))
+		localize.Fprintf(w, "  %s: expected %s, found %s\n", d.Field, terminal.Clean(d.Want), terminal.Clean(d.Got))
 	}
 	if !r.SeverityCorrect() {
-		localize.Fprintf(b, "  severity: expected %s, found %s\n", r.Line.Severity, r.Severity)
+		localize.Fprintf(w, "  severity: expected %s, found %s\n", r.Line.Severity, r.Severity)
 	}
 }
 

@@ -45,8 +45,8 @@ type Module struct {
 
 // Hooks holds the dependencies on modules that are created after this one.
 type Hooks struct {
-	// Notifies is set by package doctormod.
-	Notifies func() (bool, error) // reports whether an alert would notify any person
+	// CanNotify is set by package doctormod.
+	CanNotify func() (bool, error) // reports whether an alert would notify any person
 }
 
 // New returns the module, not yet open.

@@ -49,21 +49,21 @@ const auditTextMax = 500
 // auditChange records a change of settings in the audit trail. call is the ID of the API operation, name is the changed
 // item (or ""), and err is the result of the change. The record includes the request and the code of any error.
 // auditChange returns err converted to an API problem, or nil.
-func auditChange(ctx context.Context, r *api.Router, call, name string, request any, err error) error {
-	object, refused := name, ""
+func auditChange(ctx context.Context, r *api.Router, operationID, name string, request any, err error) error {
+	description, errorCode := name, ""
 	if text, marshalErr := json.Marshal(request); request != nil && marshalErr == nil {
-		object = strings.TrimSpace(name + " " + string(text))
+		description = strings.TrimSpace(name + " " + string(text))
 	}
-	if len(object) > auditTextMax {
-		object = strings.ToValidUTF8(object[:auditTextMax], "") + "…"
+	if len(description) > auditTextMax {
+		description = strings.ToValidUTF8(description[:auditTextMax], "") + "…"
 	}
 	if err != nil {
-		p := r.Problem(ctx, call, err)
+		p := r.Problem(ctx, operationID, err)
 		err = p
-		refused = string(p.Code)
+		errorCode = string(p.Code)
 	}
 	if r.Core.Recorder != nil {
-		r.Core.Recorder.RecordCall(ctx, call, object, refused)
+		r.Core.Recorder.RecordCall(ctx, operationID, description, errorCode)
 	}
 	return err
 }
@@ -78,9 +78,9 @@ func settingsRoutes(r *api.Router, settings settingsHandler) {
 		func(context.Context, *api.NoInput) (api.Settings, error) { return settings.Settings(), nil })
 	api.Handle(r, tag, Interfaces,
 		func(context.Context, *api.NoInput) ([]api.NetworkInterface, error) { return settings.Interfaces() })
-	collectRoutes(r, settings, tag, SourceEndpoints, settingsHandler.PutSource,
+	addCollectorRoutes(r, settings, tag, SourceEndpoints, settingsHandler.PutSource,
 		settingsHandler.RemoveSource)
-	collectRoutes(r, settings, tag, InputEndpoints, settingsHandler.PutInput,
+	addCollectorRoutes(r, settings, tag, InputEndpoints, settingsHandler.PutInput,
 		settingsHandler.RemoveInput)
 	api.Handle(r, tag, LastPackets,
 		func(_ context.Context, in *nameInput) ([]api.LastPacket, error) {
@@ -128,8 +128,8 @@ func settingsRoutes(r *api.Router, settings settingsHandler) {
 		})
 }
 
-// collectRoutes registers the routes that add, change and remove either capture sources or log inputs.
-func collectRoutes(
+// addCollectorRoutes registers the routes that add, change and remove either capture sources or log inputs.
+func addCollectorRoutes(
 	router *api.Router,
 	settings settingsHandler,
 	tag string,
@@ -137,18 +137,18 @@ func collectRoutes(
 	put func(settingsHandler, context.Context, api.CollectorChange) (api.CollectorItem, error),
 	remove func(settingsHandler, context.Context, string) error,
 ) {
-	save := func(ctx context.Context, call, name string, r api.CollectRequest) (api.CollectorItem, error) {
+	save := func(ctx context.Context, operationID, name string, request api.CollectRequest) (api.CollectorItem, error) {
 		// Operator is set for a caller on the local socket, who may name any file on the machine.
 		out, err := put(settings, ctx, api.CollectorChange{
 			Name:           name,
 			Operator:       api.CallerOf(ctx).Local(),
-			CollectRequest: r,
+			CollectRequest: request,
 		})
-		var audited any = r.Settings
+		var audited any = request.Settings
 		if api.CodeOf(err) == api.CodeBadRequest { // an unknown key may hold a password, so do not record the settings
 			audited = nil
 		}
-		return out, auditChange(ctx, router, call, name, audited, err)
+		return out, auditChange(ctx, router, operationID, name, audited, err)
 	}
 	api.Handle(router, tag, endpoints.Add,
 		func(ctx context.Context, in *api.Body[api.CollectRequest]) (api.CollectorItem, error) {

@@ -24,9 +24,9 @@ import (
 )
 
 const (
-	positionsDir       = "positions"
-	maxSendersInStatus = 100   // per input
-	positionDaysMax    = 36500 // limit on the retention of read positions; more would overflow a duration
+	positionsDir     = "positions"
+	maxStatusListLen = 100   // per input
+	positionDaysMax  = 36500 // limit on the retention of read positions; more would overflow a duration
 )
 
 // inputZone parses the time zone of an input. It returns nil if none is set.
@@ -120,28 +120,28 @@ func (m *Module) NewLogEvaluator() collector.Evaluator { return m.sensor.Service
 // attacker.
 func (m *Module) senderSilent(s collector.Silence) {
 	now := time.Now()
-	from := s.From
+	sender := s.From
 	since := s.Since
-	who := from.Name
+	senderNames := sender.Name
 	if s.Others > 0 {
-		who = fmt.Sprintf("%s and %d others", who, s.Others)
+		senderNames = fmt.Sprintf("%s and %d others", senderNames, s.Others)
 	}
 	a := &alert.Alert{
 		ID:       m.Intake.NewID(),
 		Time:     now,
 		Detector: alert.Collection,
-		Msg:      fmt.Sprintf("no logs from %s (%s) since %s", who, from.Input, beijing.Format(since, time.DateTime)),
+		Msg:      fmt.Sprintf("no logs from %s (%s) since %s", senderNames, sender.Input, beijing.Format(since, time.DateTime)),
 		Class:    "Log source silent",
 		Severity: 2,
 		Action:   "allowed",
-		Src:      netip.AddrPortFrom(from.Addr, 0),
+		Src:      netip.AddrPortFrom(sender.Addr, 0),
 		Count:    1,
 		First:    since,
 		Last:     now,
 	}
 	class, r, err := alertcodec.AlertRecord(a, m.Site, m.Config.Node, now)
 	if err != nil || !m.Intake.Offer(ingest.Record{Class: class, Record: r}) {
-		m.Log.Error("the silence of a sender could not be reported", "input", from.Input, "error", err)
+		m.Log.Error("the silence of a sender could not be reported", "input", sender.Input, "error", err)
 	}
 }
 
@@ -161,43 +161,43 @@ func (m *Module) InputsStatus() []api.InputStatus {
 			s.Error = in.Err.Error()
 		}
 		s.UnreadableCount = len(in.Unreadable)
-		for _, f := range in.Unreadable[:min(len(in.Unreadable), maxSendersInStatus)] {
+		for _, f := range in.Unreadable[:min(len(in.Unreadable), maxStatusListLen)] {
 			s.UnreadableFiles = append(s.UnreadableFiles, api.UnreadableFile(f))
 		}
-		for _, from := range in.Silent {
+		for _, sender := range in.Silent {
 			s.Silent = append(s.Silent, api.SenderStatus{
-				Name:     from.Name,
-				Lines:    from.Lines,
-				Shed:     from.Shed,
-				Unparsed: from.Unread,
-				Last:     from.Last,
+				Name:     sender.Name,
+				Lines:    sender.Lines,
+				Shed:     sender.Shed,
+				Unparsed: sender.Unread,
+				Last:     sender.Last,
 			})
 		}
-		for _, from := range in.Senders {
-			s.Lines = s.Lines + from.Lines
-			s.Bytes = s.Bytes + from.Bytes
+		for _, sender := range in.Senders {
+			s.Lines = s.Lines + sender.Lines
+			s.Bytes = s.Bytes + sender.Bytes
 			// Shed counts the lines dropped for lack of capacity, and Cut those that were too long. A sender's Unread
 			// counts the lines that no mapping pack could parse.
-			s.Shed = s.Shed + from.Shed
-			s.Cut = s.Cut + from.Cut
-			s.Unparsed = s.Unparsed + from.Unread
+			s.Shed = s.Shed + sender.Shed
+			s.Cut = s.Cut + sender.Cut
+			s.Unparsed = s.Unparsed + sender.Unread
 			senderStatus := api.SenderStatus{
-				Name:     from.Name,
-				Lines:    from.Lines,
-				Shed:     from.Shed,
-				Unparsed: from.Unread,
-				Last:     from.Last,
+				Name:     sender.Name,
+				Lines:    sender.Lines,
+				Shed:     sender.Shed,
+				Unparsed: sender.Unread,
+				Last:     sender.Last,
 			}
 			// List the senders whose timestamps are off by whole hours.
-			if from.Clock.Hours != 0 && len(s.ClockOffsets) < maxSendersInStatus {
+			if sender.Clock.Hours != 0 && len(s.ClockOffsets) < maxStatusListLen {
 				s.ClockOffsets = append(s.ClockOffsets, api.SenderClockOffset{
-					Sender:   from.Name,
-					Hours:    from.Clock.Hours,
-					TimeZone: from.Clock.Zone,
+					Sender:   sender.Name,
+					Hours:    sender.Clock.Hours,
+					TimeZone: sender.Clock.Zone,
 				})
 			}
 			// Faults counts, by kind, the received data that was not a valid log.
-			for _, f := range from.Faults {
+			for _, f := range sender.Faults {
 				s.Malformed += f.Count
 				senderStatus.Malformed = append(senderStatus.Malformed, api.Malformed{
 					Kind:   f.Kind,
@@ -206,7 +206,7 @@ func (m *Module) InputsStatus() []api.InputStatus {
 					At:     f.At,
 				})
 			}
-			if len(s.Senders) < maxSendersInStatus {
+			if len(s.Senders) < maxStatusListLen {
 				s.Senders = append(s.Senders, senderStatus)
 			}
 		}
@@ -218,7 +218,7 @@ func (m *Module) InputsStatus() []api.InputStatus {
 // registerInputMetrics registers the metrics of the logs that each input has accepted and dropped.
 func (m *Module) registerInputMetrics() {
 	m.Gauge("fengsui_input_positions", "Files with read positions, also of removed inputs.", m.svc.Positions)
-	for _, c := range []struct {
+	for _, counter := range []struct {
 		name, help string
 		read       func(api.InputStatus) uint64
 	}{
@@ -241,13 +241,13 @@ func (m *Module) registerInputMetrics() {
 		},
 	} {
 		m.AddFamily(telemetry.Family{
-			Name:   c.name,
-			Help:   c.help,
+			Name:   counter.name,
+			Help:   counter.help,
 			Kind:   telemetry.Counter,
 			Labels: []string{"input"},
 			Read: func(emit func(float64, ...string)) {
 				for _, s := range m.InputsStatus() {
-					emit(float64(c.read(s)), s.Name)
+					emit(float64(counter.read(s)), s.Name)
 				}
 			},
 		})

@@ -75,15 +75,15 @@ func (h settingsHandler) LastLines(ctx context.Context, name string) ([]LastLine
 		Query: h.m.masking.QuoteForAudit(name),
 	})
 	// Answers returns the masking rules for query results. seals then encrypts the personal data that remains.
-	masks := privacy.NewMasker(h.m.masking.Answers())
-	seals := h.m.masking.Seals.Sealing()
+	masker := privacy.NewMasker(h.m.masking.Answers())
+	encrypter := h.m.masking.Seals.Sealing()
 	out := []LastLine{}
 	for _, e := range events {
-		masks.Start(e)
-		seals.Start(e)
+		masker.Start(e)
+		encrypter.Start(e)
 		protect := func(name event.Name, text string) string {
-			masked := masks.Text(nil, name, []byte(text))
-			encrypted := seals.Text(nil, name, masked)
+			masked := masker.Text(nil, name, []byte(text))
+			encrypted := encrypter.Text(nil, name, masked)
 			return strings.ToValidUTF8(string(encrypted), "\ufffd")
 		}
 		text := protect(event.EventOriginal, e.Text(event.EventOriginal))
@@ -119,15 +119,15 @@ func (h settingsHandler) Setup() (api.Setup, error) {
 	}
 	// The site is staffed if each of these rights is held by some enabled account. An account is enabled if Stopped is
 	// empty.
-	staffed := true
+	hasRequiredStaff := true
 	for _, right := range []user.Right{user.RightSystem, user.RightIssue, user.RightTriage} {
-		staffed = staffed &&
+		hasRequiredStaff = hasRequiredStaff &&
 			slices.ContainsFunc(accounts, func(a user.Account) bool { return a.Stopped == "" && a.HasRight(right) })
 	}
 	// Notifies reports whether an alert would notify any person.
-	canNotify, err := h.m.Hooks.Notifies()
+	canNotify, err := h.m.Hooks.CanNotify()
 	if err != nil {
 		return api.Setup{}, err
 	}
-	return h.Manager.Setup(staffed, canNotify), nil
+	return h.Manager.Setup(hasRequiredStaff, canNotify), nil
 }
