@@ -168,7 +168,7 @@ func (k collectionKind) printItems(f *command.Flags, list ...api.CollectorItem) 
 			var settings []string
 			for _, key := range slices.Sorted(maps.Keys(c.Settings)) {
 				value := fmt.Sprint(c.Settings[key])
-				// Join the items of a list with commas.
+				// Join the items of a list with commas. Sprintln separates them with spaces, which are then replaced.
 				if items, ok := c.Settings[key].([]any); ok {
 					value = strings.ReplaceAll(strings.TrimSpace(fmt.Sprintln(items...)), " ", ",")
 				}
@@ -180,6 +180,7 @@ func (k collectionKind) printItems(f *command.Flags, list ...api.CollectorItem) 
 			return []any{
 				c.Name,
 				command.Word(c.Origin),
+				// This column shows the translated state, followed by the error if there is one.
 				strings.TrimSuffix(f.T(c.State)+": "+f.Env.Message(c.Error), ": "),
 				c.Count,
 				strings.Join(settings, " "),
@@ -210,8 +211,8 @@ func (k collectionKind) change(ctx context.Context, f *command.Flags, c *api.Cli
 	return k.put(ctx, f, c, found.Name, found.Settings)
 }
 
-// put applies the KEY=VALUE arguments to values, and saves them as the item with the given name. If name is empty, it
-// adds a new item.
+// put applies the KEY=VALUE arguments to values, and saves them as the item with the given name. An empty VALUE removes
+// the key, which restores its default. If name is empty, put adds a new item.
 func (k collectionKind) put(
 	ctx context.Context, f *command.Flags, c *api.Client, name string, values config.Values,
 ) error {

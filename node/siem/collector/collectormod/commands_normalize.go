@@ -74,6 +74,7 @@ func normalizePacksCommand() command.Command {
 			}
 			return command.PrintAll(f, set.Describe(), []string{"pack", "programs", "markers"},
 				func(about normalize.About) []any {
+					// A marker is a piece of text whose presence in a line selects the pack.
 					markers := joinFirstFew(about.Markers, "  ")
 					// A pack with Guesses set is tried when no other pack matches.
 					if markers == "" && about.Guesses {
@@ -132,6 +133,8 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	parser.Explain = true
 	var ev event.Event
 	var output strings.Builder
+	// showEvent writes ev, the event that was parsed last, to output. It is also the callback of Flush, which passes a
+	// sender.
 	showEvent := func(*logs.Sender) {
 		if ev.Time == 0 { // a node would use the time of arrival
 			ev.Time = time.Now().UnixNano()
@@ -141,6 +144,7 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 			return
 		}
 		trace := parser.Trace()
+		// The explanation already shows the original line, so do not repeat it as a field.
 		ev.Remove(event.EventOriginal)
 		printExplanation(e.TranslatingWriter(&output), trace.Line, &trace.Header, &trace.Packs, &ev)
 	}
@@ -177,8 +181,8 @@ func printExplanation(w io.Writer, line []byte, h *logs.Header, explanation *nor
 	localize.Fprintf(w, "line     %s\n", terminal.Clean(string(line)))
 	localize.Fprintf(w, "header   host %s, program %s, pid %s, time %s\n", orDash(h.Host), orDash(h.Program),
 		orDash(h.PID), command.FormatTime(h.Time))
-	// Each try is one mapping pack. Its steps extract slots, the named parts of the line; Fits means that a pack or
-	// step matched.
+	// Each attempt tries one mapping pack. A slot is a named part of the line. Each step applies a reader (a parser) to
+	// one slot, and extracts further slots. Fits means that a pack or step matched.
 	for _, attempt := range explanation.Tries {
 		verdict := "does not read it"
 		if attempt.Fits {
@@ -215,6 +219,7 @@ func printExplanation(w io.Writer, line []byte, h *logs.Header, explanation *nor
 		}
 		localize.Fprintf(w, "  %s = %s\n", terminal.Clean(ev.NameOf(&list[i])), terminal.Clean(value))
 	}
+	// If the last pack matched, list the slots that it did not map to any field.
 	if n := len(explanation.Tries); n > 0 && explanation.Tries[n-1].Fits {
 		printSlots(w, "unused", explanation.Tries[n-1].Unused)
 	}
@@ -250,6 +255,7 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 		return err
 	}
 	parser := normalize.NewReader(normalize.NewPacks(set))
+	// A heading that ends in ">" is right-aligned. The columns are the file's name and its sampleCount.
 	table := terminal.NewTable("file", "lines>", "all fields>", "severity>", "fields>", "expected>")
 	var notes strings.Builder
 	total := sampleCount{}

@@ -10,7 +10,8 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Routes of a node's capture sources, log inputs and setup. They apply to the node that answers, not to its site.
+// These are the routes for a node's capture sources, log inputs and initial setup. They apply only to the node that
+// serves the request, and not to its whole site.
 const (
 	RouteSettings     = api.Prefix + "/settings"
 	RouteInterfaces   = RouteSettings + "/interfaces"
@@ -21,7 +22,8 @@ const (
 	RouteSetup        = api.Prefix + "/setup"
 )
 
-// HomeNetworksRequest replaces the home networks.
+// HomeNetworksRequest replaces the home networks, which are the addresses that the site treats as its own. An empty
+// list restores the default.
 type HomeNetworksRequest struct {
 	Networks []string `json:"networks" maxItems:"1024" doc:"addresses, networks and ranges (a-b); none: the default"`
 }
@@ -46,8 +48,9 @@ type SkipRequest struct {
 // auditTextMax is the maximum length of a change's description in the audit trail.
 const auditTextMax = 500
 
-// auditChange records a change of settings in the audit trail. call is the ID of the API operation, name is the changed
-// item (or ""), and err is the result of the change. The record includes the request and the code of any error.
+// auditChange records a change of settings in the audit trail. name is the changed item, or "" if there is none. err is
+// the result of the change. The record includes the request and the code of any error.
+//
 // auditChange returns err converted to an API problem, or nil.
 func auditChange(ctx context.Context, r *api.Router, operationID, name string, request any, err error) error {
 	description, errorCode := name, ""
@@ -101,10 +104,11 @@ func settingsRoutes(r *api.Router, settings settingsHandler) {
 			return out, auditChange(ctx, r, "keep-evidence", "", in.Body, err)
 		})
 	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteSetup,
-		ID:      "setup",
-		Need:    user.RightViewSite,
+		Method: "GET",
+		Path:   RouteSetup,
+		ID:     "setup",
+		Need:   user.RightViewSite,
+		// The operation reports the progress of this node's initial setup, step by step.
 		Summary: "How far the first steps at this node are",
 	},
 		func(context.Context, *api.NoInput) (api.Setup, error) { return settings.Setup() })
@@ -113,10 +117,11 @@ func settingsRoutes(r *api.Router, settings settingsHandler) {
 		Body SkipRequest
 	}
 	api.Handle(r, tag, api.Operation{
-		Method:  "PUT",
-		Path:    RouteSetup + "/{step}",
-		ID:      "skip-setup-step",
-		Need:    user.RightSystem,
+		Method: "PUT",
+		Path:   RouteSetup + "/{step}",
+		ID:     "skip-setup-step",
+		Need:   user.RightSystem,
+		// The operation marks a setup step as skipped at this node, or removes that mark.
 		Summary: "Say that a step does not apply at this node",
 	},
 		func(ctx context.Context, in *skipInput) (api.Setup, error) {
@@ -128,7 +133,8 @@ func settingsRoutes(r *api.Router, settings settingsHandler) {
 		})
 }
 
-// addCollectorRoutes registers the routes that add, change and remove either capture sources or log inputs.
+// addCollectorRoutes registers the routes that add, change and remove either capture sources or log inputs. put and
+// remove are the methods of settingsHandler for that kind of item.
 func addCollectorRoutes(
 	router *api.Router,
 	settings settingsHandler,
@@ -145,7 +151,7 @@ func addCollectorRoutes(
 			CollectRequest: request,
 		})
 		var audited any = request.Settings
-		if api.CodeOf(err) == api.CodeBadRequest { // an unknown key may hold a password, so do not record the settings
+		if api.CodeOf(err) == api.CodeBadRequest { // a rejected setting may be a password under an unknown key, so record no settings
 			audited = nil
 		}
 		return out, auditChange(ctx, router, operationID, name, audited, err)

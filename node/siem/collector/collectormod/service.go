@@ -25,7 +25,7 @@ import (
 
 const (
 	positionsDir     = "positions"
-	maxStatusListLen = 100   // per input
+	maxStatusListLen = 100   // entries in each list of an input's status
 	positionDaysMax  = 36500 // limit on the retention of read positions; more would overflow a duration
 )
 
@@ -54,14 +54,18 @@ func (m *Module) openCollector() error {
 		// Keep the file read positions of a removed input for the longer of the two configured retention periods.
 		PositionRetention: time.Duration(min(max(m.Config.History.Days, m.Config.Store.LogDays),
 			positionDaysMax)) * 24 * time.Hour,
+		// Configured reports whether an input still exists. RemoveFile deletes an expired position file through the
+		// inventory of the data directory, so that the deletion is not reported as damage.
 		Configured: m.settings.Manager.HasInput,
 		RemoveFile: m.Inventory.Remove,
 	}
 	// The collector reads the journal back after a crash, so that it does not collect the last lines of files twice.
 	cfg.History = m.events.Journal
-	// deferred: it needs the ledger, which has no leader yet
+	// The TLS configuration is fetched only when an input needs it. It depends on the ledger, the site's replicated
+	// state, which has no leader yet at this point.
 	cfg.TLS = func() (*tls.Config, error) { return m.CA.TLS() }
-	// Tag each event with the network zones, locations, assets and threat indicators of its addresses.
+	// Address is called for each event. It tags the event with the network zones, locations, assets and threat
+	// indicators of its addresses.
 	cfg.Address = func(e *event.Event) {
 		m.enrich.Zones.Tag(e)
 		m.enrich.Places.Tag(e)
@@ -123,6 +127,7 @@ func (m *Module) senderSilent(s collector.Silence) {
 	sender := s.From
 	since := s.Since
 	senderNames := sender.Name
+	// Others counts further senders of the input that went silent and get no alert of their own.
 	if s.Others > 0 {
 		senderNames = fmt.Sprintf("%s and %d others", senderNames, s.Others)
 	}
@@ -132,6 +137,7 @@ func (m *Module) senderSilent(s collector.Silence) {
 		Detector: alert.Collection,
 		Msg:      fmt.Sprintf("no logs from %s (%s) since %s", senderNames, sender.Input, beijing.Format(since, time.DateTime)),
 		Class:    "Log source silent",
+		// Severities run from 1 (critical) to 4 (low). The action "allowed" means that no traffic was blocked.
 		Severity: 2,
 		Action:   "allowed",
 		Src:      netip.AddrPortFrom(sender.Addr, 0),

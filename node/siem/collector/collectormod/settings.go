@@ -19,7 +19,7 @@ import (
 )
 
 // attachSettings lets the settings manager add and remove the sensor's packet capture sources and the collector's log
-// inputs.
+// inputs. m.svc is the collector.
 func (m *Module) attachSettings() error {
 	return m.settings.Manager.Attach(settings.Hooks{
 		AddSource: func(ctx context.Context, c config.Capture) error {
@@ -35,7 +35,7 @@ func (m *Module) attachSettings() error {
 // setHomeNet updates every component that depends on the home networks, which homeNet gives as the value of HOME_NET.
 // Rules are recompiled in the background.
 func (m *Module) setHomeNet(homeNet string) {
-	if err := m.enrich.SetHome(homeNet, m.Config.Vars); err != nil { // it was validated before
+	if err := m.enrich.SetHome(homeNet, m.Config.Vars); err != nil { // homeNet was validated when it was set, so this is not expected
 		m.Log.Error("the home network could not be updated and is unchanged", "error", err)
 		return
 	}
@@ -62,8 +62,8 @@ func (h settingsHandler) LastPackets(name string) ([]api.LastPacket, error) {
 // lineRunesMax is the maximum length of a log in the result of LastLines.
 const lineRunesMax = 2000
 
-// LastLines returns the newest logs of an input, to show that it works. They are masked as in alerts, personal data is
-// encrypted as in search results, and the call is audited like a search.
+// LastLines returns the newest logs of an input, to show that it works. The logs are masked, and their personal data is
+// encrypted as in search results. The call is audited like a search.
 func (h settingsHandler) LastLines(ctx context.Context, name string) ([]LastLine, error) {
 	events, ok := h.m.svc.Last(name)
 	if !ok {
@@ -74,11 +74,12 @@ func (h settingsHandler) LastLines(ctx context.Context, name string) ([]LastLine
 		What:  "read the last lines of",
 		Query: h.m.masking.QuoteForAudit(name),
 	})
-	// Answers returns the masking rules for query results. seals then encrypts the personal data that remains.
+	// Answers returns the masking rules for query results. The encrypter then encrypts the personal data that remains.
 	masker := privacy.NewMasker(h.m.masking.Answers())
 	encrypter := h.m.masking.Seals.Sealing()
 	out := []LastLine{}
 	for _, e := range events {
+		// Start collects the event's sensitive values, so that Text can also find them inside other text.
 		masker.Start(e)
 		encrypter.Start(e)
 		protect := func(name event.Name, text string) string {
@@ -102,6 +103,7 @@ func (h settingsHandler) LastLines(ctx context.Context, name string) ([]LastLine
 	return out, nil
 }
 
+// flowText describes an event by its source and destination addresses, or by its kind if either is missing.
 func flowText(e *event.Event) string {
 	from := e.Find(event.SourceIP)
 	to := e.Find(event.DestinationIP)
@@ -117,8 +119,8 @@ func (h settingsHandler) Setup() (api.Setup, error) {
 	if err != nil {
 		return api.Setup{}, err
 	}
-	// The site is staffed if each of these rights is held by some enabled account. An account is enabled if Stopped is
-	// empty.
+	// The site has the required staff if each of these rights is held by some enabled account. Stopped holds the reason
+	// why an account is disabled, and is empty otherwise.
 	hasRequiredStaff := true
 	for _, right := range []user.Right{user.RightSystem, user.RightIssue, user.RightTriage} {
 		hasRequiredStaff = hasRequiredStaff &&
