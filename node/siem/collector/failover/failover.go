@@ -59,11 +59,11 @@ type assignment struct {
 	Home            string `json:"home"`
 	Owner           string `json:"owner"`            // "" = any node that has the input may take it
 	ReturnRequested bool   `json:"wanted,omitempty"` // the home is back and requests the input
-	Serial          uint64 `json:"serial,omitempty"` // serial of the position at the last handover
+	HandoverSerial  uint64 `json:"serial,omitempty"` // serial of the position at the last handover
 }
 
-// positions holds all read positions of an input.
-type positions struct {
+// positionSet holds all read positions of an input.
+type positionSet struct {
 	Node string `json:"node"` // the node that wrote them
 	// Serial increases with every write, so that a new owner can recognize the latest positions.
 	Serial uint64            `json:"serial"`
@@ -72,16 +72,16 @@ type positions struct {
 
 // Service coordinates the shared inputs of one node.
 type Service struct {
-	cfg         Config
-	assignments *docstore.Collection[*assignment]
-	positions   *lwwstore.Collection[positions]
+	cfg          Config
+	assignments  *docstore.Collection[*assignment]
+	positionSets *lwwstore.Collection[positionSet]
 }
 
 // New returns the service. It must be called before the observation store starts running.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, assignments: docstore.Open[*assignment](cfg.Docs, "input assignments", inputsMax),
-		positions: lwwstore.NewCollection[positions](cfg.Positions, lwwstore.Options{
+		positionSets: lwwstore.NewCollection[positionSet](cfg.Positions, lwwstore.Options{
 			Name:             "input positions",
 			MaxKeysPerOrigin: inputsMax,
 		}),
@@ -91,7 +91,7 @@ func New(cfg Config) *Service {
 // Share returns an input that runs only while this node owns its name.
 func (s *Service) Share(name string, in logs.Input) logs.Input {
 	sum := gmcrypto.SM3([]byte(name)) // a name may be longer than an ID
-	return &sharedInput{Input: in, s: s, name: name, id: hex.EncodeToString(sum[:16])}
+	return &sharedInput{Input: in, service: s, name: name, id: hex.EncodeToString(sum[:16])}
 }
 
 // Run releases the assignments of inputs that this node no longer has, until ctx ends.
@@ -101,7 +101,7 @@ func (s *Service) Run(ctx context.Context) {
 		for _, a := range all {
 			me := s.cfg.Node
 			assignedHere := a.Owner == me || a.Home == me
-			if assignedHere && !s.has(a.ID) {
+			if assignedHere && !s.hasInput(a.ID) {
 				next := *a
 				if a.Home == me {
 					next.Home = ""
@@ -109,7 +109,7 @@ func (s *Service) Run(ctx context.Context) {
 				}
 				if a.Owner == me {
 					next.Owner = ""
-					next.Serial = s.readPositions(a.ID).Serial
+					next.HandoverSerial = s.readPositions(a.ID).Serial
 				}
 				_ = s.commit(ctx, &next, "removed from node "+me) // retried in the next round
 			}
@@ -117,17 +117,17 @@ func (s *Service) Run(ctx context.Context) {
 	}
 }
 
-func (s *Service) has(id string) bool {
+func (s *Service) hasInput(id string) bool {
 	for _, in := range s.cfg.Inputs() {
-		if one, ok := in.(*sharedInput); ok && one.id == id {
+		if shared, ok := in.(*sharedInput); ok && shared.id == id {
 			return true
 		}
 	}
 	return false
 }
 
-func (s *Service) readPositions(id string) positions {
-	p, _, _ := s.positions.Get(s.cfg.Site, id) // only the serial is needed; intake.Position reports the error
+func (s *Service) readPositions(id string) positionSet {
+	p, _, _ := s.positionSets.Get(s.cfg.Site, id) // only the serial is needed; intake.Position reports the error
 	return p
 }
 
@@ -140,7 +140,7 @@ func (s *Service) commit(ctx context.Context, a *assignment, description string)
 // sharedInput implements logs.Input.
 type sharedInput struct {
 	logs.Input
-	s        *Service
+	service  *Service
 	name, id string
 }
 
@@ -149,9 +149,9 @@ type sharedInput struct {
 type Standby interface{ Standby(waits bool) }
 
 // Run implements logs.Input.
-func (in *sharedInput) Run(ctx context.Context, to logs.Intake) error {
+func (in *sharedInput) Run(ctx context.Context, localIntake logs.Intake) error {
 	standby := func(bool) {}
-	if s, ok := to.(Standby); ok {
+	if s, ok := localIntake.(Standby); ok {
 		standby = s.Standby
 	}
 	for {
@@ -159,14 +159,14 @@ func (in *sharedInput) Run(ctx context.Context, to logs.Intake) error {
 			return err
 		}
 		standby(false)
-		if err := in.runAsOwner(ctx, to); err != nil || ctx.Err() != nil {
+		if err := in.runAsOwner(ctx, localIntake); err != nil || ctx.Err() != nil {
 			return err
 		}
 	}
 }
 
 func (in *sharedInput) assignment() (assignment, error) {
-	a, err := in.s.assignments.Get(in.id)
+	a, err := in.service.assignments.Get(in.id)
 	if errors.Is(err, docstore.ErrUnknown) {
 		return assignment{Head: docstore.Head{ID: in.id}, Name: in.name}, nil
 	} else if err != nil {
@@ -177,7 +177,7 @@ func (in *sharedInput) assignment() (assignment, error) {
 
 // acquire returns when this node owns the input and has its position, or when ctx ends.
 func (in *sharedInput) acquire(ctx context.Context, setStandby func(bool)) error {
-	s, me := in.s, in.s.cfg.Node
+	s, me := in.service, in.service.cfg.Node
 	for s.cfg.WaitCurrent(ctx) != nil {
 		setStandby(true)
 		if !task.Sleep(ctx, pollInterval) {
@@ -200,14 +200,14 @@ func (in *sharedInput) acquire(ctx context.Context, setStandby func(bool)) error
 		case a.Owner == me && in.shouldReturnHome(a):
 			a.Owner = a.Home
 			a.ReturnRequested = false
-			a.Serial = max(a.Serial, s.readPositions(in.id).Serial)
+			a.HandoverSerial = max(a.HandoverSerial, s.readPositions(in.id).Serial)
 			description = "handed back to node " + a.Home
 		case a.Owner == me:
 			if ownedSince.IsZero() {
 				ownedSince = time.Now()
 			}
 			// Start once the previous owner's last position has arrived, or after the timeout.
-			if s.readPositions(in.id).Serial >= a.Serial || time.Since(ownedSince) > positionTimeout {
+			if s.readPositions(in.id).Serial >= a.HandoverSerial || time.Since(ownedSince) > positionTimeout {
 				return nil
 			}
 		case a.Owner == "", // the input has no owner
@@ -237,45 +237,45 @@ func (in *sharedInput) acquire(ctx context.Context, setStandby func(bool)) error
 }
 
 func (in *sharedInput) shouldReturnHome(a assignment) bool {
-	return a.ReturnRequested && a.Home != in.s.cfg.Node && in.s.cfg.Alive(a.Home)
+	return a.ReturnRequested && a.Home != in.service.cfg.Node && in.service.cfg.Alive(a.Home)
 }
 
 // runAsOwner runs the input until it fails, or is assigned to another node.
-func (in *sharedInput) runAsOwner(ctx context.Context, to logs.Intake) error {
+func (in *sharedInput) runAsOwner(ctx context.Context, localIntake logs.Intake) error {
 	ctx, cancel := context.WithCancel(ctx)
 	watch := task.Group{Stop: cancel}
 	defer watch.Wait()
 	defer cancel()
 	watch.Go(func() {
 		for task.Sleep(ctx, pollInterval) {
-			if a, err := in.assignment(); err == nil && (a.Owner != in.s.cfg.Node || in.shouldReturnHome(a)) {
+			if a, err := in.assignment(); err == nil && (a.Owner != in.service.cfg.Node || in.shouldReturnHome(a)) {
 				cancel()
 			}
 		}
 	})
-	positions := &intake{Intake: to, in: in}
+	wrapped := &sharedIntake{Intake: localIntake, input: in}
 	runCtx := ctx
-	if own := logs.ReceiptsOf(ctx); own != nil {
-		runCtx = logs.WithReceipts(ctx, receipts{own, positions})
+	if localReceipts := logs.ReceiptsOf(ctx); localReceipts != nil {
+		runCtx = logs.WithReceipts(ctx, receipts{localReceipts, wrapped})
 	}
-	if err := in.Input.Run(runCtx, positions); ctx.Err() == nil {
+	if err := in.Input.Run(runCtx, wrapped); ctx.Err() == nil {
 		return err
 	}
 	return nil
 }
 
-// intake wraps a logs.Intake to store read positions where all nodes can read them. It needs no lock, because its input
+// sharedIntake wraps a logs.Intake to store read positions where all nodes can read them. It needs no lock, because its input
 // reads and writes positions from one goroutine.
-type intake struct {
+type sharedIntake struct {
 	logs.Intake
-	in            *sharedInput
+	input         *sharedInput
 	fromOtherNode bool // the last position read was written by another node
 }
 
 // Position implements logs.Intake. An input that was not shared before continues from its local position.
-func (i *intake) Position(key string) ([]byte, error) {
-	s := i.in.s
-	p, _, err := s.positions.Get(s.cfg.Site, i.in.id)
+func (i *sharedIntake) Position(key string) ([]byte, error) {
+	s := i.input.service
+	p, _, err := s.positionSets.Get(s.cfg.Site, i.input.id)
 	if err != nil {
 		return nil, fmt.Errorf("read the position of %s: %w", key, err)
 	}
@@ -287,19 +287,19 @@ func (i *intake) Position(key string) ([]byte, error) {
 }
 
 // Keep implements logs.Intake.
-func (i *intake) Keep(key string, position []byte) error {
-	s := i.in.s
-	p, _, err := s.positions.Get(s.cfg.Site, i.in.id)
+func (i *sharedIntake) Keep(key string, position []byte) error {
+	s := i.input.service
+	p, _, err := s.positionSets.Get(s.cfg.Site, i.input.id)
 	if err == nil {
 		if p.Values == nil {
 			p.Values = map[string][]byte{}
 		}
 		// The new serial must also exceed that of the last handover, whose position may not have arrived.
-		a, _ := i.in.assignment()
+		a, _ := i.input.assignment()
 		p.Node = s.cfg.Node
-		p.Serial = max(p.Serial, a.Serial) + 1
+		p.Serial = max(p.Serial, a.HandoverSerial) + 1
 		p.Values[key] = position
-		err = s.positions.Put(i.in.id, p)
+		err = s.positionSets.Put(i.input.id, p)
 	}
 	if err != nil {
 		return fmt.Errorf("save the position of %s: %w", key, err)
@@ -312,12 +312,12 @@ func (i *intake) Keep(key string, position []byte) error {
 // reports no lines.
 type receipts struct {
 	logs.Receipts
-	positions *intake
+	intake *sharedIntake
 }
 
 // Since implements logs.Receipts.
 func (r receipts) Since(point uint64) ([]uint64, error) {
-	if r.positions.fromOtherNode {
+	if r.intake.fromOtherNode {
 		return nil, nil
 	}
 	return r.Receipts.Since(point)
