@@ -59,10 +59,11 @@ type assignment struct {
 	Home            string `json:"home"`
 	Owner           string `json:"owner"`            // "" = any node that has the input may take it
 	ReturnRequested bool   `json:"wanted,omitempty"` // the home is back and requests the input
-	HandoverSerial  uint64 `json:"serial,omitempty"` // serial of the position at the last handover
+	HandoverSerial  uint64 `json:"serial,omitempty"` // positionSet.Serial when the last owner gave up the input
 }
 
-// positionSet holds all read positions of an input.
+// positionSet holds all read positions of an input. A read position says how far the input has read one of its sources,
+// such as a file.
 type positionSet struct {
 	Node string `json:"node"` // the node that wrote them
 	// Serial increases with every write, so that a new owner can recognize the latest positions.
@@ -90,14 +91,14 @@ func New(cfg Config) *Service {
 
 // Share returns an input that runs only while this node owns its name.
 func (s *Service) Share(name string, in logs.Input) logs.Input {
-	sum := gmcrypto.SM3([]byte(name)) // a name may be longer than an ID
+	sum := gmcrypto.SM3([]byte(name)) // the ID is a hash, because a name may be too long for an ID
 	return &sharedInput{Input: in, service: s, name: name, id: hex.EncodeToString(sum[:16])}
 }
 
 // Run releases the assignments of inputs that this node no longer has, until ctx ends.
 func (s *Service) Run(ctx context.Context) {
 	for task.Sleep(ctx, 5*pollInterval) {
-		all, _ := s.assignments.All() // the inputs report the error
+		all, _ := s.assignments.All() // each sharedInput reports this error when it reads its assignment
 		for _, a := range all {
 			me := s.cfg.Node
 			assignedHere := a.Owner == me || a.Home == me
@@ -127,7 +128,7 @@ func (s *Service) hasInput(id string) bool {
 }
 
 func (s *Service) readPositions(id string) positionSet {
-	p, _, _ := s.positionSets.Get(s.cfg.Site, id) // only the serial is needed; intake.Position reports the error
+	p, _, _ := s.positionSets.Get(s.cfg.Site, id) // only the serial is needed; sharedIntake.Position reports errors
 	return p
 }
 
@@ -194,7 +195,8 @@ func (in *sharedInput) acquire(ctx context.Context, setStandby func(bool)) error
 		if a.Owner == me || s.cfg.Alive(a.Owner) {
 			ownerLastSeen = time.Now()
 		}
-		// A case that changes the assignment sets description, which makes the change be committed below.
+		// A case that changes the assignment also sets description. The change is committed below if description is
+		// set.
 		description := ""
 		switch {
 		case a.Owner == me && in.shouldReturnHome(a):
@@ -218,6 +220,7 @@ func (in *sharedInput) acquire(ctx context.Context, setStandby func(bool)) error
 			if a.Home == "" {
 				a.Home = me
 			}
+		// This node is the home, but another node runs the input. Request it back.
 		case a.Home == me && !a.ReturnRequested:
 			a.ReturnRequested = true
 			description = "wanted back by node " + me
@@ -243,6 +246,7 @@ func (in *sharedInput) shouldReturnHome(a assignment) bool {
 // runAsOwner runs the input until it fails, or is assigned to another node.
 func (in *sharedInput) runAsOwner(ctx context.Context, localIntake logs.Intake) error {
 	ctx, cancel := context.WithCancel(ctx)
+	// Poll the assignment in the background, and stop the input once this node should no longer run it.
 	watch := task.Group{Stop: cancel}
 	defer watch.Wait()
 	defer cancel()
@@ -258,21 +262,23 @@ func (in *sharedInput) runAsOwner(ctx context.Context, localIntake logs.Intake) 
 	if localReceipts := logs.ReceiptsOf(ctx); localReceipts != nil {
 		runCtx = logs.WithReceipts(ctx, receipts{localReceipts, wrapped})
 	}
+	// If the input was stopped through ctx, its error is not a failure.
 	if err := in.Input.Run(runCtx, wrapped); ctx.Err() == nil {
 		return err
 	}
 	return nil
 }
 
-// sharedIntake wraps a logs.Intake to store read positions where all nodes can read them. It needs no lock, because its input
-// reads and writes positions from one goroutine.
+// sharedIntake wraps a logs.Intake to store read positions where all nodes can read them. It needs no lock, because its
+// input reads and writes positions from one goroutine.
 type sharedIntake struct {
 	logs.Intake
 	input         *sharedInput
 	fromOtherNode bool // the last position read was written by another node
 }
 
-// Position implements logs.Intake. An input that was not shared before continues from its local position.
+// Position implements logs.Intake. It returns the shared read position for key. If there is none, as for an input that
+// was not shared before, it returns the local position.
 func (i *sharedIntake) Position(key string) ([]byte, error) {
 	s := i.input.service
 	p, _, err := s.positionSets.Get(s.cfg.Site, i.input.id)
@@ -286,7 +292,7 @@ func (i *sharedIntake) Position(key string) ([]byte, error) {
 	return i.Intake.Position(key)
 }
 
-// Keep implements logs.Intake.
+// Keep implements logs.Intake. It saves the read position for key in the shared store, and locally.
 func (i *sharedIntake) Keep(key string, position []byte) error {
 	s := i.input.service
 	p, _, err := s.positionSets.Get(s.cfg.Site, i.input.id)
@@ -294,7 +300,8 @@ func (i *sharedIntake) Keep(key string, position []byte) error {
 		if p.Values == nil {
 			p.Values = map[string][]byte{}
 		}
-		// The new serial must also exceed that of the last handover, whose position may not have arrived.
+		// The new serial must also exceed the assignment's HandoverSerial, because the previous owner's last positions
+		// may not have arrived.
 		a, _ := i.input.assignment()
 		p.Node = s.cfg.Node
 		p.Serial = max(p.Serial, a.HandoverSerial) + 1
@@ -307,9 +314,9 @@ func (i *sharedIntake) Keep(key string, position []byte) error {
 	return i.Intake.Keep(key, position) // also stored locally, in case the input stops being shared
 }
 
-// receipts wraps logs.Receipts, which tells an input which of its lines were stored after a given point in this node's
-// journal. If another node wrote the input's position, the point in it refers to that node's journal, so the wrapper
-// reports no lines.
+// receipts wraps logs.Receipts. A read position includes a point in the journal, the node's store of collected events,
+// and Receipts reports which lines were stored after that point. If another node wrote the position, the point refers
+// to that node's journal, so the wrapper reports no lines.
 type receipts struct {
 	logs.Receipts
 	intake *sharedIntake
