@@ -39,13 +39,13 @@ type Rules struct {
 	// limit on the attacks per worker that wait for their HTTP response; default and timing as for SigmaGroupsMax
 	WebAttacksMax int
 
-	indicators atomic.Pointer[intel.Set] // the indicators in force, for MarkIndicator
-	HomeNet    atomic.Pointer[string]    // HOME_NET, once it has been changed at run time
+	lockFreeIntelSet atomic.Pointer[intel.Set] // the indicators in force, for MarkIndicator
+	HomeNet          atomic.Pointer[string]    // HOME_NET, once it has been changed at run time
 
-	Mu    sync.Mutex
-	Rules *signature.Set
-	intel *intel.Set
-	sigma *sigma.Detector // reused when other sets are swapped, so that its correlations keep their counts
+	Mu       sync.Mutex
+	Rules    *signature.Set
+	intelSet *intel.Set
+	sigma    *sigma.Detector // reused when other sets are swapped, so that its correlations keep their counts
 
 	sigmaRuleCount   int
 	sigmaEvicted     uint64 // groups that earlier detectors evicted
@@ -158,8 +158,8 @@ func (r *Rules) swapLocked() {
 	if r.Rules != nil && r.Rules.Len() > 0 {
 		rs.Detectors = append(rs.Detectors, signature.NewDetector(r.Rules, r.Shared))
 	}
-	if r.intel != nil && r.intel.Len() > 0 {
-		rs.Detectors = append(rs.Detectors, intel.NewDetector(r.intel))
+	if r.intelSet != nil && r.intelSet.Len() > 0 {
+		rs.Detectors = append(rs.Detectors, intel.NewDetector(r.intelSet))
 	}
 	if r.sigma != nil {
 		rs.Detectors = append(rs.Detectors, r.sigma)
@@ -199,14 +199,14 @@ func (b signatureBuilder) Build(docs []policy.Document) (func(context.Context) (
 	if refused := policy.RefuseExcessRules(docs); len(refused) > 0 {
 		return nil, refused
 	}
-	byName := map[string]policy.Key{}
+	policyBySource := map[string]policy.Key{}
 	var sources []signature.Source
 	for _, d := range docs {
 		name := d.Key.String()
-		byName[name] = d.Key
+		policyBySource[name] = d.Key
 		sources = append(sources, signature.Source{Name: name, Text: string(d.Body)})
 	}
-	return b.SignatureSet.build(sources, byName)
+	return b.SignatureSet.build(sources, policyBySource)
 }
 
 func (r *Rules) compileSignatures(
@@ -244,15 +244,15 @@ type sigmaBuilder struct{ *Rules }
 // Build compiles all documents together, so that correlations and filters may name rules of another one.
 func (b sigmaBuilder) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var files []sigma.File
-	byName := map[string]policy.Key{}
+	policyBySource := map[string]policy.Key{}
 	for _, d := range docs {
 		for _, f := range sigma.Unbundle(d.Name, d.Body) {
 			f.Name = d.Key.String() + ": " + f.Name
-			byName[f.Name] = d.Key
+			policyBySource[f.Name] = d.Key
 			files = append(files, f)
 		}
 	}
-	return b.SigmaSet.build(files, byName)
+	return b.SigmaSet.build(files, policyBySource)
 }
 
 func (r *Rules) compileSigma(files []sigma.File, overrides []override.Change) (*sigma.Set, []ruleRefusal) {
@@ -350,8 +350,8 @@ func (b intelBuilder) Build(docs []policy.Document) (func(context.Context) (int,
 	return func(context.Context) (int, error) {
 		b.Mu.Lock()
 		defer b.Mu.Unlock()
-		b.intel = joined
-		b.indicators.Store(joined)
+		b.intelSet = joined
+		b.lockFreeIntelSet.Store(joined)
 		b.swapLocked()
 		return joined.Len(), nil
 	}, JoinReasons(reasons)
@@ -378,7 +378,7 @@ func (r *Rules) BuiltinRules() ([]signature.Source, []sigma.File) {
 
 // MarkIndicator annotates a collected event with the first indicator that matches one of its addresses or domains.
 func (r *Rules) MarkIndicator(e *event.Event) {
-	set := r.indicators.Load()
+	set := r.lockFreeIntelSet.Load()
 	if set == nil || e.Find(event.ThreatIndicatorName) != nil {
 		return
 	}
