@@ -28,21 +28,27 @@ import (
 )
 
 // Rules holds the engine and its detectors. Rules and indicators are compiled separately and swapped in together.
+//
+// SignatureSet and SigmaSet manage the sources of the rules. Each compiles three layers into one set: the rules in
+// policies, the built-in rules and the local overrides.
 type Rules struct {
 	Engine *engine.Engine
 	Opt    signature.Options
 	Shared *signature.Shared   // per-host state of signatures; survives swaps
 	Values map[string][]string // values of placeholders in Sigma rules
 
-	// limit on the groups of each Sigma correlation; 0 = the default. Set it before rules are installed
+	// SigmaGroupsMax limits the groups of each Sigma correlation. A group holds the state for one value of the group-by
+	// fields. 0 means the default. It must be set before rules are installed.
 	SigmaGroupsMax int
-	// limit on the attacks per worker that wait for their HTTP response; default and timing as for SigmaGroupsMax
+	// WebAttacksMax limits how many detected web attacks each worker holds back until their HTTP response is seen. 0
+	// means the default. It must be set before rules are installed.
 	WebAttacksMax int
 
-	lockFreeIntelSet atomic.Pointer[intel.Set] // the indicators in force, for MarkIndicator
+	lockFreeIntelSet atomic.Pointer[intel.Set] // same set as intelSet; MarkIndicator reads it without Mu
 	HomeNet          atomic.Pointer[string]    // HOME_NET, once it has been changed at run time
 
-	Mu       sync.Mutex
+	Mu sync.Mutex
+	// Rules is the compiled set of signatures in force, or nil before the first is installed.
 	Rules    *signature.Set
 	intelSet *intel.Set
 	sigma    *sigma.Detector // reused when other sets are swapped, so that its correlations keep their counts
@@ -112,8 +118,8 @@ func (r *Rules) SetBuiltin(set catalog.Set) {
 	r.Use(webDetector, set.Web)
 }
 
-// WebAttacks returns the highest number of attacks that any worker has waiting for a response, and the number reported
-// without one since the start.
+// WebAttacks returns two counts of detected web attacks. waiting is the highest number that any worker is holding back
+// until their HTTP response is seen. reportedEarly is the number reported without a response since the start.
 func (r *Rules) WebAttacks() (waiting int64, reportedEarly uint64) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
@@ -177,6 +183,7 @@ func (r *Rules) Use(name string, d engine.Detector) {
 	if d == nil && r.otherDetectors[name] == nil {
 		return
 	}
+	// If a web attack detector is being replaced, keep its count of attacks reported early.
 	if old, ok := r.otherDetectors[name].(*webattack.Detector); ok && r.otherDetectors[name] != d {
 		r.webReportedEarly += old.Stats().Hurried
 	}
@@ -270,6 +277,7 @@ func (r *Rules) compileSigma(files []sigma.File, overrides []override.Change) (*
 func (r *Rules) installSigma(set *sigma.Set) int {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
+	// Keep the eviction count of the detector that is being replaced.
 	_, r.sigmaEvicted = r.sigmaGroupsLocked()
 	r.sigma, r.sigmaRuleCount = nil, len(set.Rules())
 	if r.sigmaRuleCount > 0 {
