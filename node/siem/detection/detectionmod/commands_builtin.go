@@ -28,12 +28,12 @@ func builtinListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			b, err := Builtin.Call(ctx, c, api.BuiltinFilter{Select: strings.Join(f.Args, " ")})
+			listing, err := Builtin.Call(ctx, c, api.BuiltinFilter{Select: strings.Join(f.Args, " ")})
 			switch {
 			case err != nil:
 				return err
 			case len(f.Args) > 0:
-				return command.PrintAll(f, b.Detections, []string{"id", "category", "state", "level", "title…"},
+				return command.PrintAll(f, listing.Detections, []string{"id", "category", "state", "level", "title…"},
 					func(d api.BuiltinDetection) []any {
 						return []any{
 							d.ID,
@@ -46,10 +46,10 @@ func builtinListCommand() command.Command {
 			case *f.JSON:
 				// Output formats that print one row at a time take the rows from the JSON member "groups".
 				f.Rows("groups")
-				return command.PrintJSON(e.Stdout, b)
+				return command.PrintJSON(e.Stdout, listing)
 			}
-			e.Printf("built-in detection of %s (%s): %s\n", b.Version, b.Digest, command.Word(BuiltinState(b.State)))
-			return command.PrintAll(f, b.Groups, []string{"category", "on", "all"}, func(g api.BuiltinGroup) []any {
+			e.Printf("built-in detection of %s (%s): %s\n", listing.Version, listing.Digest, command.Word(BuiltinState(listing.State)))
+			return command.PrintAll(f, listing.Groups, []string{"category", "on", "all"}, func(g api.BuiltinGroup) []any {
 				return []any{g.Part + "/" + g.Category, g.On, g.Total}
 			})
 		},
@@ -146,32 +146,32 @@ A detection runs when some policy switches it on and none switches it off.
 			if err != nil {
 				return err
 			}
-			r := api.BuiltinSwitch{On: on, Select: f.Args, Subtree: *subtree}
-			if len(r.Select) == 0 {
-				r.Select = []string{builtin.All}
+			request := api.BuiltinSwitch{On: on, Select: f.Args, Subtree: *subtree}
+			if len(request.Select) == 0 {
+				request.Select = []string{builtin.All}
 			}
 			// Ask for confirmation before switching off a whole part, or anything at the sites below.
-			if !on && (*subtree || slices.ContainsFunc(r.Select, isWholePart)) {
+			if !on && (*subtree || slices.ContainsFunc(request.Select, isWholePart)) {
 				where := "at this site"
 				if *subtree {
 					where = "at this site and at every site below"
 				}
 				if err := f.Confirm("These built-in detections will raise no more alerts %s: %s.", command.Word(where),
-					strings.Join(r.Select, " ")); err != nil {
+					strings.Join(request.Select, " ")); err != nil {
 					return err
 				}
 			}
-			b, err := SwitchBuiltin.Call(ctx, c, api.BodyOf(r))
+			switched, err := SwitchBuiltin.Call(ctx, c, api.BodyOf(request))
 			if err != nil {
 				return err
 			}
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, b)
+				return command.PrintJSON(e.Stdout, switched)
 			}
-			unchanged := slices.DeleteFunc(slices.Clone(b.Detections), func(d api.BuiltinDetection) bool {
+			unchanged := slices.DeleteFunc(slices.Clone(switched.Detections), func(d api.BuiltinDetection) bool {
 				return d.On == on
 			})
-			e.Printf("detections switched %s: %d\n", command.Word(onOff(on)), len(b.Detections)-len(unchanged))
+			e.Printf("detections switched %s: %d\n", command.Word(onOff(on)), len(switched.Detections)-len(unchanged))
 			// A detection stays off if another policy switches it off.
 			if len(unchanged) > 0 {
 				e.Printf("still off: %d, such as %s by the policy %s\n", len(unchanged), unchanged[0].ID,

@@ -180,25 +180,25 @@ func scenarioTryCommand() command.Command {
 					return err
 				}
 			}
-			all, err := behavior.Load(paths, options)
+			scenarios, err := behavior.Load(paths, options)
 			if err != nil {
 				return err
 			}
-			for _, s := range all {
+			for _, s := range scenarios {
 				// Off is the reason why the scenario is disabled.
 				if s.Off != "" {
 					fmt.Fprintln(e.Stderr, terminal.Clean(e.Sprintf("%s is off: %s", s.Name, e.Message(s.Off))))
 				}
 			}
-			found, events, err := behavior.Try(ctx, scenario.Enabled(all), *home, f.Args)
+			findings, events, err := behavior.Try(ctx, scenario.Enabled(scenarios), *home, f.Args)
 			if err != nil {
 				return err
 			}
-			defer e.Notef("%d scenarios, %d events, %d alerts\n", len(scenario.Enabled(all)), events, len(found))
-			if len(found) == 0 {
+			defer e.Notef("%d scenarios, %d events, %d alerts\n", len(scenario.Enabled(scenarios)), events, len(findings))
+			if len(findings) == 0 {
 				return nil
 			}
-			return command.PrintAll(f, found, []string{"time", "scenario", "source", "about", "why…"},
+			return command.PrintAll(f, findings, []string{"time", "scenario", "source", "about", "why…"},
 				func(finding behavior.Finding) []any {
 					return []any{
 						command.FormatTime(finding.Time),
@@ -212,8 +212,8 @@ func scenarioTryCommand() command.Command {
 	}
 }
 
-// namesBytesMax limits a file of domain names, to about three million names.
-const namesBytesMax = 64 << 20
+// maxNamesFileBytes limits a file of domain names, to about three million names.
+const maxNamesFileBytes = 64 << 20
 
 func dnsNamesCommand() command.Command {
 	return command.Command{
@@ -236,7 +236,7 @@ func dnsNamesCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			names, err := command.ReadText(e, f.Args[0], namesBytesMax)
+			names, err := command.ReadText(e, f.Args[0], maxNamesFileBytes)
 			if err != nil {
 				return err
 			}
