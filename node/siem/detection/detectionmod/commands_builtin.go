@@ -13,6 +13,8 @@ import (
 	"fengsui/node/module/command"
 )
 
+// selectorHelp describes selectors, the arguments that choose built-in detections. The detections are divided into four
+// parts by their engine, such as signatures, and each part into categories.
 const selectorHelp = `A SELECTOR is all, a part (signatures, web, scenarios, sigma), PART/CATEGORY, or the id of a detection.`
 
 func builtinListCommand() command.Command {
@@ -40,11 +42,13 @@ func builtinListCommand() command.Command {
 							d.Part + "/" + d.Category,
 							command.Word(onOff(d.On)),
 							command.Word(alert.Level(d.Level).String()),
+							// Show the Chinese title in both languages, and add the English one in English output.
 							api.Wording{ZH: d.Title.ZH, EN: d.Title.ZH + " · " + d.Title.EN}.In(e.Lang()),
 						}
 					})
 			case *f.JSON:
-				// Output formats that print one row at a time take the rows from the JSON member "groups".
+				// Without a selector, the result is the counts by category. Output formats that print one row at a time
+				// take them from the JSON member "groups".
 				f.Rows("groups")
 				return command.PrintJSON(e.Stdout, listing)
 			}
@@ -97,6 +101,7 @@ func builtinShowCommand() command.Command {
 			if d.OffBy != "" {
 				state += e.Sprintf(", by the policy %s", d.OffBy)
 			}
+			// The Chinese title, meaning and advice are always shown. English output adds their translations.
 			pairs := []any{
 				"id", d.ID,
 				"category", d.Part + "/" + d.Category,
@@ -207,6 +212,7 @@ A gap is a time in which another program had removed or changed the blocks. The 
 			if s.Reason != "" {
 				e.Notef("%s\n", terminal.Clean(e.Message(s.Reason)))
 			}
+			// A gap is a time during which another program had removed or changed the blocks.
 			printGaps(e, s.Gaps)
 			for _, entry := range s.Entries {
 				if _, err := fmt.Fprintln(e.Stdout, terminal.Clean(entry)); err != nil {

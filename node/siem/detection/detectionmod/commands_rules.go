@@ -33,7 +33,8 @@ type runFunc func(ctx context.Context, args []string, stdout, stderr io.Writer) 
 // standalone adapts a runFunc to the Run function of a command.
 func standalone(run runFunc) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
-		// false means that the output is not an endless stream.
+		// CommonFlags consumes the flags that all commands share. Its last argument is false because this command ends
+		// by itself, instead of printing an endless stream.
 		args, err := command.CommonFlags(e, args, false)
 		if err != nil {
 			return err
@@ -45,8 +46,9 @@ func standalone(run runFunc) func(context.Context, command.Env, []string) error 
 	}
 }
 
-// runStandalone runs the command and converts its exit code to an error. With -o json, the last line that it printed on
-// standard error becomes the error object.
+// runStandalone runs the command and converts its exit code to an error. With -o json, the last line that the command
+// printed on standard error becomes the message of that error. With text output, no line is recorded, and the error
+// carries only the exit code.
 func runStandalone(ctx context.Context, e command.Env, args []string, run runFunc) error {
 	stderr, last := e.Stderr, &lastLine{}
 	if e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL {

@@ -20,7 +20,8 @@ import (
 	"fengsui/node/siem/offline/sigma"
 )
 
-// repeatListFlags inserts --rules or --logs before each further path that follows that flag, so that shell globs work.
+// repeatListFlags makes shell globs work after --rules and --logs, which take one path each. It repeats the flag before
+// every further path, so that "--logs a b" becomes "--logs a --logs b".
 func repeatListFlags(args []string) []string {
 	var out []string
 	listFlag := ""
@@ -68,7 +69,8 @@ Each rule that matched is one line: level, events, files, id, title.
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			cfg := sigma.Config{Stdout: e.Stdout, Stderr: e.Stderr}
-			// Rows declares that the output is a list. With "", each printed JSON object is one row.
+			// Rows declares that the command's output is a list. The empty argument means that each printed JSON object
+			// is one row of that list.
 			f.Rows("")
 			var rules, files, stores command.List
 			f.Var(&stores, "in", "")
@@ -79,6 +81,7 @@ Each rule that matched is one line: level, events, files, id, title.
 			f.Var(&rules, "rules", "")
 			f.Var(&files, "logs", "")
 			f.StringVar(&cfg.LogSource, "logsource", "", "")
+			// --values names the file that defines the placeholders in the rules.
 			f.StringVar(&cfg.Values, "values", "", "")
 			f.Func("encoding", "", func(name string) (err error) {
 				cfg.Encoding, err = logs.ParseEncoding(name)
@@ -128,6 +131,7 @@ Each rule that matched is one line: level, events, files, id, title.
 				cfg.Stored = stored
 			}
 			err := sigma.Run(ctx, cfg)
+			// ErrRefused means that some rules are invalid. It becomes a failing exit status.
 			if errors.Is(err, sigma.ErrRefused) {
 				return command.Exit(command.ExitFailed)
 			}
@@ -144,6 +148,7 @@ func scenarioShippedCommand() command.Command {
     fengsui scenario shipped > scenarios.yaml
     fengsui policy issue scenario base scenarios.yaml`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
+			// The command takes no positional arguments.
 			if err := command.NewFlags(e).ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
@@ -190,6 +195,7 @@ func scenarioTryCommand() command.Command {
 					fmt.Fprintln(e.Stderr, terminal.Clean(e.Sprintf("%s is off: %s", s.Name, e.Message(s.Off))))
 				}
 			}
+			// events is the number of events that were read from the files.
 			findings, events, err := behavior.Try(ctx, scenario.Enabled(scenarios), *home, f.Args)
 			if err != nil {
 				return err

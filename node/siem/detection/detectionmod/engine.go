@@ -32,14 +32,15 @@ func (m *Module) openEngine() error {
 	// address stays zero and nothing is exempt.
 	meshAddr, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String())
 	var err error
+	// The values file defines the values of the placeholders in Sigma rules.
 	if file := m.Config.SigmaValuesFile; file != "" {
 		m.Rules.Values, err = sigma.ReadValues(file)
 		if err != nil {
 			return err
 		}
 	}
-	// Watch is the service that runs the behaviour scenarios, which compare activity with learnt baselines. Places maps
-	// addresses to geographic locations.
+	// m.Watch is the behaviour service. It runs scenarios, which are detectors that compare activity with learnt
+	// baselines. Places maps addresses to geographic locations, and Sealer encrypts the file of baselines.
 	m.Watch = &behavior.Service{
 		HomeNet:         m.Config.HomeNet,
 		Vars:            m.Config.Vars,
@@ -55,8 +56,8 @@ func (m *Module) openEngine() error {
 		m.Log.Warn("baselines have to be learnt again", "error", errors.Join(err, m.Inventory.Quarantine("baselines")))
 	}
 	m.BackupFiles = append(m.BackupFiles, m.Watch.BackupFiles)
-	// Blocks expire by ExpiryClock. OnGap reports a period in which the kernel did not hold the blocks, and Reapply is
-	// called when the block lists must be applied again.
+	// ExpiryClock supplies the time against which the expiry of blocks is checked. OnGap is called for a period in
+	// which the kernel did not hold the blocks. Reapply is called when the block lists must be applied again.
 	m.enforcer, err = enforce.New(enforce.Config{
 		Mode:      m.Config.Enforce.Mode,
 		Namespace: m.Config.Enforce.Namespace,
@@ -94,11 +95,14 @@ func (m *Module) close() error {
 // Status returns the detectors and policies that are currently in force.
 func (m *Module) Status() api.Detection {
 	summary := m.policy.Applier.Summary()
+	// Generation counts how often the engine's rule sets have been swapped. Indicators and Blocked are the numbers of
+	// entries in the applied indicator lists and block lists.
 	out := api.Detection{
 		Generation: m.Rules.Generation(), Scenarios: m.Watch.Running(), Builtin: m.Builtin.State(),
 		Indicators: summary.Sizes[policy.KindIndicators],
 		Blocked:    summary.Sizes[policy.KindBlocklist], Documents: []api.AppliedDocument{},
 	}
+	// InForce returns the numbers of signatures and Sigma rules, and whether the web attack detector is running.
 	out.Signatures, out.Sigma, out.Web = m.Rules.InForce()
 	// Each verdict says whether one policy document was applied or refused.
 	for _, v := range summary.Verdicts {
@@ -144,6 +148,8 @@ func (m *Module) Enforcement(context.Context) (api.Enforcement, error) {
 	return m.enforcementStatus(), nil
 }
 
+// openBuiltin creates the service that manages the built-in rules and scenarios. The service calls Install to put a set
+// of them in force.
 func (m *Module) openBuiltin() *builtin.Service {
 	return builtin.New(builtin.Config{
 		Site:    m.Site,

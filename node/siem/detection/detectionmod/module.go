@@ -36,7 +36,8 @@ type Module struct {
 
 	Rules        *detection.Rules
 	Suppressions *policy.Suppressions
-	// Watch runs the behaviour detectors: scenarios and their learnt baselines.
+	// Watch runs the behaviour detectors. These are scenarios (rules about behaviour) and the baselines that they
+	// learn.
 	Watch   *behavior.Service
 	Builtin *builtin.Service
 
@@ -71,8 +72,9 @@ func (m *Module) open(h *module.Host) error {
 		return err
 	}
 	m.blocklists = &policy.Blocklists{
-		Site:      m.Config.Site,
-		Enforcer:  m.enforcer,
+		Site:     m.Config.Site,
+		Enforcer: m.enforcer,
+		// Protected lists the addresses that must never be blocked, because that would disconnect this site.
 		Protected: m.tree.Protected,
 		Logger:    m.Log,
 	}
@@ -94,12 +96,16 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Check(policy.KindIndicators, detection.CheckIndicators)
 	m.policy.Check(policy.KindSigma, detection.CheckSigma)
 	m.policy.Check(policy.KindBuiltin, func(_ string, body []byte) error { return builtin.Check(body) })
+	// Give the policy module the runner that tests drafts of rules (Trials), the built-in rules, and the values of the
+	// placeholders in Sigma rules.
 	m.policy.Hooks.Trials = m.dryRunner
 	m.policy.Hooks.BuiltinRules = m.Rules.BuiltinRules
 	m.policy.Hooks.SigmaValues = m.Rules.Values
 	// Services start in ascending Order and stop in reverse. Why gives the reason for the Order, and Budget is the time
-	// allowed for stopping. The firewall starts early because policies write to it. The baselines start late, so that
-	// learning stops early in a shutdown.
+	// allowed for stopping.
+	//
+	// The firewall starts early because policies write to it. Built-in detection follows, and issues the initial policy
+	// of a new site. The baselines start late, so that learning stops early in a shutdown.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name:    "firewall",
