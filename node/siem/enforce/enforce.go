@@ -116,8 +116,8 @@ type Enforcer struct {
 	mu           sync.Mutex
 	kernel       kernel // nil until it could be opened
 	layout       layout
-	written      *tableWrite     // nil before the first list
-	pending      *[]policy.Block // a newer list that could not be written; Run retries it
+	lastWrite    *tableWrite     // nil before the first list
+	retryList    *[]policy.Block // a newer list that could not be written; Run retries it
 	lastApplyErr error           // error of the last Apply
 	stateSince   time.Time
 	closed       bool
@@ -128,8 +128,8 @@ type Enforcer struct {
 	gaps       []Gap
 	unreported []Gap // gaps that have not been passed to OnGap yet
 
-	packets, bytes           uint64 // dropped by all tables so far
-	tablePackets, tableBytes uint64 // the counters of the present table when it was last read
+	packets, bytes                 uint64 // dropped by all tables so far
+	lastReadPackets, lastReadBytes uint64 // the counters of the present table when it was last read
 }
 
 // New returns an Enforcer. Missing privileges are not an error here. They are reported by Status and by every Apply.
@@ -237,7 +237,7 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 	if err := e.ensureOpenLocked(); err != nil {
 		return err
 	}
-	e.pending = nil
+	e.retryList = nil
 	prefixes := make([]netip.Prefix, len(blocks))
 	for i, b := range blocks {
 		prefixes[i] = b.Prefix
@@ -245,7 +245,7 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 	if err := checkSafe(prefixes, e.cfg.Namespace == config.NamespaceHost); err != nil {
 		return err
 	}
-	if e.written != nil && e.firewallChangedLocked() {
+	if e.lastWrite != nil && e.firewallChangedLocked() {
 		// Check the table before it is overwritten, so that a gap is recorded even if the new list ends it.
 		e.inspectLocked()
 	}
@@ -254,8 +254,8 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 		return nil
 	}
 	// The write has failed. Keep the list for Run to retry, and check whether the previous list is still in force.
-	e.pending = &blocks
-	if e.written != nil {
+	e.retryList = &blocks
+	if e.lastWrite != nil {
 		e.inspectLocked()
 	}
 	if e.outage == nil {
@@ -269,34 +269,34 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 func (e *Enforcer) Status() Status {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	s := Status{Mode: e.cfg.Mode, State: StateIdle}
-	if e.kernel != nil && e.written != nil {
-		s.State = StateInForce
-		s.Entries = e.entriesLocked(e.inspectLocked())
+	status := Status{Mode: e.cfg.Mode, State: StateIdle}
+	if e.kernel != nil && e.lastWrite != nil {
+		status.State = StateInForce
+		status.Entries = e.entriesLocked(e.inspectLocked())
 	}
 	switch {
 	case e.cfg.Mode == config.EnforceOff:
-		s.State = StateOff
-		s.Reason = e.lastApplyErr.Error()
+		status.State = StateOff
+		status.Reason = e.lastApplyErr.Error()
 	case e.outage != nil:
-		s.State = StateFailed
-		s.Reason = e.outage.cause().Error()
+		status.State = StateFailed
+		status.Reason = e.outage.cause().Error()
 	case e.lastApplyErr != nil:
-		s.State = StateRefused
-		s.Reason = e.lastApplyErr.Error()
+		status.State = StateRefused
+		status.Reason = e.lastApplyErr.Error()
 	}
-	s.Since, s.Packets, s.Bytes, s.Gaps = e.stateSince, e.packets, e.bytes, e.gapsLocked()
-	return s
+	status.Since, status.Packets, status.Bytes, status.Gaps = e.stateSince, e.packets, e.bytes, e.gapsLocked()
+	return status
 }
 
 // entriesLocked lists the prefixes that a table blocks. It returns none if the rules that use the sets are not intact.
-func (e *Enforcer) entriesLocked(got tableState) (entries []netip.Prefix) {
-	if e.compareRules(got) != nil {
+func (e *Enforcer) entriesLocked(table tableState) (entries []netip.Prefix) {
+	if e.compareRules(table) != nil {
 		return nil
 	}
 	// appendRange merges adjoining ranges only if their timeouts are equal, so give them all the same timeout.
 	var joined []addrRange
-	for _, r := range got.ranges {
+	for _, r := range table.ranges {
 		joined = appendRange(joined, addrRange{r.from, r.to, forever})
 	}
 	for _, r := range joined {
@@ -321,8 +321,8 @@ func (e *Enforcer) Remove(ctx context.Context) error {
 	if err := e.kernel.remove(); err != nil {
 		return e.addNodeName(err)
 	}
-	e.written = nil
-	e.pending = nil
+	e.lastWrite = nil
+	e.retryList = nil
 	e.outage = nil
 	e.lastApplyErr = nil
 	e.stateSince = e.cfg.Now()

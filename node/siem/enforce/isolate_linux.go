@@ -18,10 +18,10 @@ const (
 	isolationTable = "fengsui_isolation"
 	isolationSet   = "isolated"
 
-	// callersSet holds the host's ports that have sent to a node within callerTimeout. Only these ports may receive
+	// replyPortsSet holds the host's ports that have sent to a node within replyPortTimeout. Only these ports may receive
 	// replies.
-	callersSet    = "callers"
-	callerTimeout = 5 * time.Minute
+	replyPortsSet    = "callers"
+	replyPortTimeout = 5 * time.Minute
 )
 
 // Isolator cuts the host off from its network, using a separate table, `inet fengsui_isolation`.
@@ -40,19 +40,19 @@ func (Isolator) Isolate(nodes []netip.AddrPort, allow []netip.Prefix, duration t
 	t := conn.AddTable(inetTable(isolationTable))
 	duration = max(duration, minTimeout)
 	families := &nftables.Set{Table: t, Name: isolationSet, KeyType: nftables.TypeNFProto, HasTimeout: true}
-	callers := &nftables.Set{Table: t, Name: callersSet, KeyType: nftables.TypeInetService, HasTimeout: true}
+	replyPorts := &nftables.Set{Table: t, Name: replyPortsSet, KeyType: nftables.TypeInetService, HasTimeout: true}
 	members := []nftables.SetElement{
 		{Key: []byte{unix.NFPROTO_IPV4}, Timeout: duration},
 		{Key: []byte{unix.NFPROTO_IPV6}, Timeout: duration},
 	}
-	if err := errors.Join(conn.AddSet(families, members), conn.AddSet(callers, nil)); err != nil {
+	if err := errors.Join(conn.AddSet(families, members), conn.AddSet(replyPorts, nil)); err != nil {
 		return fmt.Errorf("isolate the host: %w", err)
 	}
 	queueChains(conn, t, []chain{
 		newChain("input", nftables.ChainHookInput,
-			isolationRules(isolationExceptions(source, nodes, allow, callers), families)),
+			isolationRules(isolationExceptions(source, nodes, allow, replyPorts), families)),
 		newChain("output", nftables.ChainHookOutput,
-			isolationRules(isolationExceptions(destination, nodes, allow, callers), families)),
+			isolationRules(isolationExceptions(destination, nodes, allow, replyPorts), families)),
 		newChain("forward", nftables.ChainHookForward, isolationRules(nil, families)),
 	})
 	if err := conn.Flush(); err != nil {
@@ -123,7 +123,7 @@ const (
 // isolationExceptions returns the matches for traffic that an isolation allows. remote is the side of the packet that
 // belongs to the other machine.
 func isolationExceptions(
-	remote side, nodes []netip.AddrPort, allow []netip.Prefix, callers *nftables.Set,
+	remote side, nodes []netip.AddrPort, allow []netip.Prefix, replyPorts *nftables.Set,
 ) [][]expr.Any {
 	const loopbackIndex = 1
 	outgoing := remote == destination
@@ -144,19 +144,19 @@ func isolationExceptions(
 	// A node's address and port are easy to forge, so they alone must not give access to the host's other services. An
 	// outgoing packet therefore adds its local port to callers, and an incoming one must be addressed to a port in that
 	// set.
-	caller := []expr.Any{local.loadPort(), &expr.Lookup{SourceRegister: 1, SetName: callers.Name, SetID: callers.ID}}
+	replyPortMatch := []expr.Any{local.loadPort(), &expr.Lookup{SourceRegister: 1, SetName: replyPorts.Name, SetID: replyPorts.ID}}
 	if outgoing {
-		caller[1] = &expr.Dynset{
+		replyPortMatch[1] = &expr.Dynset{
 			SrcRegKey: 1,
-			SetName:   callers.Name,
-			SetID:     callers.ID,
+			SetName:   replyPorts.Name,
+			SetID:     replyPorts.ID,
 			Operation: unix.NFT_DYNSET_OP_UPDATE,
-			Timeout:   callerTimeout,
+			Timeout:   replyPortTimeout,
 		}
 	}
 	for _, n := range nodes {
 		nodeAddress := remote.matchPrefix(netip.PrefixFrom(n.Addr(), n.Addr().BitLen()))
-		list = append(list, slices.Concat(nodeAddress, udp, remote.matchPort(n.Port()), caller))
+		list = append(list, slices.Concat(nodeAddress, udp, remote.matchPort(n.Port()), replyPortMatch))
 	}
 	for _, p := range allow {
 		list = append(list, remote.matchPrefix(p.Masked()))

@@ -98,17 +98,17 @@ func (n *netfilter) generation() (uint32, error) {
 		return 0, err
 	}
 	header := []byte{unix.NFPROTO_UNSPEC, unix.NFNETLINK_V0, 0, 0}
-	answers, err := n.socket.Execute(netlink.Message{
+	replies, err := n.socket.Execute(netlink.Message{
 		Header: netlink.Header{Type: unix.NFNL_SUBSYS_NFTABLES<<8 | unix.NFT_MSG_GETGEN, Flags: netlink.Request},
 		Data:   header,
 	})
 	if err != nil {
 		return 0, err
 	}
-	if len(answers) == 0 || len(answers[0].Data) < len(header) {
+	if len(replies) == 0 || len(replies[0].Data) < len(header) {
 		return 0, unix.EBADMSG
 	}
-	attributes, err := netlink.NewAttributeDecoder(answers[0].Data[len(header):])
+	attributes, err := netlink.NewAttributeDecoder(replies[0].Data[len(header):])
 	if err != nil {
 		return 0, err
 	}
@@ -159,18 +159,18 @@ func (l layout) sets() []*nftables.Set {
 }
 
 // replace queues everything and sends it as one transaction.
-func (n *netfilter) replace(ranges []addrRange, l layout, build bool) error {
+func (n *netfilter) replace(ranges []addrRange, l layout, recreate bool) error {
 	if err := n.resetSocket(); err != nil {
 		return err
 	}
 	sets := l.sets()
-	if build {
+	if recreate {
 		if err := n.queueTable(sets, l); err != nil {
 			return err
 		}
 	}
 	for _, s := range sets {
-		if !build {
+		if !recreate {
 			n.conn.FlushSet(s)
 		}
 		if err := n.addElements(s, ranges); err != nil {
@@ -258,7 +258,7 @@ func (l layout) fingerprint() string { return fingerprint(l.chains(l.sets())) }
 
 // acceptMesh returns the rules, if any, that accept packets which have the node's own UDP socket (l.mesh) at the given
 // end.
-func (l layout) acceptMesh(own side) [][]expr.Any {
+func (l layout) acceptMesh(localSide side) [][]expr.Any {
 	if l.mesh.Port() == 0 {
 		return nil
 	}
@@ -266,11 +266,11 @@ func (l layout) acceptMesh(own side) [][]expr.Any {
 	addr := l.mesh.Addr().Unmap().WithZone("")
 	switch {
 	case !addr.IsUnspecified(): // another program may have the same port on another address
-		address = own.matchPrefix(netip.PrefixFrom(addr, addr.BitLen()))
+		address = localSide.matchPrefix(netip.PrefixFrom(addr, addr.BitLen()))
 	case addr.Is4(): // only for IPv4: a socket at [::] accepts both families
 		address = metaIs(expr.MetaKeyNFPROTO, unix.NFPROTO_IPV4)
 	}
-	rule := slices.Concat(address, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP), own.matchPort(l.mesh.Port()))
+	rule := slices.Concat(address, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP), localSide.matchPort(l.mesh.Port()))
 	accept := &expr.Verdict{Kind: expr.VerdictAccept}
 	rules := [][]expr.Any{append(rule, accept)}
 	// unlike ARP, neighbour discovery passes through these chains, and peers on the link are unreachable without it
@@ -319,7 +319,7 @@ func (n *netfilter) read() (tableState, error) {
 // rangesFromElements converts a set's start and end elements, in any order, to ascending ranges. The end of a range
 // that has timed out stays in the set for a while, without its start.
 func rangesFromElements(elements []nftables.SetElement) ([]addrRange, error) {
-	starts := make([]addrRange, 0, len(elements)/2)
+	ranges := make([]addrRange, 0, len(elements)/2)
 	ends := make([]netip.Addr, 0, len(elements)/2)
 	for _, e := range elements {
 		a, ok := netip.AddrFromSlice(e.Key)
@@ -329,27 +329,27 @@ func rangesFromElements(elements []nftables.SetElement) ([]addrRange, error) {
 		case e.IntervalEnd:
 			ends = append(ends, a)
 		case e.Timeout == 0:
-			starts = append(starts, addrRange{a, highestAddr(a), forever})
+			ranges = append(ranges, addrRange{a, highestAddr(a), forever})
 		case e.Expires > 0:
-			starts = append(starts, addrRange{a, highestAddr(a), e.Expires})
+			ranges = append(ranges, addrRange{a, highestAddr(a), e.Expires})
 		}
 	}
-	slices.SortFunc(starts, func(a, b addrRange) int { return a.from.Compare(b.from) })
+	slices.SortFunc(ranges, func(a, b addrRange) int { return a.from.Compare(b.from) })
 	slices.SortFunc(ends, netip.Addr.Compare)
 	// Each range ends before the first end element above its start. Without one, it extends to the highest address.
-	for i := range starts {
-		r := &starts[i]
+	for i := range ranges {
+		r := &ranges[i]
 		for len(ends) > 0 && !r.from.Less(ends[0]) {
 			ends = ends[1:]
 		}
 		if len(ends) > 0 {
 			r.to = ends[0].Prev()
 		}
-		if i+1 < len(starts) && !r.to.Less(starts[i+1].from) {
+		if i+1 < len(ranges) && !r.to.Less(ranges[i+1].from) {
 			return nil, fmt.Errorf("interval from %s has no end", r.from)
 		}
 	}
-	return starts, nil
+	return ranges, nil
 }
 
 func highestAddr(a netip.Addr) netip.Addr { return lastAddr(netip.PrefixFrom(a, 0)) }

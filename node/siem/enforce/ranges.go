@@ -140,29 +140,29 @@ func flatten(sorted []addrRange) []addrRange {
 	var out []addrRange
 	// open is a stack of nested ranges, with the innermost on top. When an inner range is finished, the start of the
 	// enclosing range is moved past it.
-	var open []addrRange
+	var enclosing []addrRange
 	closeInnermost := func() {
-		inner := open[len(open)-1]
-		open = open[:len(open)-1]
+		inner := enclosing[len(enclosing)-1]
+		enclosing = enclosing[:len(enclosing)-1]
 		out = appendRange(out, inner)
-		if len(open) > 0 {
-			open[len(open)-1].from = inner.to.Next()
+		if len(enclosing) > 0 {
+			enclosing[len(enclosing)-1].from = inner.to.Next()
 		}
 	}
 	for _, r := range sorted {
-		for len(open) > 0 && open[len(open)-1].to.Less(r.from) {
+		for len(enclosing) > 0 && enclosing[len(enclosing)-1].to.Less(r.from) {
 			closeInnermost()
 		}
-		if len(open) > 0 {
-			outer := open[len(open)-1]
+		if len(enclosing) > 0 {
+			outer := enclosing[len(enclosing)-1]
 			if r.timeout <= outer.timeout {
 				continue
 			}
 			out = appendRange(out, addrRange{outer.from, r.from.Prev(), outer.timeout})
 		}
-		open = append(open, r)
+		enclosing = append(enclosing, r)
 	}
-	for len(open) > 0 {
+	for len(enclosing) > 0 {
 		closeInnermost()
 	}
 	return out

@@ -71,35 +71,35 @@ func (e *Enforcer) repairLocked() (needsReapply bool) {
 	if e.kernel == nil {
 		return false
 	}
-	if e.outage == nil && e.written != nil && e.firewallChangedLocked() {
+	if e.outage == nil && e.lastWrite != nil && e.firewallChangedLocked() {
 		e.inspectLocked()
 	}
 	// Retry the newer list that Apply could not write.
-	if e.pending != nil {
-		if err := e.writeLocked(*e.pending); err == nil {
-			e.pending = nil
+	if e.retryList != nil {
+		if err := e.writeLocked(*e.retryList); err == nil {
+			e.retryList = nil
 			e.lastApplyErr = nil
 			e.stateSince = e.cfg.Now()
 			return true
 		}
 	}
-	if e.written == nil {
+	if e.lastWrite == nil {
 		return false
 	}
 	if e.outage != nil {
 		failedBefore := e.outage.repairErr != nil
-		err := e.writeLocked(e.written.blocks)
+		err := e.writeLocked(e.lastWrite.blocks)
 		e.noteFailedRepairLocked(err)
 		// The result is out of date if repairs have just begun to fail, or have just succeeded after failing.
 		failedNow := err != nil
 		return failedNow != failedBefore
 	}
-	drift := e.written.clockDrift(e.cfg.Now())
+	drift := e.lastWrite.clockDrift(e.cfg.Now())
 	if drift.Abs() <= maxClockDrift {
 		return false
 	}
 	e.cfg.Logger.Info("the clock was changed, so block expiry times are recomputed", "by", drift.Round(time.Second))
-	e.noteFailedRepairLocked(e.writeLocked(e.written.blocks))
+	e.noteFailedRepairLocked(e.writeLocked(e.lastWrite.blocks))
 	return true // lists that had expired by the wrong clock may be valid again
 }
 
@@ -118,21 +118,21 @@ func (e *Enforcer) firewallChangedLocked() bool {
 
 // inspectLocked reads the table back, and begins an outage if it is not as it was written.
 func (e *Enforcer) inspectLocked() tableState {
-	got, err := e.verifyLocked()
+	table, err := e.verifyLocked()
 	if err == nil || e.outage != nil {
-		return got
+		return table
 	}
 	damage := e.addNodeName(err)
 	e.outage = &outage{
 		Gap:       Gap{From: e.lastIntact, Reason: damage.Error()},
 		damage:    damage,
-		hadBlocks: e.written.hasBlocks(),
+		hadBlocks: e.lastWrite.hasBlocks(),
 	}
 	e.stateSince = e.cfg.Now()
 	if e.outage.hadBlocks {
 		e.cfg.Logger.Warn("the blocks in the kernel were changed from outside", "error", damage)
 	}
-	return got
+	return table
 }
 
 // noteFailedRepairLocked records why a repair failed. Only the first failure of an outage is reported.
@@ -140,9 +140,9 @@ func (e *Enforcer) noteFailedRepairLocked(err error) {
 	if err == nil || e.outage == nil {
 		return
 	}
-	first := e.outage.repairErr == nil
+	isFirstFailure := e.outage.repairErr == nil
 	e.outage.repairErr = err
-	if first && e.outage.hadBlocks {
+	if isFirstFailure && e.outage.hadBlocks {
 		gap := Gap{From: e.outage.From, Reason: e.outage.cause().Error()}
 		e.cfg.Logger.Error("blocks are not in force and cannot be restored; the node keeps trying", "since", gap.From,
 			"error", gap.Reason)
@@ -184,13 +184,13 @@ func appendGap(gaps []Gap, gap Gap) []Gap {
 
 // writeLocked puts blocks into the kernel and reads them back.
 func (e *Enforcer) writeLocked(blocks []policy.Block) error {
-	before, err := e.kernel.read()
+	table, err := e.kernel.read()
 	if err == nil {
-		e.addCountersLocked(before)
+		e.addCountersLocked(table)
 	}
 	// Recreate the whole table if it cannot be read or its rules were changed. Otherwise only its address sets are
 	// replaced.
-	rebuild := err != nil || e.compareRules(before) != nil
+	rebuild := err != nil || e.compareRules(table) != nil
 	err = e.replaceLocked(blocks, rebuild)
 	if err != nil && !rebuild {
 		// Retry with a rebuild of the table, because the sets may have been replaced by sets of another type.
@@ -227,10 +227,10 @@ func (e *Enforcer) replaceLocked(blocks []policy.Block, rebuild bool) error {
 		return err
 	}
 	w.ended = time.Now()
-	e.written, e.lastIntact = w, e.cfg.Now()
+	e.lastWrite, e.lastIntact = w, e.cfg.Now()
 	if rebuild {
-		e.tablePackets = 0
-		e.tableBytes = 0
+		e.lastReadPackets = 0
+		e.lastReadBytes = 0
 	}
 	return nil
 }

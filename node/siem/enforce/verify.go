@@ -85,19 +85,19 @@ func (e *Enforcer) verifyLocked() (got tableState, err error) {
 }
 
 func (e *Enforcer) compareLocked() (tableState, error) {
-	minAge := time.Since(e.written.ended) - timeoutSlack
+	minAge := time.Since(e.lastWrite.ended) - timeoutSlack
 	got, err := e.kernel.read()
 	if err != nil {
 		return got, err
 	}
-	maxAge := time.Since(e.written.began) + timeoutSlack
+	maxAge := time.Since(e.lastWrite.began) + timeoutSlack
 	e.addCountersLocked(got)
 	if err := e.compareRules(got); err != nil {
 		return got, err
 	}
-	if !e.written.matches(got.ranges, minAge, maxAge) {
+	if !e.lastWrite.matches(got.ranges, minAge, maxAge) {
 		return got, fmt.Errorf("table inet %s has different addresses or expiry times than the list (%d ranges instead of %d): something else changed it",
-			TableName, len(got.ranges), len(e.written.ranges))
+			TableName, len(got.ranges), len(e.lastWrite.ranges))
 	}
 	return got, nil
 }
@@ -116,8 +116,8 @@ func (e *Enforcer) compareRules(got tableState) error {
 // addCountersLocked adds the packets and bytes that the table has dropped since it was last read. The table's counters
 // can decrease when rules are removed.
 func (e *Enforcer) addCountersLocked(got tableState) {
-	e.packets += got.packets - min(got.packets, e.tablePackets)
-	e.bytes += got.bytes - min(got.bytes, e.tableBytes)
-	e.tablePackets = got.packets
-	e.tableBytes = got.bytes
+	e.packets += got.packets - min(got.packets, e.lastReadPackets)
+	e.bytes += got.bytes - min(got.bytes, e.lastReadBytes)
+	e.lastReadPackets = got.packets
+	e.lastReadBytes = got.bytes
 }
