@@ -97,7 +97,7 @@ type kernel interface {
 	close() error
 }
 
-// tableState is the table as read back.
+// tableState is the table as read back from the kernel. dormant is the nftables flag that disables a table.
 type tableState struct {
 	ranges         []addrRange // each with its remaining time
 	fingerprint    string      // of its chains and rules
@@ -109,6 +109,9 @@ type tableState struct {
 var errNoTable = errors.New("table inet " + TableName + " is not there")
 
 // Enforcer applies block lists to the kernel, one list at a time.
+//
+// An outage is damage to the table that has not been repaired yet. inspectLocked reads the table back, and begins an
+// outage if the table is not as it was written.
 type Enforcer struct {
 	cfg  Config
 	open func(namespace string) (kernel, error)
@@ -224,8 +227,8 @@ func (e *Enforcer) Apply(ctx context.Context, blocks []policy.Block) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	err := e.applyLocked(blocks)
-	// Restart e.since when a list was applied, or at the first of consecutive refusals. During an outage, it stays at
-	// the time at which the outage began.
+	// Reset stateSince when a list was applied, or at the first of consecutive refusals. During an outage, stateSince
+	// remains the time at which the outage began.
 	if e.outage == nil && (err == nil || e.lastApplyErr == nil) {
 		e.stateSince = e.cfg.Now()
 	}
@@ -258,6 +261,7 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 	if e.lastWrite != nil {
 		e.inspectLocked()
 	}
+	// Without an outage, the previous list is still in force. With one, this write also counts as a failed repair.
 	if e.outage == nil {
 		return err
 	}

@@ -18,20 +18,21 @@ const (
 	isolationTable = "fengsui_isolation"
 	isolationSet   = "isolated"
 
-	// replyPortsSet holds the host's ports that have sent to a node within replyPortTimeout. Only these ports may receive
-	// replies.
+	// replyPortsSet names the set of the host's ports that have sent a packet to a Fengsui node within
+	// replyPortTimeout. Only these ports may receive packets from a node.
 	replyPortsSet    = "callers"
 	replyPortTimeout = 5 * time.Minute
 )
 
-// Isolator cuts the host off from its network, using a separate table, `inet fengsui_isolation`.
+// Isolator cuts the host off from its network, using a separate nftables table, `inet fengsui_isolation`.
 //
-// The table drops a packet while its address family is in a set whose members time out. So the kernel itself ends an
-// isolation, even if no agent is running.
+// The table has a set that holds the address families IPv4 and IPv6, each with a timeout. It drops a packet as long as
+// the packet's family is in that set. The kernel itself therefore ends an isolation, even if no agent is running.
 type Isolator struct{}
 
 // Isolate drops all traffic for the given duration, including established connections. The exceptions are loopback,
-// DHCP and neighbour discovery, UDP to the nodes and their replies, and traffic with the allowed networks.
+// DHCP and neighbour discovery, and traffic with the allowed networks. UDP to the given Fengsui nodes and their replies
+// also pass, so that the agent stays in contact with them.
 func (Isolator) Isolate(nodes []netip.AddrPort, allow []netip.Prefix, duration time.Duration) error {
 	conn := &nftables.Conn{}
 	if err := queueDeleteTable(conn, isolationTable); err != nil {
@@ -79,6 +80,7 @@ func isolationRules(exceptions [][]expr.Any, families *nftables.Set) (rules [][]
 func (Isolator) Isolated() bool {
 	conn := &nftables.Conn{}
 	state, err := readChains(conn, isolationTable)
+	// A dormant table has been switched off. The fingerprint summarizes the table's chains and rules.
 	if err != nil || state.dormant || state.fingerprint == "" {
 		return false
 	}
@@ -112,7 +114,8 @@ func (Isolator) Release() error {
 	return nil
 }
 
-// side selects a packet's source or destination. The values follow the order of these fields in the headers.
+// side selects a packet's source or destination. In the IP and transport headers, the destination field directly
+// follows the source field. A side's value times the field's size is therefore its offset from the source field.
 type side uint32
 
 const (
@@ -142,8 +145,8 @@ func isolationExceptions(
 		icmpv6Types(routerSolicitation, neighbourAdvertisement),
 	}
 	// A node's address and port are easy to forge, so they alone must not give access to the host's other services. An
-	// outgoing packet therefore adds its local port to callers, and an incoming one must be addressed to a port in that
-	// set.
+	// incoming packet must therefore be addressed to a port in replyPorts. For an outgoing packet, the lookup is
+	// replaced by an update that adds the packet's local port to that set.
 	replyPortMatch := []expr.Any{local.loadPort(), &expr.Lookup{SourceRegister: 1, SetName: replyPorts.Name, SetID: replyPorts.ID}}
 	if outgoing {
 		replyPortMatch[1] = &expr.Dynset{

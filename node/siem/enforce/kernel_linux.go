@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	rangesPerMessage = 400             // an attribute holds 64 KiB, a range of IPv6 takes under 100 bytes
-	socketBytes      = 8 << 20         // a whole table is one send
-	requestTimeout   = 2 * time.Minute // a lost reply must not hold the lock forever
+	rangesPerMessage = 400             // a netlink attribute holds 64 KiB, and an IPv6 range takes under 100 bytes
+	socketBytes      = 8 << 20         // socket buffer size; a whole table must fit into one send
+	requestTimeout   = 2 * time.Minute // so that a lost reply cannot block the Enforcer forever
 )
 
 // netfilter implements kernel over netlink. The socket stays in the namespace in which it was opened, whichever thread
@@ -82,6 +82,8 @@ func (n *netfilter) resetSocket() error {
 		return err
 	}
 	err = raw.Control(func(fd uintptr) {
+		// Each read discards one whole message. Stop when the socket is empty, which is reported as an error. ENOBUFS
+		// only means that the buffer overflowed earlier, so more messages may follow.
 		var discard [1]byte
 		for {
 			_, _, err := unix.Recvfrom(int(fd), discard[:], unix.MSG_DONTWAIT)
@@ -93,6 +95,7 @@ func (n *netfilter) resetSocket() error {
 	return errors.Join(err, n.socket.SetDeadline(time.Now().Add(requestTimeout)))
 }
 
+// generation returns the kernel's nftables generation, a number that changes with every transaction on any table.
 func (n *netfilter) generation() (uint32, error) {
 	if err := n.resetSocket(); err != nil {
 		return 0, err
@@ -135,7 +138,8 @@ func (n *netfilter) remove() error {
 	return deleteTable(n.conn, TableName)
 }
 
-// sets returns the set of IPv4 ranges and that of IPv6 ranges.
+// sets returns the nftables sets of blocked IPv4 and IPv6 ranges, in that order. A layout holds the settings that
+// determine the table's sets and chains.
 func (l layout) sets() []*nftables.Set {
 	t := inetTable(TableName)
 	return []*nftables.Set{
@@ -158,7 +162,8 @@ func (l layout) sets() []*nftables.Set {
 	}
 }
 
-// replace queues everything and sends it as one transaction.
+// replace makes the table block exactly the given ranges, in one transaction. If recreate is set, the table is missing
+// or was altered, and is created anew. Otherwise only the contents of its sets are replaced.
 func (n *netfilter) replace(ranges []addrRange, l layout, recreate bool) error {
 	if err := n.resetSocket(); err != nil {
 		return err
@@ -235,8 +240,11 @@ const (
 	offsetSaddr6, offsetDaddr6, sizeAddr6 = 8, 24, 16
 )
 
-// chains returns the chains of the table. A packet is exempt only by its local end, because a blocked host can choose
-// its own port. Forwarded packets never belong to the node, and are never exempt.
+// chains returns the chains of the table. They drop the packets of blocked addresses, except those of the mesh socket,
+// the UDP socket over which this node communicates with other nodes.
+//
+// The exemption matches the local address and port. Matching the remote port would be unsafe, because a blocked host
+// can choose its own port. Forwarded packets never belong to the node, and are never exempt.
 func (l layout) chains(sets []*nftables.Set) []chain {
 	v4, v6 := sets[0], sets[1]
 	dropFrom := [][]expr.Any{
@@ -256,8 +264,8 @@ func (l layout) chains(sets []*nftables.Set) []chain {
 
 func (l layout) fingerprint() string { return fingerprint(l.chains(l.sets())) }
 
-// acceptMesh returns the rules, if any, that accept packets which have the node's own UDP socket (l.mesh) at the given
-// end.
+// acceptMesh returns the rules that accept the packets of the mesh socket (l.mesh), or nil if there is no such socket.
+// localSide says whether the socket is the source or the destination of the packets.
 func (l layout) acceptMesh(localSide side) [][]expr.Any {
 	if l.mesh.Port() == 0 {
 		return nil
@@ -267,7 +275,7 @@ func (l layout) acceptMesh(localSide side) [][]expr.Any {
 	switch {
 	case !addr.IsUnspecified(): // another program may have the same port on another address
 		address = localSide.matchPrefix(netip.PrefixFrom(addr, addr.BitLen()))
-	case addr.Is4(): // only for IPv4: a socket at [::] accepts both families
+	case addr.Is4(): // 0.0.0.0 accepts only IPv4; [::] accepts both families and needs no match
 		address = metaIs(expr.MetaKeyNFPROTO, unix.NFPROTO_IPV4)
 	}
 	rule := slices.Concat(address, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP), localSide.matchPort(l.mesh.Port()))
@@ -299,7 +307,7 @@ func (n *netfilter) read() (tableState, error) {
 	}
 	out, err := readChains(n.conn, TableName)
 	if err != nil || out.fingerprint == "" {
-		return out, err // a table with other rules may lack the sets
+		return out, err // an empty fingerprint means that the chains were altered, so the sets may be missing
 	}
 	for _, s := range (layout{}).sets() {
 		name := s.Name
@@ -316,8 +324,9 @@ func (n *netfilter) read() (tableState, error) {
 	return out, nil
 }
 
-// rangesFromElements converts a set's start and end elements, in any order, to ascending ranges. The end of a range
-// that has timed out stays in the set for a while, without its start.
+// rangesFromElements converts a set's start and end elements, in any order, to ascending ranges, each with its
+// remaining time. A start element that has timed out is skipped. The end element of such a range stays in the set for a
+// while, without its start, and is ignored too.
 func rangesFromElements(elements []nftables.SetElement) ([]addrRange, error) {
 	ranges := make([]addrRange, 0, len(elements)/2)
 	ends := make([]netip.Addr, 0, len(elements)/2)

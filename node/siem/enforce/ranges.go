@@ -97,12 +97,13 @@ func ownAddresses() []netip.Addr {
 	return out
 }
 
-// Timeouts of ranges.
+// These are the limits of the timeout, after which the kernel unblocks a range. The value forever means no timeout.
 const (
 	forever time.Duration = math.MaxInt64
 
 	minTimeout = 20 * time.Millisecond // the kernel rounds down to its ticks, and takes zero for no timeout
-	// some kernels overflow on much longer timeouts, so the node ends such blocks itself
+	// A timeout above maxTimeout is replaced by forever, because some kernels overflow on very long timeouts. The node
+	// then ends the block itself.
 	maxTimeout = 10 * 365 * 24 * time.Hour
 )
 
@@ -131,15 +132,17 @@ func rangesAt(blocks []policy.Block, now time.Time, useTimeouts bool) []addrRang
 		p := netip.PrefixFrom(b.Prefix.Addr().Unmap(), unmappedBits(b.Prefix)).Masked()
 		all = append(all, addrRange{p.Addr(), lastAddr(p), max(timeout, minTimeout)})
 	}
+	// Sort by first address. Of ranges that begin together, the larger comes first, as flatten requires.
 	slices.SortFunc(all, func(a, b addrRange) int { return cmp.Or(a.from.Compare(b.from), b.to.Compare(a.to)) })
 	return flatten(all)
 }
 
-// flatten removes the overlaps of sorted prefixes. Two prefixes are either disjoint, or the first contains the second.
+// flatten converts sorted ranges into ranges that do not overlap. The input ranges come from prefixes, so any two are
+// either disjoint, or the earlier contains the later.
 func flatten(sorted []addrRange) []addrRange {
 	var out []addrRange
-	// open is a stack of nested ranges, with the innermost on top. When an inner range is finished, the start of the
-	// enclosing range is moved past it.
+	// enclosing is a stack of nested ranges, with the innermost on top. The field from of each is the first address
+	// that has not been output yet. When an inner range is finished, the start of the range around it is moved past it.
 	var enclosing []addrRange
 	closeInnermost := func() {
 		inner := enclosing[len(enclosing)-1]
@@ -155,9 +158,11 @@ func flatten(sorted []addrRange) []addrRange {
 		}
 		if len(enclosing) > 0 {
 			outer := enclosing[len(enclosing)-1]
+			// Drop r if the range around it already blocks its addresses for at least as long.
 			if r.timeout <= outer.timeout {
 				continue
 			}
+			// Output the part of the outer range that precedes r.
 			out = appendRange(out, addrRange{outer.from, r.from.Prev(), outer.timeout})
 		}
 		enclosing = append(enclosing, r)
@@ -170,6 +175,7 @@ func flatten(sorted []addrRange) []addrRange {
 
 // appendRange appends r unless it is empty. It extends the last range instead if r adjoins it and has the same timeout.
 func appendRange(list []addrRange, r addrRange) []addrRange {
+	// from is invalid if it was moved past the highest address of its family.
 	if !r.from.IsValid() || r.to.Less(r.from) {
 		return list
 	}
@@ -195,6 +201,7 @@ func lastAddr(p netip.Prefix) netip.Addr {
 func (r addrRange) prefixes() []netip.Prefix {
 	var out []netip.Prefix
 	for from := r.from; from.IsValid() && from.Compare(r.to) <= 0; {
+		// Begin with the largest prefix that starts at from, and halve it until it fits into the range.
 		length := from.BitLen() - trailingZeros(from)
 		p := netip.PrefixFrom(from, length)
 		for lastAddr(p).Compare(r.to) > 0 {

@@ -66,7 +66,10 @@ func (e *Enforcer) check() {
 }
 
 // repairLocked rewrites the table if necessary. It reports whether the result that the last Apply returned is out of
-// date, so that the owner has to call Apply again.
+// date, in which case check calls Config.Reapply.
+//
+// e.written is the last successful write to the kernel, or nil if there was none. e.pending is a newer list of blocks
+// that Apply failed to write, or nil.
 func (e *Enforcer) repairLocked() (needsReapply bool) {
 	if e.kernel == nil {
 		return false
@@ -94,13 +97,14 @@ func (e *Enforcer) repairLocked() (needsReapply bool) {
 		failedNow := err != nil
 		return failedNow != failedBefore
 	}
+	// The kernel's timeouts were computed from the wall clock, so they are wrong if that clock was adjusted since.
 	drift := e.lastWrite.clockDrift(e.cfg.Now())
 	if drift.Abs() <= maxClockDrift {
 		return false
 	}
 	e.cfg.Logger.Info("the clock was changed, so block expiry times are recomputed", "by", drift.Round(time.Second))
 	e.noteFailedRepairLocked(e.writeLocked(e.lastWrite.blocks))
-	return true // lists that had expired by the wrong clock may be valid again
+	return true // block lists that had expired by the old clock may be valid again
 }
 
 // firewallChangedLocked reports whether any nftables table has changed since the enforcer's table was last found
@@ -186,6 +190,7 @@ func appendGap(gaps []Gap, gap Gap) []Gap {
 func (e *Enforcer) writeLocked(blocks []policy.Block) error {
 	table, err := e.kernel.read()
 	if err == nil {
+		// Add the table's counters of dropped packets to the totals, because a rebuild resets them.
 		e.addCountersLocked(table)
 	}
 	// Recreate the whole table if it cannot be read or its rules were changed. Otherwise only its address sets are
@@ -196,6 +201,7 @@ func (e *Enforcer) writeLocked(blocks []policy.Block) error {
 		// Retry with a rebuild of the table, because the sets may have been replaced by sets of another type.
 		err = e.replaceLocked(blocks, true)
 	}
+	// The kernel may lack timeouts in sets, so try without them.
 	if errors.Is(err, ErrUnsupported) && e.layout.timeouts {
 		err = e.replaceWithoutTimeoutsLocked(blocks)
 	}
