@@ -76,7 +76,7 @@ func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
 	ad := &Addresses{Assets: &asset.Live{}, file: filepath.Join(cfg.Data, firstSeenFile)}
 	if cfg.Places != "" {
 		var err error
-		ad.Places, err = openPlaces(cfg.Places)
+		ad.Places, err = openGeolocationTable(cfg.Places)
 		if err != nil {
 			return nil, fmt.Errorf("places_file: %w", err)
 		}

@@ -18,11 +18,11 @@ import (
 )
 
 const (
-	decodedBytesMax = 256 << 20 // limit for a file that must be decoded in memory
-	sniffBytes      = 1 << 20
+	decodedBytesMax    = 256 << 20 // limit for a file that must be decoded in memory
+	encodingProbeBytes = 1 << 20
 )
 
-func decode(r io.Reader) ([]byte, error) {
+func readAsUTF8(r io.Reader) ([]byte, error) {
 	raw, err := io.ReadAll(io.LimitReader(r, decodedBytesMax+1))
 	if err != nil {
 		return nil, err
@@ -42,7 +42,7 @@ func readLines(path string, normalize func(string) string) (string, error) {
 		return "", err
 	}
 	defer func() { _ = file.Close() }() // read-only file
-	text, err := decode(file)
+	text, err := readAsUTF8(file)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", path, err)
 	}
@@ -56,9 +56,9 @@ func readLines(path string, normalize func(string) string) (string, error) {
 	return b.String(), nil
 }
 
-// foldAddress converts full-width characters to ASCII, including the Chinese full stop that an input method types for a
+// addressToASCII converts full-width characters to ASCII, including the Chinese full stop that an input method types for a
 // dot.
-func foldAddress(s string) string { return strings.ReplaceAll(document.Fold(s), "。", ".") }
+func addressToASCII(s string) string { return strings.ReplaceAll(document.Fold(s), "。", ".") }
 
 // firstWord splits a line after its first word, at any Unicode space.
 func firstWord(line string) (word, rest string) {
@@ -75,7 +75,7 @@ func normalizeZoneLine(line string) string {
 	if strings.HasPrefix(name, "＃") {
 		return ""
 	}
-	return name + " " + foldAddress(rest)
+	return name + " " + addressToASCII(rest)
 }
 
 var (
@@ -90,35 +90,35 @@ func normalizeAssetLine(line string) string {
 	// Put one space before each key and an ASCII "=" after it, and then straighten the quotes around values.
 	rest = strings.TrimSpace(assetKey.ReplaceAllString(rest, " $1="))
 	rest = assetQuoted.ReplaceAllString(rest, `="$1"$2`)
-	return foldAddress(address) + " " + rest
+	return addressToASCII(address) + " " + rest
 }
 
-// openPlaces reads places_file. It may be very large, so it is decoded in memory only if its beginning is not plain
+// openGeolocationTable reads places_file. It may be very large, so it is decoded in memory only if its beginning is not plain
 // UTF-8.
-func openPlaces(path string) (*place.Table, error) {
+func openGeolocationTable(path string) (*place.Table, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, fmt.Errorf("read the geolocation database: %w", err)
 	}
 	defer func() { _ = file.Close() }() // read-only file
-	in := bufio.NewReaderSize(file, sniffBytes)
+	in := bufio.NewReaderSize(file, encodingProbeBytes)
 	// The file may be compressed with gzip.
 	if magic, _ := in.Peek(2); bytes.Equal(magic, []byte{0x1f, 0x8b}) {
 		unpacked, err := gzip.NewReader(in)
 		if err != nil {
 			return nil, fmt.Errorf("unpack %s: %w", path, err)
 		}
-		in = bufio.NewReaderSize(unpacked, sniffBytes)
+		in = bufio.NewReaderSize(unpacked, encodingProbeBytes)
 	}
-	head, _ := in.Peek(sniffBytes) // a read error recurs at the next read
+	head, _ := in.Peek(encodingProbeBytes) // a read error recurs at the next read
 	// Stream a large file if its first complete lines are plain UTF-8. A zero byte would indicate UTF-16.
-	if len(head) == sniffBytes {
+	if len(head) == encodingProbeBytes {
 		head = head[:bytes.LastIndexByte(head, '\n')+1]
 		if len(head) > 0 && utf8.Valid(head) && bytes.IndexByte(head, 0) < 0 {
 			return place.Open(path)
 		}
 	}
-	text, err := decode(in)
+	text, err := readAsUTF8(in)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}

@@ -86,7 +86,7 @@ func TestCommasBetweenTheValuesOfAnAsset(t *testing.T) {
 }
 
 func TestALargePlacesFileKeepsItsFirstLine(t *testing.T) {
-	places := "\ufeff" + cleanPlaces + strings.Repeat("2.0.0.0,2.0.0.255,法国\n", sniffBytes/20)
+	places := "\ufeff" + cleanPlaces + strings.Repeat("2.0.0.0,2.0.0.255,法国\n", encodingProbeBytes/20)
 	if got, err := known(t, []byte(cleanAssets), []byte(cleanZones), []byte(places)); got != cleanKnown {
 		t.Errorf("%s, %v", got, err)
 	}
