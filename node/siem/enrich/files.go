@@ -34,8 +34,9 @@ func readAsUTF8(r io.Reader) ([]byte, error) {
 	return text, err
 }
 
-// readLines reads a text file in any common encoding. It passes each line that has non-ASCII characters, commas or
-// semicolons through normalize. Line numbers are preserved.
+// readLines reads a text file in any common encoding. A line that has non-ASCII characters, commas or semicolons may
+// have been typed with other punctuation than the parsers expect, so it is passed through normalize. Line numbers are
+// preserved.
 func readLines(path string, normalize func(string) string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -56,11 +57,12 @@ func readLines(path string, normalize func(string) string) (string, error) {
 	return b.String(), nil
 }
 
-// addressToASCII converts full-width characters to ASCII, including the Chinese full stop that an input method types for a
-// dot.
+// addressToASCII converts full-width characters to ASCII, including the Chinese full stop that an input method types
+// for a dot.
 func addressToASCII(s string) string { return strings.ReplaceAll(document.Fold(s), "。", ".") }
 
-// firstWord splits a line after its first word, at any Unicode space.
+// firstWord splits a line after its first word, at any Unicode space. It skips leading spaces and invisible format
+// characters (category Cf), such as a byte order mark.
 func firstWord(line string) (word, rest string) {
 	line = strings.TrimLeftFunc(line, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
 	if at := strings.IndexFunc(line, unicode.IsSpace); at >= 0 {
@@ -69,7 +71,9 @@ func firstWord(line string) (word, rest string) {
 	return line, ""
 }
 
-// normalizeZoneLine converts full-width characters to ASCII, except in the zone's name.
+// normalizeZoneLine normalizes a line of the zones file, which holds the name of a network zone followed by its
+// addresses. It converts full-width characters to ASCII, except in the name. A comment line that starts with a
+// full-width "#" becomes empty.
 func normalizeZoneLine(line string) string {
 	name, rest := firstWord(line)
 	if strings.HasPrefix(name, "＃") {
@@ -83,8 +87,9 @@ var (
 	assetQuoted = regexp.MustCompile(`=“([^“”"]*)”(\s|$)`)
 )
 
-// normalizeAssetLine converts the full-width characters of a Chinese keyboard to ASCII, in the address and in the
-// punctuation around the values. The values are unchanged.
+// normalizeAssetLine normalizes a line of the assets file, which holds an address followed by key=value pairs. It
+// converts the full-width characters of a Chinese keyboard to ASCII, in the address and in the punctuation around the
+// values. The values are unchanged.
 func normalizeAssetLine(line string) string {
 	address, rest := firstWord(line)
 	// Put one space before each key and an ASCII "=" after it, and then straighten the quotes around values.
@@ -93,8 +98,8 @@ func normalizeAssetLine(line string) string {
 	return addressToASCII(address) + " " + rest
 }
 
-// openGeolocationTable reads places_file. It may be very large, so it is decoded in memory only if its beginning is not plain
-// UTF-8.
+// openGeolocationTable reads the geolocation database that the setting places_file names. The file may be very large,
+// so it is decoded in memory only if it is small or its beginning is not plain UTF-8.
 func openGeolocationTable(path string) (*place.Table, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -111,7 +116,8 @@ func openGeolocationTable(path string) (*place.Table, error) {
 		in = bufio.NewReaderSize(unpacked, encodingProbeBytes)
 	}
 	head, _ := in.Peek(encodingProbeBytes) // a read error recurs at the next read
-	// Stream a large file if its first complete lines are plain UTF-8. A zero byte would indicate UTF-16.
+	// Stream a large file if its first complete lines are plain UTF-8. A zero byte would indicate UTF-16. place.Open
+	// opens the file again, and handles gzip itself.
 	if len(head) == encodingProbeBytes {
 		head = head[:bytes.LastIndexByte(head, '\n')+1]
 		if len(head) > 0 && utf8.Valid(head) && bytes.IndexByte(head, 0) < 0 {
