@@ -200,7 +200,7 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	listen := f.String("listen", ":7410", "TCP address")
 	keyFile := f.String("key", "", "file from fengsui store key")
 	// These are the retention periods, indexed by event class.
-	days := []*int{f.Int("events", 184, "days"), f.Int("logs", 184, "days"), f.Int("alerts", 366, "days")}
+	retentionDays := []*int{f.Int("events", 184, "days"), f.Int("logs", 184, "days"), f.Int("alerts", 366, "days")}
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -211,18 +211,18 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 		*keyFile = filepath.Join(*dir, "store.key")
 	}
 	cfg := victorialogs.Config{Node: "storage"}
-	for i, n := range days {
+	for i, n := range retentionDays {
 		const maxRetentionDays = 36500 // 100 years
 		cfg.Retention[i] = time.Duration(min(max(*n, 1), maxRetentionDays)) * 24 * time.Hour
 	}
-	self, selfErr := os.Executable()
+	executable, selfErr := os.Executable()
 	key, keyErr := cluster.LoadKey(*keyFile)
 	cfg.Logger, err = telemetry.NewLogger(e.Stderr, "info", "text")
 	if err := errors.Join(err, selfErr, keyErr); err != nil {
 		return err
 	}
 	cfg.Dir = *dir
-	cfg.Command = []string{self, EngineSubcommand}
+	cfg.Command = []string{executable, EngineSubcommand}
 	// The guard detects an untrustworthy system clock, in which case deletion by age is paused.
 	cfg.Clock = clockguard.Open(clockguard.Config{
 		Dir:       *dir,

@@ -60,14 +60,14 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 	for _, w := range expanded.Warnings(nil) {
 		e.Notef("warning: %s\n", e.Message(w.Text))
 	}
-	node := cfg.Site + "/" + cfg.Node
+	nodeName := cfg.Site + "/" + cfg.Node
 	var row logsql.Row
 	var ev event.Event
 	var line []byte
 	err = wal.Follow(ctx, filepath.Join(dir, format.EventsDir), cred.Sealer, *last, !*stop, func(b *event.Batch) error {
 		for i := range b.Len() {
 			b.Event(i, &ev)
-			row.Set(&ev, node)
+			row.Set(&ev, nodeName)
 			if !filter.Match(&row) {
 				continue
 			}
@@ -142,11 +142,11 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	progress := e.Progress()
 	defer progress.Done()
 	progress.Show("verifying the journal …")
-	crt, err := os.ReadFile(filepath.Join(dir, "node.crt"))
+	certPEM, err := os.ReadFile(filepath.Join(dir, "node.crt"))
 	if err != nil {
 		return fmt.Errorf("read the node's certificate: %w", err)
 	}
-	chain, err := identity.ParsePEM(crt)
+	chain, err := identity.ParsePEM(certPEM)
 	if err != nil || len(chain) == 0 {
 		return fmt.Errorf("read the node's certificate: %w", err)
 	}

@@ -35,10 +35,10 @@ type classStorage struct {
 }
 
 // eachStorage calls f for the storage of each event class of a node.
-func eachStorage(data string, f func(s classStorage) error) error {
+func eachStorage(dataDir string, f func(s classStorage) error) error {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		s := classStorage{class: storeClasses()[class]}
-		s.dir = filepath.Join(data, format.StoreDir, s.class)
+		s.dir = filepath.Join(dataDir, format.StoreDir, s.class)
 		// OpenDays returns nil if the storage's engine is not running. A nil pointer must not be stored in the
 		// interface s.engine.
 		engine, err := victorialogs.OpenDays(s.dir)

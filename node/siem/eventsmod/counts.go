@@ -31,14 +31,14 @@ const (
 type classCounts struct {
 	class       event.Class
 	name, dir   string
-	engine      counts.Counter
+	counter     counts.Counter
 	dropped     uint64    // events dropped according to the engine's warnings, as last reported
 	lastAttempt time.Time // time of the last count
 
 	mu        sync.Mutex // guards the fields below, which the health check reads
 	record    counts.Record
 	droppedAt time.Time
-	err       error
+	countErr  error
 }
 
 // openCounts loads the count records of the embedded storages. It runs before the start of the pump, which moves events
@@ -50,7 +50,7 @@ func (m *Module) openCounts() {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		c := &classCounts{class: class, name: storeClasses()[class]}
 		c.dir = filepath.Join(m.Config.Data, format.StoreDir, c.name)
-		c.engine = embeddedCounter(c.dir)
+		c.counter = embeddedCounter(c.dir)
 		var err error
 		c.record, err = counts.Load(c.dir)
 		if err != nil {
@@ -88,23 +88,23 @@ func (m *Module) currentMark(class event.Class) counts.Mark {
 // watchStore runs the background tasks that sign and count the store's content.
 func (m *Module) watchStore(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	all := task.Group{Stop: cancel}
-	defer all.Wait()
+	tasks := task.Group{Stop: cancel}
+	defer tasks.Wait()
 	defer cancel()
-	all.Go(func() { m.watchCounts(ctx, m.Store.States, m.currentMark) })
+	tasks.Go(func() { m.watchCounts(ctx, m.Store.States, m.currentMark) })
 	// refill resends the events that storage nodes have lost. It is nil if the site has no storage nodes.
 	if m.refill != nil {
-		all.Go(func() { m.refill.Run(ctx) })
+		tasks.Go(func() { m.refill.Run(ctx) })
 	}
 	return m.attestStore(ctx)
 }
 
 // watchCounts raises an alert when the store has lost events.
 func (m *Module) watchCounts(
-	ctx context.Context, storages func() []victorialogs.State, mark func(event.Class) counts.Mark,
+	ctx context.Context, storageStates func() []victorialogs.State, markOf func(event.Class) counts.Mark,
 ) {
 	for len(m.eventCounts) > 0 && task.Sleep(ctx, droppedCheckInterval) {
-		states := storages()
+		states := storageStates()
 		for _, c := range m.eventCounts {
 			if n := states[c.class].Dropped; n > c.dropped {
 				m.raiseLoss(c, "store-dropped-events", n-c.dropped)
@@ -118,7 +118,7 @@ func (m *Module) watchCounts(
 			if c.class == event.ClassAlert || !c.isDue(m.Clock.Now()) || !states[c.class].Up {
 				continue
 			}
-			missing, err := c.count(ctx, mark(c.class))
+			missing, err := c.updateRecord(ctx, markOf(c.class))
 			if missing > 0 {
 				m.raiseLoss(c, "store-lost-events", missing)
 			}
@@ -126,7 +126,7 @@ func (m *Module) watchCounts(
 				return
 			}
 			c.mu.Lock()
-			c.err, c.lastAttempt = err, m.Clock.Now()
+			c.countErr, c.lastAttempt = err, m.Clock.Now()
 			c.mu.Unlock()
 		}
 	}
@@ -134,7 +134,7 @@ func (m *Module) watchCounts(
 
 // isDue reports whether a count is due. It uses the stored record, so that a node that restarts often is counted too.
 func (c *classCounts) isDue(now time.Time) bool {
-	if c.err != nil {
+	if c.countErr != nil {
 		return hasElapsed(c.lastAttempt, now, countRetryDelay)
 	}
 	return c.record.Days == nil || hasElapsed(c.record.Mark.At, now, countInterval)
@@ -144,18 +144,18 @@ func (c *classCounts) isDue(now time.Time) bool {
 // waiting for the clock to catch up would suspend the check.
 func hasElapsed(since, now time.Time, d time.Duration) bool { return now.Sub(since).Abs() >= d }
 
-// count advances the record to a mark (a point in the journal), and returns how many more events are missing than
+// updateRecord advances the record to a mark (a point in the journal), and returns how many more events are missing than
 // before.
-func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64, err error) {
+func (c *classCounts) updateRecord(ctx context.Context, to counts.Mark) (missing uint64, err error) {
 	before, r := c.record, c.record
-	if err := r.Advance(ctx, c.engine, to); err != nil { // gives r its own map, so before is unchanged
+	if err := r.Advance(ctx, c.counter, to); err != nil { // gives r its own map, so before is unchanged
 		return 0, err
 	}
 	gaps, _ := r.Gaps(c.dir, to.At) // the health check reports the error
 	// Count all days again if events seem to be missing, if the daily recount is due, or if the engine has dropped
 	// events since the last one.
 	if len(gaps) > 0 || hasElapsed(r.Recounted, to.At, recountInterval) || c.droppedAt.After(r.Recounted) {
-		err = r.Recount(ctx, c.engine, to.At)
+		err = r.Recount(ctx, c.counter, to.At)
 		gaps, _ = r.Gaps(c.dir, to.At)
 	}
 	// Do not save the record if the node is stopping. It raises no alert then, and a loss that is already in the record
@@ -210,7 +210,7 @@ func (m *Module) checkCounts() (telemetry.State, string) {
 		r := c.record
 		dropped := c.dropped
 		droppedAt := c.droppedAt
-		countErr := c.err
+		countErr := c.countErr
 		c.mu.Unlock()
 		// A gap is a day for which the store has fewer events than it acknowledged.
 		gaps, err := r.Gaps(c.dir, m.Clock.Now())

@@ -55,7 +55,7 @@ func TestMissingLogsDegradeHealthAndFailVerify(t *testing.T) {
 	m.Pump, err = eventstore.New(eventstore.Config{Journal: m.Journal, Engine: m.Store, Hold: time.Nanosecond})
 	must(err)
 	c := &classCounts{class: event.ClassLog, name: "logs", dir: filepath.Join(data, format.StoreDir, "logs")}
-	c.engine = embeddedCounter(c.dir)
+	c.counter = embeddedCounter(c.dir)
 	c.record, m.eventCounts = counts.Record{
 		Node:      node,
 		Retention: victorialogs.RetentionMin,
@@ -90,7 +90,7 @@ func TestMissingLogsDegradeHealthAndFailVerify(t *testing.T) {
 	check := func(what string, alerted uint64, days int, health telemetry.State) {
 		t.Helper()
 		c.record.Recounted = time.Time{} // a day later
-		missing, err := c.count(ctx, m.currentMark(c.class))
+		missing, err := c.updateRecord(ctx, m.currentMark(c.class))
 		must(err)
 		gaps, lines, err := verifyCounts(ctx, command.Env{}, data, false)
 		must(err)

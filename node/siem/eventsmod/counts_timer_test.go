@@ -52,7 +52,7 @@ func withCounts(t *testing.T, f func(n *countedNode)) {
 
 func (n *countedNode) restart() {
 	n.stop()
-	c := &classCounts{class: event.ClassLog, name: "logs", dir: n.dir, engine: n}
+	c := &classCounts{class: event.ClassLog, name: "logs", dir: n.dir, counter: n}
 	var err error
 	if c.record, err = counts.Load(n.dir); err != nil {
 		n.t.Fatal(err)

@@ -26,8 +26,8 @@ const maxAlertHours = 48
 // be searched. A copy is a complete replica of the store. If the store runs on separate storage nodes, the nodes in
 // store.nodes hold the first copy, and those in store.mirror_nodes hold the second.
 type AlertIndex struct {
-	mirrors []*alertindex.Mirror     // one for each copy
-	nodes   *victorialogs.Replicated // nil without storage nodes
+	copiers      []*alertindex.Mirror     // one for each copy
+	storageNodes *victorialogs.Replicated // nil without storage nodes
 }
 
 // Run copies alerts until ctx ends.
@@ -35,8 +35,8 @@ func (a *AlertIndex) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	all := task.Group{Stop: cancel}
-	for _, mirror := range a.mirrors {
-		all.Go(func() { _ = mirror.Run(ctx) }) // it ends only with ctx
+	for _, copier := range a.copiers {
+		all.Go(func() { _ = copier.Run(ctx) }) // it ends only with ctx
 	}
 	all.Wait()
 	return nil
@@ -44,11 +44,11 @@ func (a *AlertIndex) Run(ctx context.Context) error {
 
 // IsUpToDate reports whether every copy of the store has all alerts. If not, a search reads the ledger.
 func (a *AlertIndex) IsUpToDate(ctx context.Context) bool {
-	for i, mirror := range a.mirrors {
-		if a.nodes != nil && a.nodes.Router(event.ClassAlert).Lacking(i) != nil {
+	for copyIndex, copier := range a.copiers {
+		if a.storageNodes != nil && a.storageNodes.Router(event.ClassAlert).Lacking(copyIndex) != nil {
 			return false
 		}
-		if !mirror.IsUpToDate(ctx) {
+		if !copier.IsUpToDate(ctx) {
 			return false
 		}
 	}
@@ -66,11 +66,11 @@ func (m *Module) openStore(cfg victorialogs.Config) (copies []*victorialogs.Stor
 	}
 	cfg.KeyFile = m.Config.Store.KeyFile
 	cfg.Nodes = func() []string { return m.Live.Load().Store.Nodes }
-	var mirror func() []string
+	var mirrorNodes func() []string
 	if len(m.Config.Store.MirrorNodes) > 0 {
-		mirror = func() []string { return m.Live.Load().Store.MirrorNodes }
+		mirrorNodes = func() []string { return m.Live.Load().Store.MirrorNodes }
 	}
-	m.nodes, err = victorialogs.NewReplicated(cfg, mirror)
+	m.nodes, err = victorialogs.NewReplicated(cfg, mirrorNodes)
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +124,7 @@ func (m *Module) openRefill(node string) (err error) {
 		RefillAlerts: func(ctx context.Context, copyIndex int) error {
 			ctx, cancel := context.WithTimeout(ctx, time.Hour)
 			defer cancel()
-			return m.Index.mirrors[copyIndex].Recheck(ctx)
+			return m.Index.copiers[copyIndex].Recheck(ctx)
 		},
 		OnLoss: func(c event.Class, gaps []counts.Gap) { m.raiseLostHours(node, c, gaps) },
 		Logger: m.Log.With("part", "storage nodes"),
@@ -189,13 +189,13 @@ func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
 // copyProblems lists the copies that would give incomplete results although their storage nodes are up.
 func (m *Module) copyProblems() (problems []string) {
 	// Each copy is named by the configuration key that lists its storage nodes.
-	for i, key := range []string{"store.nodes", "store.mirror_nodes"}[:len(m.nodes.Copies)] {
+	for copyIndex, key := range []string{"store.nodes", "store.mirror_nodes"}[:len(m.nodes.Copies)] {
 		var classes []string
 		var cause error
 		for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 			// Lacking returns the reason why a copy may lack events even if all its storage nodes are up.
-			err := m.nodes.Router(class).Lacking(i)
-			if err != nil && m.nodes.Pool(i, class).Unreachable() == nil {
+			err := m.nodes.Router(class).Lacking(copyIndex)
+			if err != nil && m.nodes.Pool(copyIndex, class).Unreachable() == nil {
 				classes = append(classes, storeClasses()[class])
 				cause = err
 			}

@@ -61,15 +61,15 @@ func (m *Module) openEvents() (err error) {
 	}
 	// The alert index keeps the ledger's alerts in every copy. m.nodes is nil unless the store runs on separate storage
 	// nodes.
-	m.Index = &AlertIndex{nodes: m.nodes}
+	m.Index = &AlertIndex{storageNodes: m.nodes}
 	for _, store := range copies {
-		mirror := alertindex.New(m.records.Reader, store, cfg.Node, m.Store.Retention(event.ClassAlert), log)
-		mirror.Clock = m.Clock
-		m.Index.mirrors = append(m.Index.mirrors, mirror)
+		copyIndex := alertindex.New(m.records.Reader, store, cfg.Node, m.Store.Retention(event.ClassAlert), log)
+		copyIndex.Clock = m.Clock
+		m.Index.copiers = append(m.Index.copiers, copyIndex)
 	}
 	// The pump moves events from the journal into the store. A batch counts as being on disk only after the engine has
 	// had it for the duration Hold.
-	pump := eventstore.Config{
+	pumpConfig := eventstore.Config{
 		Journal:   m.Journal,
 		Engine:    &victorialogs.Ordered{Store: copies[0]},
 		IsRefused: isRefusal,
@@ -77,9 +77,9 @@ func (m *Module) openEvents() (err error) {
 		Logger:    log,
 	}
 	if m.nodes != nil {
-		m.pumpToStorageNodes(&pump)
+		m.pumpToStorageNodes(&pumpConfig)
 	}
-	m.Pump, err = eventstore.New(pump)
+	m.Pump, err = eventstore.New(pumpConfig)
 	if err != nil || m.nodes == nil {
 		return err
 	}
@@ -129,17 +129,17 @@ func (m *Module) attestStore(ctx context.Context) error {
 // EventsStatus accounts for the events that the journal has taken in: for each class, how many are stored, waiting,
 // refused or lost.
 func (m *Module) EventsStatus() api.EventsStatus {
-	j := m.Journal.Stats()
+	journalStats := m.Journal.Stats()
 	out := api.EventsStatus{
-		Taken: j.Accepted.Sum(),
+		Taken: journalStats.Accepted.Sum(),
 		// PinnedBytes is the size of the journal segments that the store still needs.
-		Bytes:    j.PinnedBytes,
-		BytesMax: j.BytesMax,
-		Shed:     j.Dropped,
+		Bytes:    journalStats.PinnedBytes,
+		BytesMax: journalStats.BytesMax,
+		Shed:     journalStats.Dropped,
 		Classes:  []api.EventAccount{},
 	}
-	if j.Err != nil {
-		out.Error = j.Err.Error()
+	if journalStats.Err != nil {
+		out.Error = journalStats.Err.Error()
 	}
 	if m.Store == nil {
 		return out
@@ -217,11 +217,11 @@ func (m *Module) registerEventMetrics() {
 
 // checkEvents is the health check that events are reaching the store.
 func (m *Module) checkEvents(context.Context) (telemetry.State, string) {
-	s := m.EventsStatus()
-	if s.Error != "" {
-		return telemetry.Degraded, s.Error
+	status := m.EventsStatus()
+	if status.Error != "" {
+		return telemetry.Degraded, status.Error
 	}
-	for _, a := range s.Classes {
+	for _, a := range status.Classes {
 		switch {
 		case !a.Balanced:
 			return telemetry.Degraded, fmt.Sprintf("the counts of %s do not add up: %+v: please report it", a.Class, a)

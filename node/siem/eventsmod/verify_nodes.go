@@ -128,9 +128,9 @@ func runStorageCheck(ctx context.Context, dir string) (checks []StorageCheck, er
 
 // addClassCounts adds the findings for one event class to f. It reads them from the counts that the node has just saved
 // in its data directory.
-func (f *externalFindings) addClassCounts(e command.Env, data string, check StorageCheck, accept bool) error {
-	dir := victorialogs.ClusterDir(filepath.Join(data, format.StoreDir), check.Class)
-	record, err := counts.Load(dir)
+func (f *externalFindings) addClassCounts(e command.Env, dataDir string, check StorageCheck, accept bool) error {
+	countsDir := victorialogs.ClusterDir(filepath.Join(dataDir, format.StoreDir), check.Class)
+	record, err := counts.Load(countsDir)
 	if err != nil {
 		return err
 	}
@@ -145,7 +145,7 @@ func (f *externalFindings) addClassCounts(e command.Env, data string, check Stor
 		f.lines = append(f.lines,
 			"counts", e.Sprintf("%d of %d %s are on the storage nodes", stored, acknowledged, class))
 	}
-	gaps, gapsErr := record.Gaps(dir, time.Now())
+	gaps, acceptFileErr := record.Gaps(countsDir, time.Now())
 	for _, g := range gaps {
 		from, to := hourRange(g)
 		f.missing[check.Class] = append(f.missing[check.Class], g)
@@ -153,12 +153,12 @@ func (f *externalFindings) addClassCounts(e command.Env, data string, check Stor
 			"missing",
 			e.Sprintf("%d of %d %s between %s and %s", g.Acknowledged-g.Found, g.Acknowledged, class, from, to))
 	}
-	if accept && (len(gaps) > 0 || gapsErr != nil) {
+	if accept && (len(gaps) > 0 || acceptFileErr != nil) {
 		f.lines = append(f.lines, "accepted", e.Sprintf("the missing %s are not reported again", class))
-		return record.Accept(dir)
+		return record.Accept(countsDir)
 	}
-	if gapsErr != nil {
-		return fmt.Errorf("%w; --mend regenerates it", gapsErr)
+	if acceptFileErr != nil {
+		return fmt.Errorf("%w; --mend regenerates it", acceptFileErr)
 	}
 	return nil
 }
