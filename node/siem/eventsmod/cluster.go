@@ -26,7 +26,8 @@ import (
 // RouteStorageNodes lists the storage nodes.
 const RouteStorageNodes = api.Prefix + "/storage-nodes"
 
-// StorageNode is a machine that stores a share of the site's events.
+// StorageNode is a machine that stores a share of the site's events. Size is the size of its disk volume when it last
+// answered.
 type StorageNode struct {
 	Address string `json:"address"`
 	Up      bool   `json:"up"`
@@ -34,14 +35,16 @@ type StorageNode struct {
 	Size    uint64 `json:"size_bytes" doc:"of its volume, when it last answered"`
 	Free    uint64 `json:"free_bytes"`
 
-	// Copy is the replica set that the node belongs to. Each set holds a complete copy of the events.
+	// Copy is 1 if the node is listed in store.nodes, and 2 if it is listed in store.mirror_nodes. The nodes of each
+	// list together hold one complete copy of the events.
 	Copy int `json:"copy" doc:"1 for store.nodes, 2 for store.mirror_nodes"`
-	// Complete reports whether the replica set that the node belongs to can answer queries in full.
+	// Complete reports whether the node's copy of the events can answer queries in full.
 	Complete bool `json:"complete" doc:"its copy gives complete answers"`
 }
 
 func (m *Module) storageNodes() []StorageNode {
 	list := []StorageNode{}
+	// The site has no remote storage nodes.
 	if m.nodes == nil {
 		return list
 	}
@@ -87,8 +90,8 @@ func (m *Module) checkStorageNodes(context.Context) (telemetry.State, string) {
 	problems = append(problems, m.copyProblems()...)
 	problems = append(problems, m.listClockProblems()...)
 	for _, check := range m.storageChecks() {
-		// Report a failed count only if there is no other problem. A storage node that is down also makes the count
-		// fail, and is already listed.
+		// A storage check counts the stored events of one class, to detect lost ones. Report a failed count only if
+		// there is no other problem. A storage node that is down also makes the count fail, and is already listed.
 		if check.Error != "" && len(problems) == 0 {
 			problems = append(problems, fmt.Sprintf("the stored %s could not be counted: %v", check.Class, check.Error))
 		}
@@ -106,6 +109,8 @@ func (m *Module) listClockProblems() (problems []string) {
 		return nil
 	}
 	for _, n := range m.Store.Nodes() {
+		// UntrustedTime is the time that the storage node's clock shows. It is set only while that clock is not
+		// trusted.
 		if n.Err == nil && !n.UntrustedTime.IsZero() {
 			shown := beijing.Format(n.UntrustedTime, time.DateTime)
 			problems = append(problems, fmt.Sprintf(
@@ -222,10 +227,12 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 		return err
 	}
 	cfg.Dir = *dir
+	// The store starts this same program with EngineSubcommand to run its storage engine.
 	cfg.Command = []string{executable, EngineSubcommand}
 	// The guard detects an untrustworthy system clock, in which case deletion by age is paused.
 	cfg.Clock = clockguard.Open(clockguard.Config{
-		Dir:       *dir,
+		Dir: *dir,
+		// If the guard has no saved time, it takes the last known time from the newest of these files.
 		DataFiles: []string{"*/data/partitions/*/datadb"},
 		Logger:    cfg.Logger,
 	})

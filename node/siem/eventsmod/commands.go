@@ -41,6 +41,7 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	last := f.Uint64("last", 10, "events to begin with")
 	stop := f.Bool("stop", false, "end when what is there has been printed")
+	// Accept any number of arguments. Together they form the filter.
 	if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 		return err
 	}
@@ -64,6 +65,8 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 	var row logsql.Row
 	var ev event.Event
 	var line []byte
+	// The journal is the log on disk to which events are written before they reach the store. Start with about its last
+	// *last events, and keep waiting for new ones unless --stop is given.
 	err = wal.Follow(ctx, filepath.Join(dir, format.EventsDir), cred.Sealer, *last, !*stop, func(b *event.Batch) error {
 		for i := range b.Len() {
 			b.Event(i, &ev)
@@ -93,7 +96,8 @@ func appendEvent(dst []byte, e *event.Event) []byte {
 	dst = append(dst, beijing.Format(e.When(), "15:04:05.000")...)
 	dst = fmt.Appendf(dst, "  %-8s", terminal.Clean(e.Kind))
 	fields := e.Fields()
-	// A field with several values takes consecutive elements, and End returns the index after the last.
+	// A field with several values occupies consecutive elements of fields. e.End(i) returns the index after the last
+	// value of the field that starts at i.
 	for i := 0; i < len(fields); i = e.End(i) {
 		dst = append(append(append(dst, ' '), terminal.Clean(e.NameOf(&fields[i]))...), '=')
 		for j := i; j < e.End(i); j++ {
@@ -123,6 +127,8 @@ always with store.url. --local checks only this node's own files.
 	}
 }
 
+// runStoreVerify checks the journal, then the local store, and then the events that are stored on other machines. It
+// prints the findings, and fails if there is any problem.
 func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	repair := f.Bool("mend", false, "set damaged parts of the store aside")
@@ -142,6 +148,8 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	progress := e.Progress()
 	defer progress.Done()
 	progress.Show("verifying the journal …")
+	// The node signs the finished files of its journal and store. Its certificate has the public key that verifies
+	// them.
 	certPEM, err := os.ReadFile(filepath.Join(dir, "node.crt"))
 	if err != nil {
 		return fmt.Errorf("read the node's certificate: %w", err)
@@ -161,10 +169,12 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	// Find missing events by comparing the store with the recorded event counts.
 	missing, countLines, err := verifyCounts(ctx, e, dir, *repair)
 	if err != nil {
 		return err
 	}
+	// Unless --local is given, also look for events that are missing from other machines.
 	var external externalFindings
 	if !*local {
 		external, err = verifyExternal(ctx, e, dir, *repair)
@@ -185,6 +195,7 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 			Unchecked []string                        `json:"unchecked,omitempty"`
 		}{journalFindings, storeFindings, missing, external.unchecked})
 	} else {
+		// Like storeLines, lines alternates between a label and its text.
 		lines := []any{
 			"journal",
 			e.Sprintf("%d events in %d batches, %d files, %d MB; %d files are as they were signed",
@@ -209,8 +220,8 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
-// EngineSubcommand, as the first argument, makes this program run as the engine of an event store. It is not a user
-// command: only the node starts it.
+// EngineSubcommand, as the first argument, makes this program run as an engine: a child process of the node that stores
+// and searches events. It is not a user command: only the node starts it.
 const EngineSubcommand = "engine-of-event-store"
 
 // runEngine runs the engine until standard input is closed. Signals are left to the parent process, which stops its

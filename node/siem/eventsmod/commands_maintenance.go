@@ -28,7 +28,8 @@ func storeClasses() map[event.Class]string {
 	return map[event.Class]string{event.ClassTraffic: "events", event.ClassLog: "logs", event.ClassAlert: "alerts"}
 }
 
-// classStorage is the storage of one event class, with its engine if that is running.
+// classStorage is the storage of one event class. Its engine is the VictoriaLogs process that serves the directory.
+// engine is nil if that process is not running.
 type classStorage struct {
 	class, dir string
 	engine     maintenance.Engine
@@ -82,9 +83,9 @@ func loadNodeIdentity(f *command.Flags) (dir string, cfg *config.Config, cred *e
 	return dir, cfg, cred, err
 }
 
-// verifyStore checks the storages against the signatures that the node has made of their parts. A part is one of the
-// pieces in which the engine stores a day's events. If repair is set, damaged parts are quarantined. lines holds
-// alternating labels and values for display.
+// verifyStore checks the storages against the node's signed manifests. The engine stores each day's events as immutable
+// directories, called parts, and a manifest holds the digests of one day's parts. If repair is set, damaged parts are
+// quarantined. lines holds alternating labels and values for display.
 func verifyStore(
 	ctx context.Context, e command.Env, dir string, key *gmcrypto.PublicKey, repair bool,
 ) (all map[string]maintenance.Findings, lines []any, err error) {
@@ -100,6 +101,7 @@ func verifyStore(
 		lines = append(lines, s.class,
 			e.Sprintf("%d days, %d MB; %d parts are as they were signed, %d are not signed yet", found.Days,
 				found.Bytes>>20, found.Parts, found.Unsigned))
+		// The manifests of these days fail the signature check.
 		for _, day := range found.BadManifests {
 			lines = append(lines, "changed", e.Sprintf("what was signed of %s is not the node's", day))
 		}
@@ -210,6 +212,7 @@ func copyStore(
 			e.Notef("%s: the earlier copy %s holds what the store has no more, and is kept: fengsui store restore brings it back\n",
 				command.Word(s.class), day)
 		}
+		// Skipped lists the days that were not fully restored, because the store may already have their events.
 		if len(copied.Skipped) > 0 && s.engine != nil {
 			e.Notef("%s: days that the store has begun stay as they are while the node runs; to fill them, stop it and restore again\n",
 				command.Word(s.class))

@@ -17,8 +17,9 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// externalStoreCopyTTL is how long copies of logs are kept when the event store is an external cluster. It replaces the
-// store's own retention, because a log depends on this node's disk only while it waits in the journal.
+// externalStoreCopyTTL is how long copies of logs are kept when the event store is an external cluster. With a local
+// store, the copies are kept as long as the store keeps the logs. An external store needs them only briefly, because a
+// log depends on this node's disk only until it has left the journal.
 const externalStoreCopyTTL = 8 * 24 * time.Hour
 
 // LogJournal is the journal (write-ahead log) for inputs that acknowledge logs to their senders. Its Commit also waits
@@ -61,6 +62,7 @@ func (m *Module) openCopies() (err error) {
 		Dial: func(ctx context.Context, node string) (net.Conn, error) {
 			return m.mesh.OpenNode(ctx, node, link.KindLogCopy)
 		},
+		// origin is the node that first received the logs. It is another node for logs that this one has adopted.
 		Store: func(origin string) logcopy.Store {
 			if origin == m.Config.Node {
 				return m.Store
@@ -69,7 +71,7 @@ func (m *Module) openCopies() (err error) {
 		},
 		IsRejected: isRefusal,
 		// Stored counts the journal's logs and alerts that have been handed to the store or skipped. That is the number
-		// written to the journal (Taken) minus the number that still wait there.
+		// written to the journal minus the number that still wait there.
 		Stored: func() uint64 {
 			accounts := m.Pump.Accounts()
 			logs := accounts[event.ClassLog]
@@ -144,6 +146,7 @@ func (m *Module) copyStatus() *api.LogCopyStatus {
 	}
 	s := m.copies.Status()
 	disabledAndEmpty := m.Config.Store.CopyOff && s.Bytes == 0
+	// Active means that the site has other nodes, or that this node holds copies of logs.
 	if !s.Active || disabledAndEmpty {
 		return nil
 	}

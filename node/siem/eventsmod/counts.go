@@ -19,21 +19,26 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// New events are counted every hour, and all of them every day.
+// The store's events are counted in order to detect losses. New events are counted every hour, and all events again
+// every day.
 const (
 	countInterval        = time.Hour
 	recountInterval      = 24 * time.Hour
 	countRetryDelay      = 5 * time.Minute
-	droppedCheckInterval = time.Minute // how often the engines' warnings are checked
+	droppedCheckInterval = time.Minute // how often the storage engines' warnings about dropped events are checked
 )
 
-// classCounts tracks the event counts of one class's storage, in order to detect lost events.
+// classCounts tracks the event counts of one storage. The event store has one storage for each class of events
+// (traffic, logs and alerts), and each storage is run by its own database engine.
+//
+// record is the count record, which is saved in dir. For each day, it holds how many events the storage acknowledged
+// and how many the last count found. Its map Days is nil before the first count.
 type classCounts struct {
 	class       event.Class
 	name, dir   string
 	counter     counts.Counter
 	dropped     uint64    // events dropped according to the engine's warnings, as last reported
-	lastAttempt time.Time // time of the last count
+	lastAttempt time.Time // time of the last attempt to count
 
 	mu        sync.Mutex // guards the fields below, which the health check reads
 	record    counts.Record
@@ -41,8 +46,8 @@ type classCounts struct {
 	countErr  error
 }
 
-// openCounts loads the count records of the embedded storages. It runs before the start of the pump, which moves events
-// from the journal into the store.
+// openCounts loads the count records of the embedded storages, which are those that this node runs itself. It runs
+// before the start of the pump, which moves events from the journal into the store.
 func (m *Module) openCounts() {
 	if m.Store == nil || m.Config.Store.IsExternal() {
 		return
@@ -56,6 +61,8 @@ func (m *Module) openCounts() {
 		if err != nil {
 			m.Log.Error("the counts of stored events are damaged and begin anew", "error", err)
 		}
+		// If there is no record yet, or it belongs to another node, begin a new one at the current point in the
+		// journal.
 		if node := m.Site.String() + "/" + m.Config.Node; c.record.Node != node {
 			c.record = counts.Record{Node: node, Mark: m.currentMark(class)}
 		}
@@ -132,7 +139,8 @@ func (m *Module) watchCounts(
 	}
 }
 
-// isDue reports whether a count is due. It uses the stored record, so that a node that restarts often is counted too.
+// isDue reports whether a count is due. It uses the time in the saved record, so that counts also happen on a node that
+// restarts often.
 func (c *classCounts) isDue(now time.Time) bool {
 	if c.countErr != nil {
 		return hasElapsed(c.lastAttempt, now, countRetryDelay)
@@ -144,8 +152,9 @@ func (c *classCounts) isDue(now time.Time) bool {
 // waiting for the clock to catch up would suspend the check.
 func hasElapsed(since, now time.Time, d time.Duration) bool { return now.Sub(since).Abs() >= d }
 
-// updateRecord advances the record to a mark (a point in the journal), and returns how many more events are missing than
-// before.
+// updateRecord counts the events that were stored up to a mark (a point in the journal), and saves the record. It
+// returns how many more events are missing than before. A gap is a day for which the storage has fewer events than it
+// acknowledged.
 func (c *classCounts) updateRecord(ctx context.Context, to counts.Mark) (missing uint64, err error) {
 	before, r := c.record, c.record
 	if err := r.Advance(ctx, c.counter, to); err != nil { // gives r its own map, so before is unchanged
@@ -158,8 +167,8 @@ func (c *classCounts) updateRecord(ctx context.Context, to counts.Mark) (missing
 		err = r.Recount(ctx, c.counter, to.At)
 		gaps, _ = r.Gaps(c.dir, to.At)
 	}
-	// Do not save the record if the node is stopping. It raises no alert then, and a loss that is already in the record
-	// would never be raised later.
+	// Do not save the record if the node is stopping. A stopping node raises no alert. After a restart, the saved loss
+	// would count as already known, so it would never be raised.
 	if err := ctx.Err(); err != nil {
 		return 0, err
 	}
@@ -245,7 +254,7 @@ func verifyCounts(
 			return nil
 		}
 		countSource := "as last counted by the node, which is stopped"
-		// s.engine is nil unless the node is running.
+		// s.engine is nil unless the node is running, so the assertion succeeds only for a running node.
 		if engine, running := s.engine.(counts.Counter); running {
 			if err := r.Recount(ctx, engine, time.Now()); err != nil {
 				// A damaged data file can make the query fail. Continue, so that the damage is still listed.

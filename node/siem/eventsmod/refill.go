@@ -26,7 +26,7 @@ const maxAlertHours = 48
 // be searched. A copy is a complete replica of the store. If the store runs on separate storage nodes, the nodes in
 // store.nodes hold the first copy, and those in store.mirror_nodes hold the second.
 type AlertIndex struct {
-	copiers      []*alertindex.Mirror     // one for each copy
+	copiers      []*alertindex.Mirror     // each one copies the alerts into one copy of the store
 	storageNodes *victorialogs.Replicated // nil without storage nodes
 }
 
@@ -42,7 +42,8 @@ func (a *AlertIndex) Run(ctx context.Context) error {
 	return nil
 }
 
-// IsUpToDate reports whether every copy of the store has all alerts. If not, a search reads the ledger.
+// IsUpToDate reports whether every copy of the store has all alerts. If not, a search reads the ledger. A copy on
+// storage nodes does not qualify while Lacking returns a reason why it may be incomplete.
 func (a *AlertIndex) IsUpToDate(ctx context.Context) bool {
 	for copyIndex, copier := range a.copiers {
 		if a.storageNodes != nil && a.storageNodes.Router(event.ClassAlert).Lacking(copyIndex) != nil {
@@ -80,8 +81,8 @@ func (m *Module) openStore(cfg victorialogs.Config) (copies []*victorialogs.Stor
 }
 
 // forgetStorageNodeCounts deletes the counts of the events that were sent to storage nodes. It is called when the node
-// is configured without storage nodes. If storage nodes were configured again later, the old counts would make the
-// events of the meantime appear to be missing from them.
+// is configured without storage nodes, and so stores its events locally. If storage nodes were configured again later,
+// the old counts would make those local events appear to be missing from the storage nodes.
 func (m *Module) forgetStorageNodeCounts() error {
 	for _, class := range storeClasses() {
 		dir := victorialogs.ClusterDir(filepath.Join(m.Config.Data, format.StoreDir), class)
@@ -98,14 +99,17 @@ func (m *Module) pumpToStorageNodes(cfg *eventstore.Config) {
 	// The storage nodes may have received events in another way, for example while they held the second copy. Shared
 	// makes the pump check its whole backlog against them.
 	cfg.Shared = true
-	// Before one copy skips events that the other has, mark it as possibly incomplete.
+	// The pump calls BeforeSkip before it lets one copy skip events that the other copy has. Mark the skipping copy as
+	// possibly incomplete.
 	cfg.BeforeSkip = func(copyIndex int, c event.Class) error { return m.nodes.Pool(copyIndex, c).MarkSuspect() }
+	// cfg.Mirror is the second copy. The Ordered wrapper keeps the loss of one storage node from blocking new events.
 	if len(m.nodes.Copies) > 1 {
 		cfg.Mirror = &victorialogs.Ordered{Store: m.nodes.Copies[1]}
 	}
 }
 
-// openRefill opens the service that counts this node's events on the storage nodes, and sends missing ones again.
+// openRefill opens the service that counts this node's events on the storage nodes, and sends missing ones again. node
+// is this node's name, in the form site/node.
 func (m *Module) openRefill(node string) (err error) {
 	m.refill, err = refill.New(refill.Config{
 		Node:    node,
@@ -132,6 +136,8 @@ func (m *Module) openRefill(node string) (err error) {
 	return err
 }
 
+// raiseLostHours raises an alert about events that the storage nodes have lost. Each gap is an hour for which fewer
+// events were found than had been acknowledged. The alert lists each hour with the number of lost events.
 func (m *Module) raiseLostHours(node string, class event.Class, gaps []counts.Gap) {
 	var hours []string
 	for _, g := range gaps[:min(len(gaps), maxAlertHours)] {
@@ -141,8 +147,8 @@ func (m *Module) raiseLostHours(node string, class event.Class, gaps []counts.Ga
 	m.raiseLoss(lost, "store-lost-events", sumMissing(gaps), hours...)
 }
 
-// startOfHour returns the start of a gap, which is a period for which the store has fewer events than it acknowledged.
-// Events on storage nodes are counted by the hour, so Gap.Day holds an hour.
+// startOfHour returns the start of a gap. Events on storage nodes are counted by the hour, so the field Day holds an
+// hour despite its name.
 func startOfHour(g counts.Gap) time.Time {
 	start, _ := time.Parse(victorialogs.HourLayout, g.Day) // cannot fail, because the node formatted it
 	return start
@@ -163,9 +169,10 @@ func hourRange(gaps ...counts.Gap) (from, to string) {
 	return beijing.Format(start, layout), beijing.Format(end, layout)
 }
 
-// lostEvents returns how many acknowledged events of a class the store has lost. It also describes the losses that no
-// operator has accepted.
+// lostEvents returns how many acknowledged events of a class the store has lost. With storage nodes, problem describes
+// the losses that no operator has accepted yet. It is empty otherwise.
 func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
+	// m.eventCounts holds the counts of a local store, and m.refill those of storage nodes.
 	for _, c := range m.eventCounts {
 		if c.class == class {
 			c.mu.Lock()
@@ -177,7 +184,7 @@ func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
 		return 0, ""
 	}
 	state := m.refill.States()[class]
-	gaps, _ := state.Record.Gaps(state.Dir, m.Clock.Now()) // without the list of accepted losses, all are reported
+	gaps, _ := state.Record.Gaps(state.Dir, m.Clock.Now()) // if the list of accepted losses cannot be read, all losses are reported
 	if len(gaps) > 0 {
 		from, to := hourRange(gaps...)
 		problem = fmt.Sprintf("the storage nodes have lost %d %s between %s and %s: run fengsui store verify",

@@ -39,12 +39,14 @@ func (m *Module) openEvents() (err error) {
 	}
 	days := func(d int) time.Duration { return time.Duration(d) * 24 * time.Hour }
 	cfg := victorialogs.Config{
-		Node:         m.Site.String() + "/" + m.Config.Node,
-		URL:          m.Config.Store.URL,
-		Quota:        m.Config.Store.Quota,
+		Node:  m.Site.String() + "/" + m.Config.Node,
+		URL:   m.Config.Store.URL,
+		Quota: m.Config.Store.Quota,
+		// Sensitive values are encrypted before they enter the store, if the site is configured for that.
 		NewEncryptor: m.masking.Sealing(),
 		Logger:       log,
 		Retention: victorialogs.RetentionPeriods{
+			// There is one retention period for each class of events: traffic events, logs and alerts.
 			days(m.Config.Store.EventDays), days(m.Config.Store.LogDays), days(m.Config.Store.AlertDays),
 		},
 	}
@@ -59,16 +61,16 @@ func (m *Module) openEvents() (err error) {
 	if err != nil {
 		return err
 	}
-	// The alert index keeps the ledger's alerts in every copy. m.nodes is nil unless the store runs on separate storage
-	// nodes.
+	// The alert index writes the alerts from the ledger, the site's replicated database, into the store. Its field
+	// mirrors holds one writer for each copy. m.nodes is nil unless the store runs on separate storage nodes.
 	m.Index = &AlertIndex{storageNodes: m.nodes}
 	for _, store := range copies {
 		copyIndex := alertindex.New(m.records.Reader, store, cfg.Node, m.Store.Retention(event.ClassAlert), log)
 		copyIndex.Clock = m.Clock
 		m.Index.copiers = append(m.Index.copiers, copyIndex)
 	}
-	// The pump moves events from the journal into the store. A batch counts as being on disk only after the engine has
-	// had it for the duration Hold.
+	// The pump moves events from the journal into the store. The engine writes to disk with a delay, so the pump counts
+	// a batch as durable only when the time Hold has passed since its delivery.
 	pumpConfig := eventstore.Config{
 		Journal:   m.Journal,
 		Engine:    &victorialogs.Ordered{Store: copies[0]},
@@ -126,8 +128,10 @@ func (m *Module) attestStore(ctx context.Context) error {
 	}
 }
 
-// EventsStatus accounts for the events that the journal has taken in: for each class, how many are stored, waiting,
-// refused or lost.
+// EventsStatus accounts for the events that the journal has accepted (Taken). For each class, it counts how many are
+// Stored, Waiting for the store, permanently Refused by the store, Missed because the journal was damaged, or Lost by
+// the store. Balanced means that these counts add up to Taken. Shed counts the events that were dropped because the
+// journal was full.
 func (m *Module) EventsStatus() api.EventsStatus {
 	journalStats := m.Journal.Stats()
 	out := api.EventsStatus{
@@ -166,6 +170,7 @@ func (m *Module) EventsStatus() api.EventsStatus {
 		}
 		if i := slices.IndexFunc(states, func(s victorialogs.State) bool { return s.Class == a.Class }); i >= 0 {
 			row.Days = int(states[i].Retention / (24 * time.Hour))
+			// Starts counts how often the store's engine has been started.
 			row.Starts = states[i].Starts
 		}
 		out.Classes = append(out.Classes, row)
@@ -201,6 +206,7 @@ func (m *Module) registerEventMetrics() {
 	}
 	addClassMetric(telemetry.Counter, "fengsui_events_taken_total", "Events taken into the journal since it began.",
 		func(a api.EventAccount) uint64 { return a.Taken })
+	// A counter must never decrease, so this one includes the events that were lost after they had been stored.
 	addClassMetric(telemetry.Counter, "fengsui_events_stored_total", "Events that are safe in the store.",
 		func(a api.EventAccount) uint64 { return a.Stored + a.Lost })
 	addClassMetric(telemetry.Gauge,

@@ -21,7 +21,8 @@ import (
 // nodes, and compares the result with the number of events that they acknowledged.
 const RouteStorageCheck = RouteStorageNodes + "/check"
 
-// StorageCheck is the state of the count of one class of events on the storage nodes.
+// StorageCheck is the state of the count of one class of events (traffic, logs or alerts) on the storage nodes. Pending
+// is set while a requested count is still running. Lost is the number of acknowledged events that no storage node has.
 type StorageCheck struct {
 	Class   string `json:"class"`
 	Pending bool   `json:"pending" doc:"a count that was asked for has not ended"`
@@ -90,6 +91,7 @@ func verifyExternal(ctx context.Context, e command.Env, dir string, accept bool)
 	checks, err := runStorageCheck(ctx, dir)
 	if err != nil {
 		skip(fmt.Sprintf("the storage nodes were not checked: %v", err))
+		// A check that could not run is only a finding. The command fails only if it was cancelled.
 		return found, ctx.Err()
 	}
 	for _, check := range checks {
@@ -105,14 +107,16 @@ func verifyExternal(ctx context.Context, e command.Env, dir string, accept bool)
 
 var errExternalUnchecked = errors.New("the events at store.url are not checked: use that cluster's own tools, and --local to check only this node's files")
 
+// runStorageCheck starts a storage check on the running node in dir, and waits for its results.
 func runStorageCheck(ctx context.Context, dir string) (checks []StorageCheck, err error) {
 	client := api.NewClient(filepath.Join(dir, api.SocketName))
-	defer func() { _ = client.Close() }() // nothing is buffered
+	defer func() { _ = client.Close() }() // nothing is buffered, so an error from Close does not matter
 	checks, err = StartStorageCheck.Call(ctx, client, api.NoInput{})
 	if err == nil && len(checks) == 0 {
 		return nil, errors.New("the node does not use store.nodes yet: restart it")
 	}
-	// Poll until no class is pending. checks is indexed by class.
+	// Wait for each class in turn, polling while its count is pending. checks is indexed by class, and
+	// event.ClassTraffic is the first class.
 	for class := event.ClassTraffic; err == nil && int(class) < len(checks); {
 		if !checks[class].Pending {
 			class++
@@ -137,7 +141,8 @@ func (f *externalFindings) addClassCounts(e command.Env, dataDir string, check S
 	class := command.Word(check.Class)
 	if check.Error == "" {
 		var stored, acknowledged uint64
-		// Events on storage nodes are counted by the hour, so each entry of Days is an hour.
+		// record.Days is keyed by day for a local store. Events on storage nodes are counted by the hour, so here each
+		// entry is an hour.
 		for _, hour := range record.Days {
 			stored += hour.Found
 			acknowledged += hour.Acknowledged
@@ -145,6 +150,8 @@ func (f *externalFindings) addClassCounts(e command.Env, dataDir string, check S
 		f.lines = append(f.lines,
 			"counts", e.Sprintf("%d of %d %s are on the storage nodes", stored, acknowledged, class))
 	}
+	// A gap is an hour that lacks events whose loss has not been accepted. Gaps returns an error if it cannot read the
+	// file of accepted losses, but still returns the gaps. Accept writes that file anew.
 	gaps, acceptFileErr := record.Gaps(countsDir, time.Now())
 	for _, g := range gaps {
 		from, to := hourRange(g)
