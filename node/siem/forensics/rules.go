@@ -56,14 +56,14 @@ type Rules struct {
 
 // Text returns the source text of a rule, or "" if no policy has it.
 func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
-	heads, err := r.ListPolicies()
+	policies, err := r.ListPolicies()
 	if err != nil {
 		return "", err
 	}
 	// The cache is valid only as long as no policy has changed.
 	var versions []byte
-	for _, h := range heads {
-		versions = fmt.Append(versions, h.Key, h.Versions)
+	for _, p := range policies {
+		versions = fmt.Append(versions, p.Key, p.Versions)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -97,14 +97,14 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 
 // eachBody calls each with the text of every policy of a kind, and then with the built-in rules of that kind.
 func (r *Rules) eachBody(ctx context.Context, kind string, each func(string)) error {
-	heads, err := r.ListPolicies()
-	for _, h := range heads {
-		if h.Kind != kind || len(h.Versions) == 0 {
+	policies, err := r.ListPolicies()
+	for _, p := range policies {
+		if p.Kind != kind || len(p.Versions) == 0 {
 			continue
 		}
-		body, err := h.Load(ctx, h.Versions[0])
+		body, err := p.Load(ctx, p.Versions[0])
 		if err != nil {
-			return fmt.Errorf("open %s: %w", h.Key, err)
+			return fmt.Errorf("open %s: %w", p.Key, err)
 		}
 		if text, err := policy.Text(body); err == nil { // otherwise the policy was refused, and raised no alerts
 			each(text)
@@ -179,11 +179,11 @@ func (r *Rules) withSetters(ctx context.Context, text string) (string, error) {
 
 // replayCapture runs the packets of an alert's capture through a pipeline. It stores the packet counts in e and, for a
 // signature, the positions at which the rule matches.
-func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvidence) error {
-	inspectors := []pipeline.Inspector{captureCounter{e}}
+func (r *Rules) replayCapture(ctx context.Context, req *request, evidence *api.AlertEvidence) error {
+	inspectors := []pipeline.Inspector{captureCounter{evidence}}
 	var explainer *signature.Explainer
 	if req.Rule.Detector == alert.Signature {
-		text, err := r.withSetters(ctx, e.Rule)
+		text, err := r.withSetters(ctx, evidence.Rule)
 		if err != nil {
 			return err
 		}
@@ -206,7 +206,7 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvi
 		Repairs:         pipeline.AllRepairs(),
 	}, inspectors, nil)
 	defer p.Close()
-	if err := p.Run(ctx, source.PcapBytes(req.Packets, e.Capture)); err != nil || explainer == nil {
+	if err := p.Run(ctx, source.PcapBytes(req.Packets, evidence.Capture)); err != nil || explainer == nil {
 		return err
 	}
 	hits, _ := explainer.Hits()
@@ -217,16 +217,16 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvi
 	nearest := slices.MinFunc(hits, func(a, b signature.Attempt) int {
 		return cmp.Compare(a.At.Sub(req.Time).Abs(), b.At.Sub(req.Time).Abs())
 	})
-	for _, s := range nearest.Steps {
+	for _, step := range nearest.Steps {
 		// Keep the rule options that matched (Held) and that cover at least one byte. Mark is the matched range.
-		if s.Held && s.Mark[1] > s.Mark[0] {
-			e.Hits = append(e.Hits, api.EvidenceHit{
-				Option: s.What,
-				Buffer: s.Buffer,
-				Data:   s.Data,
-				Offset: s.Offset,
-				From:   s.Mark[0],
-				To:     s.Mark[1],
+		if step.Held && step.Mark[1] > step.Mark[0] {
+			evidence.Hits = append(evidence.Hits, api.EvidenceHit{
+				Option: step.What,
+				Buffer: step.Buffer,
+				Data:   step.Data,
+				Offset: step.Offset,
+				From:   step.Mark[0],
+				To:     step.Mark[1],
 			})
 		}
 	}

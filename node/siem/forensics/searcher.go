@@ -51,13 +51,13 @@ func (s *Searcher) Search(
 	if q.GetStore() != evidenceStore {
 		return s.Next.Search(ctx, q, found)
 	}
-	var r request
+	var req request
 	// The query's expression is a JSON request. It must come with a reason, a user and an alert id in hexadecimal.
-	err := json.Unmarshal([]byte(q.GetExpr()), &r)
-	if err != nil || q.GetWhy() == "" || q.GetUser() == "" || len(r.Alert) != 2*wire.IDBytes {
+	err := json.Unmarshal([]byte(q.GetExpr()), &req)
+	if err != nil || q.GetWhy() == "" || q.GetUser() == "" || len(req.Alert) != 2*wire.IDBytes {
 		return 0, nil, wire.Refuse(wire.CodeQuery, "evidence is asked for by its alert, with a name and a reason")
 	}
-	e, err := s.collect(ctx, q, &r)
+	e, err := s.collect(ctx, q, &req)
 	if err != nil || isEmptyEvidence(&e) {
 		return 0, nil, err
 	}
@@ -67,9 +67,9 @@ func (s *Searcher) Search(
 	}
 	// The audit entry names the alert. The name of the capture file normally begins with the alert's ID. If it does
 	// not, the entry also names the file, to show which packets were actually read.
-	auditObject := r.Alert
-	if e.Capture != nil && !strings.HasPrefix(r.Packets, r.Alert) {
-		auditObject += " " + r.Packets
+	auditObject := req.Alert
+	if e.Capture != nil && !strings.HasPrefix(req.Packets, req.Alert) {
+		auditObject += " " + req.Packets
 	}
 	// The asker is the site that sent the query.
 	auditedByCaller := q.GetAsker() == s.Site && isLocalCaller(ctx)
@@ -78,40 +78,40 @@ func (s *Searcher) Search(
 			return 0, nil, wire.Refuse(wire.CodeUnavailable, "its audit cannot be written now")
 		}
 	}
-	n := uint64(0)
+	rowCount := uint64(0)
 	for piece := range slices.Chunk(payload, rowBytes) {
-		n++
+		rowCount++
 		if !found(&wire.Row{
 			Origin: s.Site,
 			Type:   evidenceStore,
 			// The row's ID is its number, padded to 16 bytes.
-			Id:      binary.BigEndian.AppendUint64(make([]byte, 8), n),
+			Id:      binary.BigEndian.AppendUint64(make([]byte, 8), rowCount),
 			Payload: piece,
 		}) {
 			break
 		}
 	}
-	return n, nil, nil
+	return rowCount, nil, nil
 }
 
 // isLocalCaller reports whether the query comes directly from an API request to this node. Search then writes no audit
 // entry, because the code that serves the request and calls Fetch writes it.
 func isLocalCaller(ctx context.Context) bool { return api.CallerOf(ctx) != nil }
 
-func (s *Searcher) collect(ctx context.Context, q *wire.Query, r *request) (e api.AlertEvidence, err error) {
-	e.Capture, err = s.readCapture(r.Packets)
+func (s *Searcher) collect(ctx context.Context, q *wire.Query, req *request) (e api.AlertEvidence, err error) {
+	e.Capture, err = s.readCapture(req.Packets)
 	if err != nil {
 		return e, err
 	}
-	e.Events, err = s.findEvents(ctx, q, r)
+	e.Events, err = s.findEvents(ctx, q, req)
 	if err != nil || isEmptyEvidence(&e) {
 		return e, err
 	}
-	e.Rule, err = s.Rules.Text(ctx, r.Rule)
+	e.Rule, err = s.Rules.Text(ctx, req.Rule)
 	if err != nil || e.Capture == nil {
 		return e, err
 	}
-	return e, s.Rules.replayCapture(ctx, r, &e)
+	return e, s.Rules.replayCapture(ctx, req, &e)
 }
 
 func isEmptyEvidence(e *api.AlertEvidence) bool { return e.Capture == nil && e.Events == nil }
@@ -138,12 +138,12 @@ func (s *Searcher) readCapture(name string) ([]byte, error) {
 
 // findEvents returns the events whose sequence numbers are in r.Events. It queries the event store on behalf of the
 // requesting site, so that data that must not leave this site is masked as usual.
-func (s *Searcher) findEvents(ctx context.Context, q *wire.Query, r *request) (list []api.Event, err error) {
+func (s *Searcher) findEvents(ctx context.Context, q *wire.Query, req *request) (list []api.Event, err error) {
 	var numbers []string
-	for _, n := range r.Events[:min(len(r.Events), wire.AlertEventsMax)] {
+	for _, n := range req.Events[:min(len(req.Events), wire.AlertEventsMax)] {
 		numbers = append(numbers, strconv.FormatUint(n, 10))
 	}
-	expr := fmt.Sprintf("%s:=%q event.sequence:in(%s)", event.Node, s.Site+"/"+r.Node, strings.Join(numbers, ","))
+	expr := fmt.Sprintf("%s:=%q event.sequence:in(%s)", event.Node, s.Site+"/"+req.Node, strings.Join(numbers, ","))
 	for _, storeName := range []string{search.Logs, search.Events} {
 		if len(list) >= len(numbers) {
 			break
@@ -155,7 +155,7 @@ func (s *Searcher) findEvents(ctx context.Context, q *wire.Query, r *request) (l
 			Store: storeName,
 			Expr:  expr,
 			Limit: wire.AlertEventsMax + 1,
-			Since: r.Time.Add(-eventSearchWindow).UnixNano(),
+			Since: req.Time.Add(-eventSearchWindow).UnixNano(),
 		}
 		if _, _, err := s.Next.Search(ctx, eventQuery, func(row *wire.Row) bool {
 			var e api.Event
