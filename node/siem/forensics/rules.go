@@ -30,7 +30,7 @@ type RuleID struct {
 	Detector string `json:"detector"`
 	GID      uint32 `json:"gid,omitempty"`
 	SID      uint32 `json:"sid,omitempty"`
-	Key      string `json:"key,omitempty"` // of a Sigma rule
+	Key      string `json:"key,omitempty"` // identifies a Sigma rule or a scenario, which have no SID
 }
 
 // RuleOf returns the id of an alert's rule.
@@ -43,9 +43,10 @@ func RuleOf(a *api.Alert) RuleID {
 // reading a rule set means tens of megabytes.
 const maxCachedRules = 1024
 
-// Rules finds rules in the policies of a site.
+// Rules finds rules in the policies of a site. A policy is a versioned document that is issued to sites, such as a set
+// of signatures, of Sigma rules, or of scenarios.
 type Rules struct {
-	// ListPolicies lists the site's policies. Each Head has the versions of one policy, the newest first.
+	// ListPolicies lists the site's policies. Each element has the versions of one policy, the newest first.
 	ListPolicies func() ([]policy.DocumentVersions, error)
 	Options      func() signature.Options // the options with which the node compiles rules; nil = the defaults
 
@@ -84,7 +85,7 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 			}
 		})
 	case scenario.Name:
-		// Here and in the other cases, cmp.Or keeps the first text that is found.
+		// Here and in the other cases, cmp.Or keeps the first text that is found, because text is then no longer empty.
 		err = r.eachBody(ctx, policy.KindScenario, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
 	case alert.Sigma:
 		err = r.eachBody(ctx, policy.KindSigma, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
@@ -120,11 +121,14 @@ func builtinText(kind string) string {
 	case policy.KindScenario:
 		return scenario.Shipped
 	case policy.KindSigma:
+		// Select(nil) selects all built-in detections.
 		return string(sigma.Bundle(catalog.Select(nil).Sigma))
 	}
 	return catalog.Select(nil).Signatures
 }
 
+// eachSignature calls each for every signature in the site's rule sets and among the built-in rules. It ignores lines
+// that do not parse.
 func (r *Rules) eachSignature(ctx context.Context, each func(*rule.Rule)) error {
 	return r.eachBody(ctx, policy.KindRuleset, func(body string) {
 		rule.Read("" /* file */, body, each, ignoreProblem)
@@ -133,7 +137,8 @@ func (r *Rules) eachSignature(ctx context.Context, each func(*rule.Rule)) error 
 
 func ignoreProblem(*rule.Problem) {}
 
-// sigmaText returns the YAML document that has key as its id, name or title. Scenarios are bundled the same way.
+// sigmaText searches a bundle, which is several YAML files joined into one text. It returns the YAML document that has
+// key as its id, name or title. Scenarios are bundled in the same way, and are identified by their field "scenario".
 func sigmaText(bundle, key string) string {
 	for _, f := range sigma.Unbundle("", []byte(bundle)) {
 		for document := range strings.SplitSeq(string(f.Text), "\n---") {
@@ -177,8 +182,9 @@ func (r *Rules) withSetters(ctx context.Context, text string) (string, error) {
 	return strings.Join(all, "\n"), err
 }
 
-// replayCapture runs the packets of an alert's capture through a pipeline. It stores the packet counts in e and, for a
-// signature, the positions at which the rule matches.
+// replayCapture runs the packets of an alert's capture (evidence.Capture) through a pipeline, and stores the packet
+// counts in evidence. For a signature, whose text is in evidence.Rule, it also stores the positions at which the rule
+// matches.
 func (r *Rules) replayCapture(ctx context.Context, req *request, evidence *api.AlertEvidence) error {
 	inspectors := []pipeline.Inspector{captureCounter{evidence}}
 	var explainer *signature.Explainer
@@ -191,7 +197,7 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, evidence *api.A
 		if r.Options != nil {
 			options = r.Options()
 		}
-		// use a fresh registry of names, so as not to share the data sets that the running engine's registry holds
+		// Use a fresh registry of names, so that the replay does not share the data sets of the running engine.
 		options.Names = &signature.Names{}
 		// If the rule no longer exists, the packets are returned without match positions.
 		explainer, err = signature.NewExplainer([]signature.Source{{Name: "rule", Text: text}}, options, req.Rule.GID,
@@ -218,7 +224,8 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, evidence *api.A
 		return cmp.Compare(a.At.Sub(req.Time).Abs(), b.At.Sub(req.Time).Abs())
 	})
 	for _, step := range nearest.Steps {
-		// Keep the rule options that matched (Held) and that cover at least one byte. Mark is the matched range.
+		// A step is the evaluation of one rule option. Keep the steps that matched (Held) and that cover at least one
+		// byte. Mark is the matched range.
 		if step.Held && step.Mark[1] > step.Mark[0] {
 			evidence.Hits = append(evidence.Hits, api.EvidenceHit{
 				Option: step.What,
@@ -240,7 +247,8 @@ func (captureCounter) Packet(*packet.Packet, *flow.Flow, flow.Direction)        
 func (captureCounter) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk)          {}
 func (captureCounter) Transaction(*packet.Packet, *flow.Flow, flow.Direction, proto.Transaction) {}
 
-// FlowEnd keeps the counts of the largest flow. In a tunnel, the same packets belong to two flows.
+// FlowEnd keeps the counts of the largest flow, by direction. It does not add up the flows, because in a tunnel the
+// same packets belong to two flows.
 func (c captureCounter) FlowEnd(f *flow.Flow) {
 	if f.Count[0].Packets+f.Count[1].Packets > c.Packets[0]+c.Packets[1] {
 		c.Packets = [2]uint64{f.Count[0].Packets, f.Count[1].Packets}

@@ -94,10 +94,13 @@ func (s *Searcher) Search(
 	return rowCount, nil, nil
 }
 
-// isLocalCaller reports whether the query comes directly from an API request to this node. Search then writes no audit
-// entry, because the code that serves the request and calls Fetch writes it.
+// isLocalCaller reports whether the query comes directly from an API request to this node. The handler of such a
+// request writes the audit entry itself, so Search does not write another.
 func isLocalCaller(ctx context.Context) bool { return api.CallerOf(ctx) != nil }
 
+// collect gathers the evidence that this node has: the packets in the capture file req.Packets, and the events. If it
+// finds either, it adds the rule's text. It also replays the packets, to count them and to find the positions at which
+// the rule matches.
 func (s *Searcher) collect(ctx context.Context, q *wire.Query, req *request) (e api.AlertEvidence, err error) {
 	e.Capture, err = s.readCapture(req.Packets)
 	if err != nil {
@@ -136,7 +139,7 @@ func (s *Searcher) readCapture(name string) ([]byte, error) {
 	return data, errors.Join(err, f.Close())
 }
 
-// findEvents returns the events whose sequence numbers are in r.Events. It queries the event store on behalf of the
+// findEvents returns the events whose sequence numbers are in req.Events. It queries the event store on behalf of the
 // requesting site, so that data that must not leave this site is masked as usual.
 func (s *Searcher) findEvents(ctx context.Context, q *wire.Query, req *request) (list []api.Event, err error) {
 	var numbers []string
@@ -144,6 +147,7 @@ func (s *Searcher) findEvents(ctx context.Context, q *wire.Query, req *request) 
 		numbers = append(numbers, strconv.FormatUint(n, 10))
 	}
 	expr := fmt.Sprintf("%s:=%q event.sequence:in(%s)", event.Node, s.Site+"/"+req.Node, strings.Join(numbers, ","))
+	// The events may be in either store. Stop as soon as all have been found.
 	for _, storeName := range []string{search.Logs, search.Events} {
 		if len(list) >= len(numbers) {
 			break
@@ -167,6 +171,7 @@ func (s *Searcher) findEvents(ctx context.Context, q *wire.Query, req *request) 
 			return nil, err
 		}
 	}
+	// Search returns the newest event first, but the evidence lists the oldest first.
 	slices.Reverse(list)
 	return list, nil
 }
