@@ -14,8 +14,8 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// budget is the number of bytes that may still be shown.
-type budget int
+// displayBudget is the number of bytes that may still be shown.
+type displayBudget int
 
 // charset is a character set. A nil encoding means UTF-8.
 type charset struct {
@@ -25,8 +25,8 @@ type charset struct {
 
 func gb18030() charset { return charset{"gb18030", simplifiedchinese.GB18030} }
 
-// declaration finds the character set in a Content-Type, an HTML meta element or an XML declaration.
-var declaration = regexp.MustCompile(`(?i)(?:charset|<\?xml[^>]*encoding)\s*=\s*["']?([\w.:-]+)`)
+// charsetDeclaration finds the character set in a Content-Type, an HTML meta element or an XML declaration.
+var charsetDeclaration = regexp.MustCompile(`(?i)(?:charset|<\?xml[^>]*encoding)\s*=\s*["']?([\w.:-]+)`)
 
 // declaredCharsets lists the character sets that a body declares, in a browser's order of precedence.
 func declaredCharsets(data []byte, contentType string) (list []charset) {
@@ -37,7 +37,7 @@ func declaredCharsets(data []byte, contentType string) (list []charset) {
 		}
 	}
 	for _, text := range [...][]byte{[]byte(contentType), data[:min(len(data), 1024)]} {
-		if m := declaration.FindSubmatch(text); m != nil {
+		if m := charsetDeclaration.FindSubmatch(text); m != nil {
 			names = append(names, string(m[1]))
 		}
 	}
@@ -134,25 +134,25 @@ func (c charset) spans(data []byte, marks [][2]int) []Span {
 	if c.encoding != nil {
 		decoder = c.encoding.NewDecoder()
 	}
-	at := 0
-	return splitSpans(len(data), marks, func(to int, match bool) string {
+	decodedTo := 0
+	return splitSpans(len(data), marks, func(to int, isMatch bool) string {
 		var text []byte
 		// For a match, read beyond its end one byte at a time until the last character is complete. Other text stops
 		// before an incomplete character.
-		for end := to; at < to && end <= len(data); end++ {
-			n := 0
+		for end := to; decodedTo < to && end <= len(data); end++ {
+			consumed := 0
 			if decoder != nil {
 				// One input byte decodes to at most three bytes of UTF-8.
-				out := make([]byte, 3*(end-at)+8)
+				out := make([]byte, 3*(end-decodedTo)+8)
 				var written int
 				// the only error is an incomplete character
-				written, n, _ = decoder.Transform(out, data[at:end], end == len(data))
+				written, consumed, _ = decoder.Transform(out, data[decodedTo:end], end == len(data))
 				text = append(text, out[:written]...)
 			} else {
-				text, n = appendUTF8(text, data[at:end], end == len(data))
+				text, consumed = appendUTF8(text, data[decodedTo:end], end == len(data))
 			}
-			at += n
-			if !match {
+			decodedTo += consumed
+			if !isMatch {
 				break
 			}
 		}
@@ -162,8 +162,8 @@ func (c charset) spans(data []byte, marks [][2]int) []Span {
 
 // appendUTF8 appends data to text, with invalid bytes written as \xNN. Unless last is set, it stops before an
 // incomplete character.
-func appendUTF8(text, data []byte, last bool) (_ []byte, read int) {
-	for read < len(data) && (last || utf8.FullRune(data[read:])) {
+func appendUTF8(text, data []byte, atEOF bool) (_ []byte, read int) {
+	for read < len(data) && (atEOF || utf8.FullRune(data[read:])) {
 		r, n := utf8.DecodeRune(data[read:])
 		if r == utf8.RuneError && n == 1 {
 			text = fmt.Appendf(text, `\x%02x`, data[read])
@@ -177,7 +177,7 @@ func appendUTF8(text, data []byte, last bool) (_ []byte, read int) {
 
 // splitSpans splits size bytes into spans at the sorted marks. upTo returns the text from the end of its previous
 // result to the given position.
-func splitSpans(size int, marks [][2]int, upTo func(to int, match bool) string) []Span {
+func splitSpans(size int, marks [][2]int, textUpTo func(to int, match bool) string) []Span {
 	spans, at := []Span{}, 0
 	add := func(to int, match bool) {
 		to = min(to, size)
@@ -185,7 +185,7 @@ func splitSpans(size int, marks [][2]int, upTo func(to int, match bool) string) 
 			return
 		}
 		at = to
-		text := upTo(to, match)
+		text := textUpTo(to, match)
 		n := len(spans)
 		switch {
 		case text == "":
@@ -213,9 +213,9 @@ func decodeText(data []byte) string {
 	return text.String()
 }
 
-// window returns at most limit bytes of the field, from the beginning or else around the first mark, with the marks
+// excerpt returns at most limit bytes of the field, from the beginning or else around the first mark, with the marks
 // relative to that window.
-func (f *field) window(limit int, remaining *budget) (data []byte, offset int, marks [][2]int) {
+func (f *field) excerpt(limit int, remaining *displayBudget) (data []byte, offset int, marks [][2]int) {
 	limit = max(min(limit, int(*remaining)), shownMin)
 	slices.SortFunc(f.marks, func(a, b [2]int) int { return a[0] - b[0] })
 	if len(f.marks) > 0 && f.marks[0][1] > limit {
@@ -226,18 +226,18 @@ func (f *field) window(limit int, remaining *budget) (data []byte, offset int, m
 	for _, m := range f.marks {
 		marks = append(marks, [2]int{m[0] - offset, m[1] - offset})
 	}
-	*remaining -= budget(len(data))
+	*remaining -= displayBudget(len(data))
 	return data, offset, marks
 }
 
 // renderText renders a field as text, even if it is binary.
-func (f *field) renderText(remaining *budget) Content {
+func (f *field) renderText(remaining *displayBudget) Content {
 	c, _ := detectCharset(f.data, "")
 	return f.decodeAs(c, remaining)
 }
 
-func (f *field) decodeAs(c charset, remaining *budget) Content {
-	data, offset, marks := f.window(textMax, remaining)
+func (f *field) decodeAs(c charset, remaining *displayBudget) Content {
+	data, offset, marks := f.excerpt(textMax, remaining)
 	out := Content{Spans: c.spans(data, marks), Bytes: int64(len(f.data)), Offset: offset, Shown: len(data)}
 	// The character set is not named for empty text or plain ASCII.
 	if len(out.Spans) > 0 &&
@@ -248,12 +248,12 @@ func (f *field) decodeAs(c charset, remaining *budget) Content {
 }
 
 // render renders a field as text, or as hex if it is binary.
-func (f *field) render(contentType string, remaining *budget) Content {
+func (f *field) render(contentType string, remaining *displayBudget) Content {
 	if c, isText := detectCharset(f.data, contentType); isText {
 		return f.decodeAs(c, remaining)
 	}
-	data, offset, marks := f.window(binaryMax, remaining)
-	*remaining -= budget(3 * len(data)) // a hex dump takes four characters per byte, and window has charged only one
+	data, offset, marks := f.excerpt(binaryMax, remaining)
+	*remaining -= displayBudget(3 * len(data)) // a hex dump takes four characters per byte, and window has charged only one
 	at := 0
 	spans := splitSpans(len(data), marks, func(to int, _ bool) string {
 		from := at

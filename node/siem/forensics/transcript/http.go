@@ -32,7 +32,7 @@ type message struct {
 	line, headers, body field
 	contentType         string
 	encoding            string
-	total               uint64
+	bodyBytes           uint64
 	notes               []Note
 	inspectedAt         time.Time // when the rules last saw it, at or before the alert
 }
@@ -45,18 +45,18 @@ type exchange struct {
 	method, url, host []byte // decoded only when shown, because a slow request is updated with every packet
 }
 
-// exchanges keeps the transactions around an alert.
-type exchanges struct {
+// exchangeCollector keeps the transactions around an alert.
+type exchangeCollector struct {
 	alertTime time.Time
 	list      []*exchange
-	seen      int
+	totalSeen int
 }
 
 // record copies the new data of one side of a transaction.
-func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Time) {
+func (ex *exchangeCollector) record(t *http.Transaction, dir flow.Direction, now time.Time) {
 	if t.Ext == nil {
-		ex.seen++
-		e := &exchange{Exchange: Exchange{Number: ex.seen}, tx: t}
+		ex.totalSeen++
+		e := &exchange{Exchange: Exchange{Number: ex.totalSeen}, tx: t}
 		t.Ext = e
 		// If the list is full and the alert's transaction may still follow, drop the oldest one.
 		if len(ex.list) == exchangesMax && !t.Begun.After(ex.alertTime) {
@@ -82,7 +82,7 @@ func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Ti
 		e.sides[dir] = &message{}
 	}
 	m := e.sides[dir]
-	m.copy(t, dir)
+	m.updateFrom(t, dir)
 	if !now.After(ex.alertTime) {
 		m.inspectedAt = now
 	}
@@ -96,16 +96,16 @@ func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Ti
 	}
 }
 
-// copy updates m from one side of t, and notes whether the body could not be decompressed, is incomplete or exceeds the
+// updateFrom updates m from one side of t, and notes whether the body could not be decompressed, is incomplete or exceeds the
 // limit. Body.Wire counts the bytes as sent, and Body.Total the bytes after decompression.
-func (m *message) copy(t *http.Transaction, dir flow.Direction) {
+func (m *message) updateFrom(t *http.Transaction, dir flow.Direction) {
 	parsed := t.Side(dir)
 	m.line.data = append(m.line.data[:0], bytes.TrimRight(parsed.Line, "\r\n")...)
 	m.headers.data = append(m.headers.data[:0], bytes.TrimRight(parsed.RawHeaders, "\r\n")...)
-	have := min(len(m.body.data), len(parsed.Body.Data))
-	m.body.data = append(m.body.data[:have], parsed.Body.Data[have:]...)
+	alreadyCopied := min(len(m.body.data), len(parsed.Body.Data))
+	m.body.data = append(m.body.data[:alreadyCopied], parsed.Body.Data[alreadyCopied:]...)
 	m.contentType = string(parsed.Get("content-type"))
-	m.total = parsed.Body.Total
+	m.bodyBytes = parsed.Body.Total
 	m.encoding = ""
 	m.notes = nil
 
@@ -157,8 +157,8 @@ func expectsBody(t *http.Transaction, dir flow.Direction) bool {
 	return string(t.Request.Method) != "HEAD" && status >= 200 && status != 204 && status != 304
 }
 
-// fields lists the fields that may contain the named buffer of the rule language.
-func (m *message) fields(buffer string) []*field {
+// fieldsForBuffer lists the fields that may contain the named buffer of the rule language.
+func (m *message) fieldsForBuffer(buffer string) []*field {
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(buffer, w) })
 	}
@@ -177,16 +177,16 @@ func (m *message) fields(buffer string) []*field {
 
 // findAlertExchange returns the transaction that matches the hits (the matches of the rule's options) best, and their
 // locations in it. Ties go to the one that the rules saw last before the alert.
-func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *exchange, locations []location) {
+func (ex *exchangeCollector) findAlertExchange(alertDirection flow.Direction, hits []Hit) (best *exchange, locations []location) {
 	var bestScore int
 	var latest time.Time
 	for _, e := range ex.list {
-		m, score := e.sides[side], 0
+		m, score := e.sides[alertDirection], 0
 		var found []location
 		for _, h := range hits {
-			if p := locate(h, m.fields(h.Buffer)); p.field != nil {
-				found = append(found, p)
-				score += p.score
+			if loc := locate(h, m.fieldsForBuffer(h.Buffer)); loc.field != nil {
+				found = append(found, loc)
+				score += loc.score
 			}
 		}
 		var inspectedAt time.Time
@@ -205,15 +205,15 @@ func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *e
 }
 
 // write adds the transactions to t, and reports whether it marked a match.
-func (ex *exchanges) write(t *Transcript, side flow.Direction, hits []Hit) bool {
-	alertExchange, locations := ex.findAlertExchange(side, hits)
+func (ex *exchangeCollector) write(t *Transcript, alertDirection flow.Direction, hits []Hit) bool {
+	alertExchange, locations := ex.findAlertExchange(alertDirection, hits)
 	if alertExchange == nil {
 		return false
 	}
-	for _, p := range locations {
-		p.mark()
+	for _, loc := range locations {
+		loc.mark()
 	}
-	remaining := budget(shownMax)
+	remaining := displayBudget(shownMax)
 	// The alert's transaction comes first, so that it has the first claim on the bytes that may be shown.
 	others := slices.DeleteFunc(ex.list, func(e *exchange) bool { return e == alertExchange })
 	for _, e := range append([]*exchange{alertExchange}, others...) {
@@ -222,13 +222,13 @@ func (ex *exchanges) write(t *Transcript, side flow.Direction, hits []Hit) bool 
 		e.URL, e.Host, e.Method = clip(decodeText(e.url)), clip(decodeText(e.host)), clip(decodeText(e.method))
 		t.Exchanges = append(t.Exchanges, e.Exchange)
 	}
-	if ex.seen > exchangesMax {
-		t.note("exchanges_limit", int64(ex.seen-exchangesMax))
+	if ex.totalSeen > exchangesMax {
+		t.addNote("exchanges_limit", int64(ex.totalSeen-exchangesMax))
 	}
 	return len(locations) > 0
 }
 
-func (m *message) render(remaining *budget) *Message {
+func (m *message) render(remaining *displayBudget) *Message {
 	if m == nil {
 		return nil
 	}
@@ -239,7 +239,7 @@ func (m *message) render(remaining *budget) *Message {
 		Encoding: clip(m.encoding),
 		Notes:    m.notes,
 	}
-	out.Body.Bytes = max(out.Body.Bytes, int64(m.total))
+	out.Body.Bytes = max(out.Body.Bytes, int64(m.bodyBytes))
 	return out
 }
 

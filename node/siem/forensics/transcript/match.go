@@ -44,17 +44,17 @@ func locate(h Hit, fields []*field) (best location) {
 	match := excerpt[h.From:h.To]
 	for _, f := range fields {
 		for _, v := range views(f.data, h.Buffer) {
-			for at, tries := 0, 0; tries < triesMax; at, tries = at+1, tries+1 {
-				i := bytes.Index(v.data[at:], match)
+			for start, tries := 0, 0; tries < triesMax; start, tries = start+1, tries+1 {
+				i := bytes.Index(v.data[start:], match)
 				if i < 0 {
 					break
 				}
-				at += i
-				end := at + len(match)
-				agreeBefore := commonSuffix(v.data[:at], excerpt[:h.From])
+				start += i
+				end := start + len(match)
+				agreeBefore := commonSuffix(v.data[:start], excerpt[:h.From])
 				agreeAfter := commonPrefix(v.data[end:], excerpt[h.To:])
 				if score := agreeBefore + len(match) + agreeAfter; score > best.score {
-					best = location{field: f, from: v.wireOffset(at), to: v.wireOffset(end), score: score}
+					best = location{field: f, from: v.wireOffset(start), to: v.wireOffset(end), score: score}
 				}
 				if best.score == len(excerpt) {
 					return best

@@ -20,8 +20,8 @@ type session struct {
 	kind           packet.Kind
 	app            flow.App
 	communityID    string
-	count          [2]flow.Counters
-	flags          [2]uint8
+	counters       [2]flow.Counters
+	tcpFlags       [2]uint8
 	encrypted      bool
 	matchScore     int
 }
@@ -41,8 +41,8 @@ func (*finder) frame(*source.Frame)                                             
 func (*finder) Packet(*packet.Packet, *flow.Flow, flow.Direction)                {}
 func (*finder) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk) {}
 
-// unpacked returns the bytes of all decoded HTTP bodies so far. The caller stops reading when they exceed a limit.
-func (fi *finder) unpacked() uint64 { return fi.bodyBytes }
+// decompressedBytes returns the bytes of all decoded HTTP bodies so far. The caller stops reading when they exceed a limit.
+func (fi *finder) decompressedBytes() uint64 { return fi.bodyBytes }
 
 // Transaction implements pipeline.Inspector. Bodies are counted as they grow, because HTTP/2 can keep hundreds open
 // without finishing any.
@@ -71,8 +71,8 @@ func (fi *finder) FlowEnd(f *flow.Flow) {
 		kind:        f.Kind,
 		app:         f.App,
 		communityID: f.CommunityID(0 /* seed */),
-		count:       f.Count,
-		flags:       f.TCPFlags,
+		counters:    f.Count,
+		tcpFlags:    f.TCPFlags,
 		encrypted:   f.NoPayload,
 		matchScore:  1,
 	}
@@ -89,7 +89,7 @@ func (fi *finder) FlowEnd(f *flow.Flow) {
 	}
 }
 
-func (s *session) packets() uint64 { return s.count[0].Packets + s.count[1].Packets }
+func (s *session) packets() uint64 { return s.counters[0].Packets + s.counters[1].Packets }
 
 // reader collects the packets, transactions and stream of the session that a finder has chosen. It embeds a finder of
 // its own only to hold the alert and to count body bytes.
@@ -100,8 +100,8 @@ type reader struct {
 	packets         []Packet
 	frames          int
 	truncatedFrames int
-	http            exchanges
-	stream          chunks
+	http            exchangeCollector
+	stream          chunkCollector
 }
 
 func newReader(a Alert, s session) *reader {
@@ -183,15 +183,15 @@ func (r *reader) describe(t *Transcript) {
 	if s.app.Known() {
 		t.Protocol = s.app.String()
 	}
-	tcp := s.kind == packet.KindTCP
-	flags := s.flags[0] | s.flags[1]
+	isTCP := s.kind == packet.KindTCP
+	flags := s.tcpFlags[0] | s.tcpFlags[1]
 	for _, check := range [...]struct {
 		holds bool
 		Note
 	}{
-		{tcp && flags&packet.SYN == 0, Note{Code: "no_start"}},
-		{tcp && flags&(packet.FIN|packet.RST) == 0, Note{Code: "no_end"}},
-		{s.matchScore > 0 && min(s.count[0].Packets, s.count[1].Packets) == 0, Note{Code: "one_sided"}},
+		{isTCP && flags&packet.SYN == 0, Note{Code: "no_start"}},
+		{isTCP && flags&(packet.FIN|packet.RST) == 0, Note{Code: "no_end"}},
+		{s.matchScore > 0 && min(s.counters[0].Packets, s.counters[1].Packets) == 0, Note{Code: "one_sided"}},
 		{s.encrypted || s.app == flow.AppTLS || s.app == flow.AppSSH, Note{Code: "encrypted"}},
 		{r.truncatedFrames > 0, Note{Code: "snapped", N: int64(r.truncatedFrames)}},
 		{r.frames > packetsMax, Note{Code: "packets_limit", N: int64(r.frames - packetsMax)}},

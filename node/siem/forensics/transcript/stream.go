@@ -19,10 +19,10 @@ type chunk struct {
 	missing int64
 }
 
-// chunks turns the packets of a session into a list of chunks, in the order of the conversation. It does its own TCP
+// chunkCollector turns the packets of a session into a list of chunks, in the order of the conversation. It does its own TCP
 // reassembly, because the stream of the detection pipeline ends where encryption begins, and does not keep the order
 // between the two directions.
-type chunks struct {
+type chunkCollector struct {
 	assembler    *stream.Assembler
 	tcp          *stream.Session
 	list         []*chunk
@@ -31,7 +31,7 @@ type chunks struct {
 	missing      [2]int64
 }
 
-func (c *chunks) packet(p *packet.Packet, dir flow.Direction) {
+func (c *chunkCollector) packet(p *packet.Packet, dir flow.Direction) {
 	// Keep the raw payload of datagrams, and of TCP segments as long as nothing has been reassembled.
 	if len(p.Payload) > 0 && (p.Kind != packet.KindTCP || len(c.list) == 0) {
 		c.segments = append(c.segments, &chunk{field: field{data: bytes.Clone(p.Payload)}, dir: dir, at: p.Time})
@@ -50,8 +50,8 @@ func (c *chunks) packet(p *packet.Packet, dir flow.Direction) {
 		})
 		c.tcp = c.assembler.New()
 	}
-	own := *p // a copy, because the assembler modifies it
-	if c.assembler.Packet(c.tcp, &own, dir) && len(p.Payload) > 0 && c.pendingSince[dir].IsZero() {
+	packetCopy := *p // a copy, because the assembler modifies it
+	if c.assembler.Packet(c.tcp, &packetCopy, dir) && len(p.Payload) > 0 && c.pendingSince[dir].IsZero() {
 		c.pendingSince[dir] = p.Time
 	}
 	c.drain(dir.Other(), p.Time) // data that this packet acknowledges precedes it
@@ -59,7 +59,7 @@ func (c *chunks) packet(p *packet.Packet, dir flow.Direction) {
 }
 
 // drain appends the reassembled data that is available for a direction.
-func (c *chunks) drain(dir flow.Direction, now time.Time) {
+func (c *chunkCollector) drain(dir flow.Direction, now time.Time) {
 	for {
 		if data := c.tcp.Ready(dir); len(data) > 0 {
 			c.add(dir, data, now)
@@ -76,10 +76,10 @@ func (c *chunks) drain(dir flow.Direction, now time.Time) {
 }
 
 // add appends data to the last chunk. It starts a new chunk if the direction changes or bytes are missing before data.
-func (c *chunks) add(dir flow.Direction, data []byte, now time.Time) {
+func (c *chunkCollector) add(dir flow.Direction, data []byte, fallbackTime time.Time) {
 	if n := len(c.list); n == 0 || c.list[n-1].dir != dir || c.missing[dir] > 0 {
 		// A chunk has the time at which its first bytes arrived, if that is known.
-		at := now
+		at := fallbackTime
 		if !c.pendingSince[dir].IsZero() {
 			at = c.pendingSince[dir]
 		}
@@ -91,7 +91,7 @@ func (c *chunks) add(dir flow.Direction, data []byte, now time.Time) {
 }
 
 // finish adds the data that is still unacknowledged at the end of the capture.
-func (c *chunks) finish(t *Transcript, now time.Time) {
+func (c *chunkCollector) finish(t *Transcript, now time.Time) {
 	if c.tcp != nil {
 		c.tcp.Flush()
 		first := flow.ToServer
@@ -111,14 +111,14 @@ func (c *chunks) finish(t *Transcript, now time.Time) {
 		c.list = c.segments
 		if c.tcp != nil && len(c.list) > 0 {
 			// Tell the reader that these are raw TCP segments. This note has no count.
-			t.note("not_reassembled", 0)
+			t.addNote("not_reassembled", 0)
 		}
 	}
 }
 
 // write adds the chunks around the alert to t. hits are the byte sequences that the rule matched, and side is the
 // direction in which to look for them. write reports whether it found and marked any hit.
-func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, hits []Hit) (marked bool) {
+func (c *chunkCollector) write(t *Transcript, alertTime time.Time, side flow.Direction, hits []Hit) (marked bool) {
 	c.finish(t, alertTime)
 	if len(c.list) == 0 {
 		return false
@@ -126,9 +126,9 @@ func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, 
 	// Collect the chunks of the alert's side: first those up to the alert, going backwards, and then those after it.
 	// The order matters, because locate prefers the first of equal matches.
 	var before, after []*field
-	index := map[*field]int{}
+	chunkIndexOf := map[*field]int{}
 	for i, ch := range c.list {
-		index[&ch.field] = i
+		chunkIndexOf[&ch.field] = i
 		if ch.dir != side {
 			continue
 		}
@@ -144,14 +144,14 @@ func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, 
 	alertIndex := 0
 	bestScore := 0
 	if len(fields) > 0 {
-		alertIndex = index[fields[0]]
+		alertIndex = chunkIndexOf[fields[0]]
 	}
 	for _, h := range hits {
-		if p := locate(h, fields); p.field != nil {
-			p.mark()
-			if p.score > bestScore {
-				alertIndex = index[p.field]
-				bestScore = p.score
+		if match := locate(h, fields); match.field != nil {
+			match.mark()
+			if match.score > bestScore {
+				alertIndex = chunkIndexOf[match.field]
+				bestScore = match.score
 			}
 		}
 	}
@@ -160,7 +160,7 @@ func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, 
 	from := max(min(alertIndex-chunksMax/2, len(c.list)-chunksMax), 0)
 	shown := c.list[from:min(from+chunksMax, len(c.list))]
 	t.Stream = make([]Chunk, len(shown))
-	remaining := budget(shownMax)
+	remaining := displayBudget(shownMax)
 	for n := range shown {
 		// Render the alert's chunk and those after it first, because the budget of shown bytes may run out.
 		i := (alertIndex - from + n) % len(shown)
@@ -174,7 +174,7 @@ func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, 
 		}
 	}
 	if len(shown) < len(c.list) {
-		t.note("stream_limit", int64(len(c.list)-len(shown)))
+		t.addNote("stream_limit", int64(len(c.list)-len(shown)))
 	}
 	return bestScore > 0
 }

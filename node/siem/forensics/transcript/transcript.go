@@ -22,16 +22,16 @@ import (
 
 // Limits. The transcript has a Note when one is reached.
 const (
-	packetsMax   = 1000      // packets listed
-	exchangesMax = 50        // HTTP transactions
-	chunksMax    = 200       // chunks of the stream
-	bodyMax      = 512 << 10 // bytes of one decompressed body that are searched for the match
-	unpackedMax  = 64 << 20  // bytes of all bodies together; reading stops there
-	textMax      = 128 << 10 // bytes shown of one body or chunk
-	binaryMax    = 4 << 10   // the same, for a hex dump
-	shownMax     = 512 << 10 // bytes shown of all transactions together, and separately of the stream
-	shownMin     = 256       // bytes shown of each body or chunk once shownMax is used up
-	hitsMax      = 32        // hits of the alert that are looked for
+	packetsMax      = 1000      // packets listed
+	exchangesMax    = 50        // HTTP transactions
+	chunksMax       = 200       // chunks of the stream
+	bodyMax         = 512 << 10 // bytes of one decompressed body that are searched for the match
+	decompressedMax = 64 << 20  // bytes of all bodies together; reading stops there
+	textMax         = 128 << 10 // bytes shown of one body or chunk
+	binaryMax       = 4 << 10   // the same, for a hex dump
+	shownMax        = 512 << 10 // bytes shown of all transactions together, and separately of the stream
+	shownMin        = 256       // bytes shown of each body or chunk once shownMax is used up
+	hitsMax         = 32        // hits of the alert that are looked for
 )
 
 // Alert identifies the alert to look for in a capture.
@@ -142,44 +142,44 @@ type Note struct {
 // error is that of ctx.
 func Build(ctx context.Context, capture []byte, a Alert) (*Transcript, error) {
 	// Which end is the client is certain only when its flow has ended, so the capture is read twice.
-	find := newFinder(a)
-	_ = replay(ctx, capture, find) // the second pass gets the same error
-	r := newReader(a, find.best)
-	err := replay(ctx, capture, r)
+	flowFinder := newFinder(a)
+	_ = replay(ctx, capture, flowFinder) // the second pass gets the same error
+	flowReader := newReader(a, flowFinder.best)
+	err := replay(ctx, capture, flowReader)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	t := &Transcript{Packets: r.packets}
+	t := &Transcript{Packets: flowReader.packets}
 	switch {
-	case errors.Is(err, errUnpackLimit):
-		t.note("unpacked_limit", unpackedMax)
+	case errors.Is(err, errDecompressLimit):
+		t.addNote("unpacked_limit", decompressedMax)
 	case err != nil:
-		t.note("damaged", 0)
+		t.addNote("damaged", 0)
 	}
-	r.describe(t)
+	flowReader.describe(t)
 	hits := validHits(a.Hits)
 	// Add the HTTP transactions and the stream to t. The hits are looked for in r.side, the direction that raised the
 	// alert.
-	markedInHTTP := r.http.write(t, r.side, hits)
-	markedInStream := r.stream.write(t, a.Time, r.side, hits)
+	markedInHTTP := flowReader.http.write(t, flowReader.side, hits)
+	markedInStream := flowReader.stream.write(t, a.Time, flowReader.side, hits)
 	if len(hits) > 0 && !markedInHTTP && !markedInStream {
-		t.note("match_not_shown", 0)
+		t.addNote("match_not_shown", 0)
 	}
 	return t, nil
 }
 
-func (t *Transcript) note(code NoteCode, n int64) { t.Notes = append(t.Notes, Note{code, n}) }
+func (t *Transcript) addNote(code NoteCode, n int64) { t.Notes = append(t.Notes, Note{code, n}) }
 
 var (
-	errUnpackLimit = errors.New("too much was unpacked")
-	errDamaged     = errors.New("the capture is damaged")
+	errDecompressLimit = errors.New("too much was unpacked")
+	errDamaged         = errors.New("the capture is damaged")
 )
 
 // inspector sees each frame before the pipeline does, and counts the bytes of decompressed bodies.
 type inspector interface {
 	pipeline.Inspector
 	frame(*source.Frame)
-	unpacked() uint64
+	decompressedBytes() uint64
 }
 
 // replay runs a capture through a pipeline with the most tolerant settings that a sensor may have.
@@ -192,8 +192,8 @@ func replay(ctx context.Context, capture []byte, in inspector) error {
 	defer p.Flush()
 	src := source.PcapBytes("evidence", capture)
 	err := src.Run(ctx, func(f *source.Frame) error {
-		if in.unpacked() > unpackedMax {
-			return errUnpackLimit
+		if in.decompressedBytes() > decompressedMax {
+			return errDecompressLimit
 		}
 		in.frame(f)
 		p.Frame(f)

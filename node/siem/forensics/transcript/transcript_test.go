@@ -145,7 +145,7 @@ func TestCharacterSets(t *testing.T) {
 		{"", "\xff\xfe\x01\x00\xff\xfb\x03\x00", "fffe0100fffb0300", ""},
 		{"", "\x89PNG\r\n\x1a\n\x00\x00", "89504e470d0a1a0a0000", ""},
 	} {
-		got := (&field{data: []byte(c[1])}).render(c[0], new(budget(shownMax)))
+		got := (&field{data: []byte(c[1])}).render(c[0], new(displayBudget(shownMax)))
 		same(t, c[0], marked(got)+" "+got.Charset, c[2]+" "+c[3])
 	}
 }
@@ -153,7 +153,7 @@ func TestCharacterSets(t *testing.T) {
 func TestAMarkTakesInWholeCharacters(t *testing.T) {
 	for _, data := range []string{"管理员", adminGBK} {
 		middle := len(data) / 2
-		same(t, data, marked((&field{[]byte(data), [][2]int{{middle, middle + 1}}}).renderText(new(budget(shownMax)))),
+		same(t, data, marked((&field{[]byte(data), [][2]int{{middle, middle + 1}}}).renderText(new(displayBudget(shownMax)))),
 			"管[理]员")
 	}
 }
@@ -270,7 +270,7 @@ func TestLimits(t *testing.T) {
 
 	c, v = talk()
 	bomb := ok("Content-Encoding: gzip\r\n", packed("gzip", strings.Repeat("0", 8*bodyMax)))
-	for range 3 * unpackedMax / bodyMax {
+	for range 3 * decompressedMax / bodyMax {
 		v.Send(up, []byte(get("/"))).Send(down, []byte(bomb))
 	}
 	got = build(t, c, Alert{Time: packettest.Start()})
@@ -354,7 +354,7 @@ func TestBodiesThatNeverEndCountAsUnpacked(t *testing.T) {
 	const postGzip = "\x83\x86\x84\x0f\x0b\x04gzip" // HPACK for POST, http, / and content-encoding
 	c, v := talk("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"+frame(settings, 0, 0, ""), frame(settings, 0, 0, ""))
 	bomb := packed("gzip", strings.Repeat("0", 2*bodyMax))
-	for i := range unpackedMax / bodyMax {
+	for i := range decompressedMax / bodyMax {
 		v.Send(up, []byte(frame(headers, endHeaders, 2*i+1, postGzip)+frame(data, 0, 2*i+1, bomb))).Send(down,
 			[]byte(frame(settings, 1, 0, "")))
 	}
