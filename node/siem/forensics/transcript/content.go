@@ -14,7 +14,7 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// displayBudget is the number of bytes that may still be shown.
+// displayBudget is the number of bytes of captured content that a transcript may still show.
 type displayBudget int
 
 // charset is a character set. A nil encoding means UTF-8.
@@ -50,12 +50,15 @@ func declaredCharsets(data []byte, contentType string) (list []charset) {
 		switch {
 		case name == "utf-8":
 			list = append(list, charset{name: name})
+		// GB 18030 is a superset of GBK.
 		case name == "gbk":
 			list = append(list, charset{name, simplifiedchinese.GB18030})
 		case strings.HasPrefix(name, "utf-16") && !isUTF16(data, charset{name, e}), name == "replacement":
-			// The declaration is ignored, because decoding by it would hide ASCII text from the reader.
+			// Ignore a declaration of UTF-16 if the data is not UTF-16. Also ignore the encoding "replacement", which
+			// decodes everything as U+FFFD. Either would hide ASCII text from the reader.
 		case name == "windows-1252" && (utf8.Valid(data) || looksLikeGB2312(data)):
-			// The declaration is ignored, because servers declare ISO-8859-1 by default, regardless of the content.
+			// Ignore this declaration if the data looks like UTF-8 or Chinese. htmlindex maps ISO-8859-1 to
+			// windows-1252, and servers declare ISO-8859-1 by default, regardless of the content.
 		default:
 			list = append(list, charset{name, e})
 		}
@@ -63,8 +66,9 @@ func declaredCharsets(data []byte, contentType string) (list []charset) {
 	return list
 }
 
-// isUTF16 reports whether data really is UTF-16. Almost any bytes decode as UTF-16, and Telnet traffic begins like its
-// byte order mark.
+// isUTF16 reports whether data really is text in c, a UTF-16 character set. A declaration is not enough, because almost
+// any bytes decode as UTF-16, and Telnet traffic begins like a byte order mark. The data must also decode without
+// errors or control characters, and contain a zero byte.
 func isUTF16(data []byte, c charset) bool {
 	invalid, controls := c.countNonText(data)
 	return invalid+controls == 0 && bytes.Contains(data, []byte{0})
@@ -89,6 +93,7 @@ func looksLikeGB2312(data []byte) bool {
 func (c charset) countNonText(data []byte) (invalid, controls int) {
 	if c.encoding != nil {
 		data, _ = c.encoding.NewDecoder().Bytes(data) // these decoders substitute U+FFFD instead of failing
+		// A last character that was cut off does not count as invalid.
 		data = bytes.TrimSuffix(data, []byte("\ufffd"))
 		invalid = bytes.Count(data, []byte("\ufffd"))
 	}
@@ -123,12 +128,13 @@ func detectCharset(data []byte, contentType string) (best charset, isText bool) 
 			break
 		}
 	}
-	// tolerate one stray byte in twenty, such as an exploit's null byte or an old page's bad character
+	// Text may have one stray byte in twenty, such as an exploit's null byte or an old page's bad character.
 	return best, (fewestInvalid+controls)*20 <= len(data)
 }
 
-// spans decodes data and splits it at the marks, which are the byte ranges of matches. A mark is extended to whole
-// characters.
+// spans decodes data, and splits the text into spans that are inside or outside a match. Each mark is the half-open
+// byte range of one match, such as the bytes that a rule matched. A mark that splits a character is extended to include
+// the whole character.
 func (c charset) spans(data []byte, marks [][2]int) []Span {
 	var decoder *encoding.Decoder
 	if c.encoding != nil {
@@ -137,8 +143,11 @@ func (c charset) spans(data []byte, marks [][2]int) []Span {
 	decodedTo := 0
 	return splitSpans(len(data), marks, func(to int, isMatch bool) string {
 		var text []byte
-		// For a match, read beyond its end one byte at a time until the last character is complete. Other text stops
-		// before an incomplete character.
+		// Decode the bytes up to the offset to. The decoder stops before an incomplete character, so it may fall short
+		// of that offset.
+		//
+		// Text outside a match gets only one pass, and leaves such a character to the next span. For a match, the loop
+		// adds one byte at a time until its last character is complete.
 		for end := to; decodedTo < to && end <= len(data); end++ {
 			consumed := 0
 			if decoder != nil {
@@ -160,8 +169,8 @@ func (c charset) spans(data []byte, marks [][2]int) []Span {
 	})
 }
 
-// appendUTF8 appends data to text, with invalid bytes written as \xNN. Unless last is set, it stops before an
-// incomplete character.
+// appendUTF8 appends data to text, with invalid bytes written as \xNN, and also returns the number of bytes read.
+// Unless atEOF is set, it stops before an incomplete character.
 func appendUTF8(text, data []byte, atEOF bool) (_ []byte, read int) {
 	for read < len(data) && (atEOF || utf8.FullRune(data[read:])) {
 		r, n := utf8.DecodeRune(data[read:])
@@ -175,8 +184,9 @@ func appendUTF8(text, data []byte, atEOF bool) (_ []byte, read int) {
 	return text, read
 }
 
-// splitSpans splits size bytes into spans at the sorted marks. upTo returns the text from the end of its previous
-// result to the given position.
+// splitSpans splits size bytes into spans at the sorted marks. Empty spans are dropped, and adjacent spans of the same
+// sort are merged. textUpTo supplies the text: each call returns the text from where its previous call ended up to the
+// offset to.
 func splitSpans(size int, marks [][2]int, textUpTo func(to int, match bool) string) []Span {
 	spans, at := []Span{}, 0
 	add := func(to int, match bool) {
@@ -213,13 +223,16 @@ func decodeText(data []byte) string {
 	return text.String()
 }
 
-// excerpt returns at most limit bytes of the field, from the beginning or else around the first mark, with the marks
-// relative to that window.
+// excerpt returns the part of a field to show, its offset in the field, and the marks relative to that part. A field is
+// a run of bytes that is shown as a unit, such as a body.
+//
+// The excerpt starts at the beginning of the field, unless that would cut off the first mark. Its size is bounded by
+// limit and by the remaining budget, but that bound is never below shownMin. The size is deducted from the budget.
 func (f *field) excerpt(limit int, remaining *displayBudget) (data []byte, offset int, marks [][2]int) {
 	limit = max(min(limit, int(*remaining)), shownMin)
 	slices.SortFunc(f.marks, func(a, b [2]int) int { return a[0] - b[0] })
 	if len(f.marks) > 0 && f.marks[0][1] > limit {
-		// Start a quarter of the window before the mark, rounded down to a multiple of 16 bytes.
+		// Start a quarter of the excerpt's length before the mark, rounded down to a multiple of 16 bytes.
 		offset = max(f.marks[0][0]-limit/4, 0) &^ 15
 	}
 	data = f.data[offset:min(offset+limit, len(f.data))]
@@ -253,7 +266,7 @@ func (f *field) render(contentType string, remaining *displayBudget) Content {
 		return f.decodeAs(c, remaining)
 	}
 	data, offset, marks := f.excerpt(binaryMax, remaining)
-	*remaining -= displayBudget(3 * len(data)) // a hex dump takes four characters per byte, and window has charged only one
+	*remaining -= displayBudget(3 * len(data)) // a hex dump takes four characters per byte; excerpt has charged one
 	at := 0
 	spans := splitSpans(len(data), marks, func(to int, _ bool) string {
 		from := at

@@ -27,7 +27,8 @@ func httpOf(tx proto.Transaction) (t *http.Transaction) {
 	return t
 }
 
-// message is a copy of one side of a transaction. The parser's own data is valid only during a callback.
+// message is a copy of one side of a transaction, because the parser's own data is valid only during a callback. line
+// is the request line or status line. A field is a run of bytes in which matches can be marked.
 type message struct {
 	line, headers, body field
 	contentType         string
@@ -37,7 +38,9 @@ type message struct {
 	inspectedAt         time.Time // when the rules last saw it, at or before the alert
 }
 
-// exchange is one HTTP transaction that is being collected. sides is indexed by flow.Direction.
+// exchange is one HTTP transaction that is being collected. The embedded Exchange is the form that appears in the
+// transcript, and write completes it. tx is nil if the exchange was dropped because of exchangesMax. sides is indexed
+// by flow.Direction.
 type exchange struct {
 	Exchange
 	tx                *http.Transaction
@@ -45,14 +48,15 @@ type exchange struct {
 	method, url, host []byte // decoded only when shown, because a slow request is updated with every packet
 }
 
-// exchangeCollector keeps the transactions around an alert.
+// exchangeCollector keeps up to exchangesMax transactions around the time of an alert.
 type exchangeCollector struct {
 	alertTime time.Time
 	list      []*exchange
 	totalSeen int
 }
 
-// record copies the new data of one side of a transaction.
+// record copies the new data of one side of a transaction. It remembers the transaction's exchange in t.Ext, a field
+// that the parser reserves for its caller.
 func (ex *exchangeCollector) record(t *http.Transaction, dir flow.Direction, now time.Time) {
 	if t.Ext == nil {
 		ex.totalSeen++
@@ -96,8 +100,8 @@ func (ex *exchangeCollector) record(t *http.Transaction, dir flow.Direction, now
 	}
 }
 
-// updateFrom updates m from one side of t, and notes whether the body could not be decompressed, is incomplete or exceeds the
-// limit. Body.Wire counts the bytes as sent, and Body.Total the bytes after decompression.
+// updateFrom updates m from one side of t. It adds notes if the body could not be decompressed, is incomplete or
+// exceeds the limit. Body.Wire counts the bytes as sent, and Body.Total the bytes after decompression.
 func (m *message) updateFrom(t *http.Transaction, dir flow.Direction) {
 	parsed := t.Side(dir)
 	m.line.data = append(m.line.data[:0], bytes.TrimRight(parsed.Line, "\r\n")...)
@@ -157,7 +161,9 @@ func expectsBody(t *http.Transaction, dir flow.Direction) bool {
 	return string(t.Request.Method) != "HEAD" && status >= 200 && status != 204 && status != 304
 }
 
-// fieldsForBuffer lists the fields that may contain the named buffer of the rule language.
+// fieldsForBuffer lists the fields that may contain a buffer's data. A buffer is the part of a message that a rule
+// inspects, such as http.uri or file.data, and is recognized here by substrings of its name. Other HTTP buffers lie in
+// the headers or the first line. For http.start and for buffers outside HTTP, all fields are listed.
 func (m *message) fieldsForBuffer(buffer string) []*field {
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(buffer, w) })

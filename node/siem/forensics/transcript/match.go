@@ -25,7 +25,8 @@ type location struct {
 
 func (l location) mark() { l.field.marks = append(l.field.marks, [2]int{l.from, l.to}) }
 
-// validHits drops hits with invalid bounds. Hits come from another site, so they are untrusted.
+// validHits drops hits with invalid bounds or an overlong excerpt, and keeps at most hitsMax. Hits come from another
+// site, so they are untrusted.
 func validHits(hits []Hit) []Hit {
 	const maxExcerptBytes = 1024
 	hits = slices.DeleteFunc(slices.Clone(hits), func(h Hit) bool {
@@ -37,13 +38,18 @@ func validHits(hits []Hit) []Hit {
 // triesMax bounds the occurrences of a match that are compared in one field.
 const triesMax = 4096
 
-// locate finds a hit in the bytes as they were sent. A rule sees normalised buffers, so its offsets do not apply. The
-// match is searched for by its bytes, and the surrounding bytes distinguish it from other occurrences.
+// locate finds a hit in fields, which hold the bytes as they were sent. It returns the location with the best score, or
+// the zero location if there is none.
+//
+// A rule inspects normalised buffers, so the hit's offsets do not apply to the fields. locate therefore searches for
+// the matched bytes, and uses the rest of the excerpt to choose among several occurrences.
 func locate(h Hit, fields []*field) (best location) {
 	excerpt := lowerASCII(h.Data)
 	match := excerpt[h.From:h.To]
 	for _, f := range fields {
 		for _, v := range views(f.data, h.Buffer) {
+			// Score each occurrence of the match. The next search begins one byte after the start of the previous
+			// occurrence.
 			for start, tries := 0, 0; tries < triesMax; start, tries = start+1, tries+1 {
 				i := bytes.Index(v.data[start:], match)
 				if i < 0 {
@@ -56,6 +62,7 @@ func locate(h Hit, fields []*field) (best location) {
 				if score := agreeBefore + len(match) + agreeAfter; score > best.score {
 					best = location{field: f, from: v.wireOffset(start), to: v.wireOffset(end), score: score}
 				}
+				// The whole excerpt agrees, so no occurrence can score higher.
 				if best.score == len(excerpt) {
 					return best
 				}
@@ -65,7 +72,7 @@ func locate(h Hit, fields []*field) (best location) {
 	return best
 }
 
-// view is bytes as a rule may have seen them, in lower case.
+// view is the data of a field in lower case, in one of the forms in which a rule may have inspected it.
 type view struct {
 	data    []byte
 	escapes []int // positions in data of the bytes that were sent as %XX
@@ -78,7 +85,8 @@ func (v view) wireOffset(at int) int {
 	return at + 2*n
 }
 
-// views returns data unchanged except for case, and in each normalised form that the named rule buffer may have.
+// views returns the forms in which a rule may have inspected data. The first is data itself, and the others are the
+// normalised forms of the named rule buffer. All are in lower case.
 func views(data []byte, buffer string) []view {
 	list := []view{{data: lowerASCII(data)}}
 	switch {

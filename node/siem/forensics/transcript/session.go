@@ -13,7 +13,8 @@ import (
 	"fengsui/capture/stream"
 )
 
-// session summarizes a flow at its end.
+// session summarizes a flow at its end. Its arrays are indexed by direction. matchScore says how well the flow matches
+// the alert; it is 0 only in the zero session, which means that no flow was found.
 type session struct {
 	id             uint64
 	client, server netip.AddrPort
@@ -52,6 +53,7 @@ func (fi *finder) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction
 		return
 	}
 	m := t.Side(dir)
+	// Add only the bytes by which the body has grown since it was last counted.
 	fi.bodyBytes += m.Body.Total - min(fi.openBodies[m], m.Body.Total)
 	if t.Complete(dir) {
 		delete(fi.openBodies, m)
@@ -116,6 +118,7 @@ func newReader(a Alert, s session) *reader {
 	return r
 }
 
+// frame counts a frame of the capture, and starts its row in r.packets. Packet then fills in the row.
 func (r *reader) frame(f *source.Frame) {
 	if len(f.Data) < f.OrigLen {
 		r.truncatedFrames++
@@ -132,6 +135,7 @@ func (r *reader) frame(f *source.Frame) {
 
 // Packet implements pipeline.Inspector. The innermost packet of a frame comes last, and is the one that is listed.
 func (r *reader) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
+	// A pseudo packet is created by the pipeline at the end of a flow, and is not in the capture.
 	if p.Pseudo {
 		return
 	}
@@ -219,5 +223,6 @@ func flagNames(flags uint8) string {
 	return strings.Join(set, " ")
 }
 
-// jsonSafeTime keeps a time within the years that JSON can encode.
+// jsonSafeTime keeps a time within the years that JSON can encode. The conversion through int64 nanoseconds always
+// yields a year from 1677 to 2262.
 func jsonSafeTime(t time.Time) time.Time { return time.Unix(0, t.UnixNano()).UTC() }

@@ -19,9 +19,9 @@ type chunk struct {
 	missing int64
 }
 
-// chunkCollector turns the packets of a session into a list of chunks, in the order of the conversation. It does its own TCP
-// reassembly, because the stream of the detection pipeline ends where encryption begins, and does not keep the order
-// between the two directions.
+// chunkCollector turns the packets of a session into a list of chunks, in the order of the conversation. It does its
+// own TCP reassembly, because the stream of the detection pipeline ends where encryption begins, and does not keep the
+// order between the two directions.
 type chunkCollector struct {
 	assembler    *stream.Assembler
 	tcp          *stream.Session
@@ -51,6 +51,7 @@ func (c *chunkCollector) packet(p *packet.Packet, dir flow.Direction) {
 		c.tcp = c.assembler.New()
 	}
 	packetCopy := *p // a copy, because the assembler modifies it
+	// Packet reports whether the assembler accepted the packet as part of the session.
 	if c.assembler.Packet(c.tcp, &packetCopy, dir) && len(p.Payload) > 0 && c.pendingSince[dir].IsZero() {
 		c.pendingSince[dir] = p.Time
 	}
@@ -58,7 +59,8 @@ func (c *chunkCollector) packet(p *packet.Packet, dir flow.Direction) {
 	c.drain(dir, p.Time)
 }
 
-// drain appends the reassembled data that is available for a direction.
+// drain appends the reassembled data that is available for a direction. It skips each hole, a range of bytes that will
+// never arrive, and counts it in c.missing until the next chunk is added.
 func (c *chunkCollector) drain(dir flow.Direction, now time.Time) {
 	for {
 		if data := c.tcp.Ready(dir); len(data) > 0 {
@@ -94,6 +96,7 @@ func (c *chunkCollector) add(dir flow.Direction, data []byte, fallbackTime time.
 func (c *chunkCollector) finish(t *Transcript, now time.Time) {
 	if c.tcp != nil {
 		c.tcp.Flush()
+		// Begin with the direction whose pending data arrived first.
 		first := flow.ToServer
 		if c.pendingSince[flow.ToClient].Before(c.pendingSince[flow.ToServer]) {
 			first = flow.ToClient
@@ -162,7 +165,8 @@ func (c *chunkCollector) write(t *Transcript, alertTime time.Time, side flow.Dir
 	t.Stream = make([]Chunk, len(shown))
 	remaining := displayBudget(shownMax)
 	for n := range shown {
-		// Render the alert's chunk and those after it first, because the budget of shown bytes may run out.
+		// Render the alert's chunk and those after it first, because the budget of shown bytes may run out. The index
+		// then wraps around to the earlier chunks.
 		i := (alertIndex - from + n) % len(shown)
 		ch := shown[i]
 		t.Stream[i] = Chunk{

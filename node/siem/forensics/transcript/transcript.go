@@ -20,7 +20,7 @@ import (
 	"fengsui/node/api/enum"
 )
 
-// Limits. The transcript has a Note when one is reached.
+// These are the limits of a transcript. It has a Note when one is reached.
 const (
 	packetsMax      = 1000      // packets listed
 	exchangesMax    = 50        // HTTP transactions
@@ -50,8 +50,9 @@ type Hit struct {
 
 // Transcript is the readable form of one session.
 type Transcript struct {
-	Client      string     `json:"client,omitempty"`
-	Server      string     `json:"server,omitempty"`
+	Client string `json:"client,omitempty"`
+	Server string `json:"server,omitempty"`
+	// Protocol is the application protocol, if it was recognised.
 	Protocol    string     `json:"protocol,omitempty" doc:"of the application, where it was recognised"`
 	CommunityID string     `json:"community_id,omitempty"`
 	Exchanges   []Exchange `json:"exchanges,omitempty" doc:"HTTP transactions: the alert's own first, then the others in their order"`
@@ -62,6 +63,7 @@ type Transcript struct {
 
 // Exchange is an HTTP request with its response. Either is absent when the capture lacks it.
 type Exchange struct {
+	// Number is the position of the exchange in the capture, counted from 1.
 	Number   int      `json:"number" doc:"among those in the capture, from 1"`
 	Method   string   `json:"method,omitempty"`
 	URL      string   `json:"url,omitempty" doc:"as sent"`
@@ -84,29 +86,34 @@ type Message struct {
 type Chunk struct {
 	FromClient bool      `json:"from_client"`
 	Time       time.Time `json:"time"`
-	Missing    int64     `json:"missing,omitempty" doc:"bytes in front of it that the capture lacks"`
-	Alert      bool      `json:"alert,omitempty" doc:"it holds the match, or else is the last that the alert's source sent before the alert"`
-	Content    Content   `json:"content"`
+	// Missing is the number of bytes before this chunk that the capture lacks.
+	Missing int64 `json:"missing,omitempty" doc:"bytes in front of it that the capture lacks"`
+	// Alert marks the chunk that contains the rule's match. If no chunk does, it marks the last chunk that the alert's
+	// source sent before the alert.
+	Alert   bool    `json:"alert,omitempty" doc:"it holds the match, or else is the last that the alert's source sent before the alert"`
+	Content Content `json:"content"`
 }
 
 // Content is a sequence of bytes, or a part of it, as text or as hex digits. Bytes is the size of the whole sequence.
 // Offset and Shown are the position and the size of the part that Spans holds.
 type Content struct {
-	Spans   []Span `json:"spans"`
-	Hex     bool   `json:"hex,omitempty"`
+	Spans []Span `json:"spans"`
+	Hex   bool   `json:"hex,omitempty"`
+	// Charset is the character set from which the text was decoded. It is empty for ASCII.
 	Charset string `json:"charset,omitempty" doc:"that the text was read in; absent for ASCII"`
 	Bytes   int64  `json:"bytes" doc:"of the whole"`
 	Offset  int    `json:"offset,omitempty" doc:"of what is shown"`
 	Shown   int    `json:"shown" doc:"bytes"`
 }
 
-// Span is a run of text.
+// Span is a run of text. Match is set if the rule matched this text.
 type Span struct {
 	Text  string `json:"text"`
 	Match bool   `json:"match,omitempty"`
 }
 
-// Packet is one frame of the capture.
+// Packet is one frame of the capture. Flags holds its TCP flags, Bytes is its size on the wire, and Payload is the size
+// of its payload. Alert marks the packet that raised the alert.
 type Packet struct {
 	Time        time.Time `json:"time"`
 	Source      string    `json:"source,omitempty"`
@@ -118,7 +125,10 @@ type Packet struct {
 	Alert       bool      `json:"alert,omitempty" doc:"the alert was raised at it"`
 }
 
-// NoteCode is the kind of a Note.
+// NoteCode is the kind of a Note. The codes that end in "_limit" name a limit that was reached. "no_start" and "no_end"
+// mean that the capture lacks the opening or the closing of the TCP connection, and "one_sided" that it has only one
+// direction. "snapped" means that frames were truncated when they were captured. "not_unpacked" means that a body could
+// not be decompressed.
 type NoteCode = enum.String[noteCodes]
 
 type noteCodes struct{}
@@ -132,7 +142,8 @@ func (noteCodes) Values() []string {
 	}
 }
 
-// Note describes data that is missing from the capture or omitted from the transcript.
+// Note describes data that is missing from the capture or omitted from the transcript. N is the number of packets,
+// transactions, chunks or bytes concerned, or 0 if the note has no count.
 type Note struct {
 	Code NoteCode `json:"code"`
 	N    int64    `json:"n,omitempty" doc:"how many packets, transactions, chunks or bytes"`
@@ -141,7 +152,8 @@ type Note struct {
 // Build builds the transcript of a capture. For a damaged capture it returns the readable part, with a note. The only
 // error is that of ctx.
 func Build(ctx context.Context, capture []byte, a Alert) (*Transcript, error) {
-	// Which end is the client is certain only when its flow has ended, so the capture is read twice.
+	// The capture is read twice, because which end is the client is certain only when its flow has ended. The first
+	// pass finds the flow that best fits the alert. The second pass collects the data of that flow.
 	flowFinder := newFinder(a)
 	_ = replay(ctx, capture, flowFinder) // the second pass gets the same error
 	flowReader := newReader(a, flowFinder.best)
@@ -156,6 +168,7 @@ func Build(ctx context.Context, capture []byte, a Alert) (*Transcript, error) {
 	case err != nil:
 		t.addNote("damaged", 0)
 	}
+	// Fill in the endpoints and the protocol, and add notes on the parts that the capture lacks.
 	flowReader.describe(t)
 	hits := validHits(a.Hits)
 	// Add the HTTP transactions and the stream to t. The hits are looked for in r.side, the direction that raised the
