@@ -192,12 +192,12 @@ func (t *Target) deliver(ctx context.Context, transport Transport, messages [][]
 			return 1, nil
 		case errors.Is(err, ErrRefused):
 			half := len(messages) / 2
-			first, err := t.deliver(ctx, transport, messages[:half])
+			refusedInFirstHalf, err := t.deliver(ctx, transport, messages[:half])
 			if err != nil {
 				return 0, err
 			}
-			second, err := t.deliver(ctx, transport, messages[half:])
-			return first + second, err
+			refusedInSecondHalf, err := t.deliver(ctx, transport, messages[half:])
+			return refusedInFirstHalf + refusedInSecondHalf, err
 		}
 		// Any other error is temporary, so wait and then resend the undelivered messages.
 		t.recordError(err)
