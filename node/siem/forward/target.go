@@ -91,7 +91,7 @@ func (t *Target) Stats() Stats {
 
 // Run forwards events from all sources until ctx ends.
 func (t *Target) Run(ctx context.Context) error {
-	var all task.Group // each source recovers from its own panics
+	var all task.Group // forwardBatch recovers from panics, so one source cannot stop the others
 	for _, s := range t.cfg.Sources {
 		all.Go(func() { t.serve(ctx, s) })
 	}
@@ -140,6 +140,7 @@ func (t *Target) forwardBatch(ctx context.Context, transport Transport, from Sou
 		s.Refused += refused
 		s.Filtered += uint64(b.Len() - len(messages))
 	})
+	// For the source, the events that the filter dropped count as delivered.
 	return from.Ack(uint64(b.Len())-refused, refused)
 }
 
@@ -213,6 +214,7 @@ func (t *Target) updateStats(change func(*Stats)) {
 	change(&t.stats)
 }
 
+// recordError stores err as the current failure. It logs only the first error of a series.
 func (t *Target) recordError(err error) {
 	t.updateStats(func(s *Stats) {
 		if s.Err == nil {
