@@ -71,8 +71,8 @@ func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 		"logs":        event.ClassLog,
 		"events":      event.ClassTraffic,
 	}
-	// What names the data to forward. The classes above are read from the event journal, and the site's own alerts from
-	// the ledger.
+	// c.What names the data to forward. The names in classes are read from the event journal. Any other name stands for
+	// the site's own alerts, which are read from the ledger (the site's replicated state).
 	for _, sourceName := range c.What {
 		var s forward.Source
 		if class, ok := classes[sourceName]; ok {
@@ -100,6 +100,8 @@ func ruleLines(names []string, suffix string) (list []string) {
 // that mistakes are found at startup.
 func transportFactory(c *config.Share) (func() forward.Transport, error) {
 	tlsConfig := &tls.Config{MinVersion: tls.VersionTLS12}
+	// Authorities is a PEM file of trusted CA certificates. document.PlainText converts a file's text encoding to
+	// UTF-8.
 	if c.Authorities != "" {
 		text, err := os.ReadFile(c.Authorities)
 		if err != nil {
@@ -162,7 +164,8 @@ func (m *Module) ShareStatus() []api.ForwardingStatus {
 	return list
 }
 
-// registerMetrics exports each target's counters.
+// registerMetrics exports three counters for each target: the items that were delivered, those that the target refused
+// permanently, and those that were deleted before they could be forwarded.
 func (m *Module) registerMetrics() {
 	for _, f := range []struct {
 		name, help string
