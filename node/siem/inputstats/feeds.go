@@ -72,46 +72,46 @@ func (w *Watch) sample() {
 func (w *Watch) currentFeeds() (list []api.Feed, omitted int) {
 	now := time.Now()
 	// states maps the state of a source or input to that of a feed, in which "well" means healthy.
-	states := map[string]string{"running": "well", "done": "done", "standby": "waiting"}
+	feedStates := map[string]string{"running": "well", "done": "done", "standby": "waiting"}
 	for _, s := range w.Sources() {
 		list = append(list, api.Feed{
 			ID:    "capture:" + s.Name,
 			Kind:  "capture",
 			Name:  s.Name,
-			State: cmp.Or(states[s.State], "failed"),
+			State: cmp.Or(feedStates[s.State], "failed"),
 			Error: s.Error,
 			Total: api.FeedSample{At: now, Read: s.Packets, Lost: s.Dropped},
 		})
 	}
 	for _, in := range w.Inputs() {
 		omitted += max(0, in.SenderCount-len(in.Senders))
-		input := api.Feed{
+		inputFeed := api.Feed{
 			ID:    "input:" + in.Name,
 			Kind:  in.Type,
 			Name:  in.Name,
 			Input: in.Name,
-			State: cmp.Or(states[in.State], in.State),
+			State: cmp.Or(feedStates[in.State], in.State),
 			Error: in.Error,
 		}
-		input.Total.At = now
+		inputFeed.Total.At = now
 		lenBeforeSenders := len(list)
 		for _, s := range in.Senders {
 			// Skip the pseudo-sender that holds the totals of the senders that the input has forgotten.
 			if s.Name != collector.Gone {
-				list = append(list, w.senderFeed(input, s))
+				list = append(list, w.senderFeed(inputFeed, s))
 			}
 		}
 		for _, s := range in.Silent {
-			f := w.senderFeed(input, s)
+			f := w.senderFeed(inputFeed, s)
 			f.State = "silent"
 			list = append(list, f)
 		}
 		// An input is listed itself only if it has no senders, and it is then waiting for one.
-		if input.State == "well" {
-			input.State = "waiting"
+		if inputFeed.State == "well" {
+			inputFeed.State = "waiting"
 		}
 		if len(list) == lenBeforeSenders {
-			list = append(list, input)
+			list = append(list, inputFeed)
 		}
 	}
 	return list, omitted
@@ -156,7 +156,7 @@ func (w *Watch) Feeds(id string) api.Feeds {
 	defer w.mu.Unlock()
 	for _, f := range list {
 		h := w.histories[f.ID]
-		h.evaluate(&f)
+		h.setRateAndState(&f)
 		if f.ID == id {
 			for i := 1; i < len(h.totals); i++ {
 				f.Samples = append(f.Samples, sampleDelta(h.totals[i-1], h.totals[i]))
@@ -168,9 +168,9 @@ func (w *Watch) Feeds(id string) api.Feeds {
 	return out
 }
 
-// evaluate sets the feed's rate over the last minute. It changes a healthy state to "losing" if data was lost in that
+// setRateAndState sets the feed's rate over the last minute. It changes a healthy state to "losing" if data was lost in that
 // time, or to "silent" for a capture source without recent packets.
-func (h history) evaluate(f *api.Feed) {
+func (h history) setRateAndState(f *api.Feed) {
 	if len(h.totals) == 0 {
 		return
 	}
