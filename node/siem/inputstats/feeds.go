@@ -16,7 +16,7 @@ import (
 
 const (
 	sampleInterval = 10 * time.Second
-	samplesMax     = 60 // per feed; an input lists a bounded number of senders
+	samplesMax     = 60 // samples kept for each feed; inputs limit their senders, so the feeds are bounded too
 	// silentAfter is how long a capture source may go without packets before it counts as silent. For a sender of logs,
 	// the collector decides that from the sender's usual interval.
 	silentAfter = 5 * time.Minute
@@ -36,7 +36,7 @@ type Watch struct {
 }
 
 type history struct {
-	totals    []api.FeedSample // the oldest first
+	totals    []api.FeedSample // samples of the feed's cumulative counters, oldest first
 	changedAt time.Time        // when the totals last changed, or were first seen
 }
 
@@ -52,6 +52,7 @@ func (w *Watch) Run(ctx context.Context) error {
 	}
 }
 
+// sample appends the current counters of each feed to its history, and forgets the feeds that no longer exist.
 func (w *Watch) sample() {
 	list, _ := w.currentFeeds()
 	w.mu.Lock()
@@ -68,10 +69,11 @@ func (w *Watch) sample() {
 	w.histories = next
 }
 
-// currentFeeds lists the feeds with their current counters, and returns the number of senders omitted.
+// currentFeeds lists the feeds with their current counters. omitted is the number of senders that the inputs count but
+// do not list.
 func (w *Watch) currentFeeds() (list []api.Feed, omitted int) {
 	now := time.Now()
-	// states maps the state of a source or input to that of a feed, in which "well" means healthy.
+	// feedStates maps the state of a source or input to the state of a feed. The feed state "well" means healthy.
 	feedStates := map[string]string{"running": "well", "done": "done", "standby": "waiting"}
 	for _, s := range w.Sources() {
 		list = append(list, api.Feed{
@@ -117,16 +119,18 @@ func (w *Watch) currentFeeds() (list []api.Feed, omitted int) {
 	return list, omitted
 }
 
+// senderFeed returns the feed of sender s. f is the feed of the sender's input, and serves as a template.
 func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
 	f.ID = f.ID + ":" + s.Name
 	f.Name = cmp.Or(s.Name, f.Name)
 	f.Last = s.Last
-	// Unread counts the lines that could not be parsed, and Shed those that were dropped.
+	// Lines counts all lines received. It includes the lines that could not be parsed (Unparsed) and the lines that
+	// were dropped (Shed).
 	f.Total.Read = saturatingSub(s.Lines, s.Unparsed+s.Shed)
 	f.Total.Unparsed = s.Unparsed
 	f.Total.Lost = s.Shed
 	for _, m := range s.Malformed {
-		m.Sample = "" // viewing raw data requires a different right
+		m.Sample = "" // omit the raw input, because viewing it requires a separate permission
 		f.Malformed = append(f.Malformed, m)
 	}
 	addr, err := netip.ParseAddr(s.Name)
@@ -168,8 +172,8 @@ func (w *Watch) Feeds(id string) api.Feeds {
 	return out
 }
 
-// setRateAndState sets the feed's rate over the last minute. It changes a healthy state to "losing" if data was lost in that
-// time, or to "silent" for a capture source without recent packets.
+// setRateAndState sets the feed's rate over the last minute. It changes a healthy state to "losing" if data was lost in
+// that time, or to "silent" for a capture source without recent packets.
 func (h history) setRateAndState(f *api.Feed) {
 	if len(h.totals) == 0 {
 		return
