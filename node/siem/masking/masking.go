@@ -83,19 +83,19 @@ func ReadMasking(file string) (privacy.Rules, error) {
 // gives the reason for each refused policy.
 func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	refused := map[policy.Key]string{}
-	above, own := s.Builtin, s.localRules
+	inherited, ownRules := s.Builtin, s.localRules
 	for _, d := range docs {
-		more, err := privacy.Parse(d.Name, string(d.Body))
+		parsed, err := privacy.Parse(d.Name, string(d.Body))
 		if err != nil {
 			refused[d.Key] = err.Error() // the parsed rules are nil, so the policy adds nothing below
 		}
 		if d.Issuer == s.site {
-			own = slices.Concat(own, more)
+			ownRules = slices.Concat(ownRules, parsed)
 		} else {
-			above = above.OverriddenBy(more)
+			inherited = inherited.OverriddenBy(parsed)
 		}
 	}
-	all := above.OverriddenBy(own)
+	all := inherited.OverriddenBy(ownRules)
 	return func(context.Context) (int, error) {
 		s.rules.Store(&all)
 		return len(all) - len(s.Builtin) - len(s.localRules), nil
