@@ -76,8 +76,8 @@ func ReadMasking(file string) (privacy.Rules, error) {
 }
 
 // Build implements policy.Builder. It combines the masking rules in three layers, each of which overrides the previous
-// one: the built-in rules, the policies of the sites above, and this site's own rules. This site thus has the last word
-// on its own users' data.
+// one: the built-in rules, the policies of the sites above, and this site's own rules. This site's rules therefore take
+// precedence for its own users' data. They consist of the masking_file and the policies that this site has issued.
 //
 // The returned function installs the result, and returns the number of rules that the policies have added. The map
 // gives the reason for each refused policy.
@@ -132,6 +132,7 @@ func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 	const noField = 0 // the text is not the value of an event field
 	a.Line = string(masker.Text(nil, event.EventOriginal, []byte(a.Line)))
 	a.Entity = string(masker.Text(nil, noField, []byte(a.Entity)))
+	// These labels explain, in English and in Chinese, why the alert was raised, and may quote event data.
 	for _, reasons := range [][]string{a.Metadata[scenario.LabelWhy], a.Metadata[scenario.LabelWhyZH]} {
 		for i, text := range reasons {
 			reasons[i] = string(masker.Text(nil, noField, []byte(text)))
@@ -139,7 +140,8 @@ func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 	}
 }
 
-// Sealing returns a factory for the encryptor of events that enter the store, or nil if nothing is to be encrypted.
+// Sealing returns a function that creates an encryptor for events that enter the store. It returns nil if nothing is to
+// be encrypted.
 func (s *Service) Sealing() func() victorialogs.ValueEncryptor {
 	if len(s.encryptedKinds) == 0 {
 		return nil
