@@ -46,7 +46,7 @@ func loadRuleset(tb testing.TB) *signature.Set {
 	if _, err := os.Stat(rulesetFile); err != nil && os.Getenv("CI") == "" {
 		tb.Skipf("%s is not here", rulesetFile)
 	}
-	set, refusals, err := load(&settings{rules: []string{rulesetFile}, externalNet: "any", checksums: true})
+	set, refusals, err := load(&settings{rules: []string{rulesetFile}, externalNet: "any", validateChecksums: true})
 	if err != nil {
 		tb.Fatal(err)
 	}

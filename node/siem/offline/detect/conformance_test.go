@@ -129,18 +129,18 @@ func runRepaired(t *testing.T, dir string, repairs pipeline.Repairs) outcome {
 	var want expectation
 	readJSON(t, filepath.Join(dir, "expected.json"), &want)
 	s := &settings{
-		rules:       []string{filepath.Join(dir, "test.rules")},
-		externalNet: "!$HOME_NET",
-		checksums:   want.Options.Checksums == nil || *want.Options.Checksums,
-		midstream:   want.Options.Midstream,
-		async:       want.Options.Async,
-		repairs:     repairs,
+		rules:             []string{filepath.Join(dir, "test.rules")},
+		externalNet:       "!$HOME_NET",
+		validateChecksums: want.Options.Checksums == nil || *want.Options.Checksums,
+		midstream:         want.Options.Midstream,
+		asyncOneSide:      want.Options.Async,
+		repairs:           repairs,
 	}
 	if name := want.Options.ThresholdFile; name != "" {
-		s.thresholds = filepath.Join(dir, name)
+		s.thresholdFile = filepath.Join(dir, name)
 	}
 	if rep := want.Options.Reputation; rep != nil {
-		s.categories = filepath.Join(dir, rep.Categories)
+		s.categoriesFile = filepath.Join(dir, rep.Categories)
 		for _, name := range rep.Files {
 			s.reputation = append(s.reputation, filepath.Join(dir, name))
 		}
@@ -195,7 +195,7 @@ func judgeCase(want, got map[string]int, refusals []signature.Refusal) outcome {
 		if _, named := want[strconv.Itoa(int(r.SID))]; named && !strings.HasPrefix(r.Reason, "rule with this sid") {
 			return outcome{
 				word:   "refused",
-				detail: fmt.Sprintf(": sid %d: %s%s", r.SID, keywordText(r.Keyword), r.Reason),
+				detail: fmt.Sprintf(": sid %d: %s%s", r.SID, keywordPrefix(r.Keyword), r.Reason),
 				sids:   len(want),
 				more:   more,
 			}

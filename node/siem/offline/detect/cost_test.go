@@ -63,7 +63,7 @@ func FuzzCost(f *testing.F) {
 	if _, err := os.Stat(rulesetFile); err != nil {
 		f.Skip("needs a large rule set")
 	}
-	set, _, err := load(&settings{rules: []string{rulesetFile}, externalNet: "!$HOME_NET", checksums: true})
+	set, _, err := load(&settings{rules: []string{rulesetFile}, externalNet: "!$HOME_NET", validateChecksums: true})
 	if err != nil {
 		f.Fatal(err)
 	}

@@ -24,7 +24,7 @@ func (j *job) loadDetectors() error {
 		wanted = map[string]bool{}
 	}
 	logsFiles := j.opts.eve != "" && j.opts.eveTypes.Has("fileinfo")
-	if logsFiles || j.opts.extract != "" {
+	if logsFiles || j.opts.extractDir != "" {
 		wanted["md5"] = true
 		wanted["sha256"] = true
 	}

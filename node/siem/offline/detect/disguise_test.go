@@ -75,11 +75,11 @@ func readDisguises(t *testing.T) map[string][]string {
 func playDisguise(t *testing.T, dir, rules string, c disguise.Case) string {
 	t.Helper()
 	s := &settings{
-		rules:       []string{rules},
-		externalNet: "!$HOME_NET",
-		checksums:   true,
-		midstream:   c.Midstream,
-		async:       c.Async,
+		rules:             []string{rules},
+		externalNet:       "!$HOME_NET",
+		validateChecksums: true,
+		midstream:         c.Midstream,
+		asyncOneSide:      c.Async,
 	}
 	set, _, err := load(s)
 	if err != nil {

@@ -25,14 +25,14 @@ import (
 
 // job is one run of the command: an engine, its workers and its outputs.
 type job struct {
-	opts   *settings
-	eng    *engine.Engine
-	set    atomic.Pointer[signature.Set]
-	names  *signature.Names
-	shared *signature.Shared
-	stderr io.Writer
+	opts       *settings
+	eng        *engine.Engine
+	signatures atomic.Pointer[signature.Set]
+	names      *signature.Names
+	shared     *signature.Shared
+	stderr     io.Writer
 
-	alertsTo          *bufio.Writer // nil when EVE, Suricata's JSON log format, is written to standard output
+	alertWriter       *bufio.Writer // nil when EVE, Suricata's JSON log format, is written to standard output
 	alertsMu          sync.Mutex
 	eveOut            *eve.Output
 	eveFile           *os.File
@@ -58,21 +58,21 @@ type job struct {
 
 // worker is one packet pipeline with its detectors and loggers.
 type worker struct {
-	job      *job
-	detector *engine.Worker
-	pipe     *pipeline.Pipeline
-	log      *eve.Logger
-	recorder *evidence.Recorder
-	line     []byte
-	stop     func()       // stops the source, if several workers share it
-	now      atomic.Int64 // packet time reached, Unix nanoseconds
+	job             *job
+	detector        *engine.Worker
+	pipe            *pipeline.Pipeline
+	log             *eve.Logger
+	recorder        *evidence.Recorder
+	alertBuffer     []byte
+	stop            func()       // stops the source, if several workers share it
+	lastPacketNanos atomic.Int64 // packet time reached, Unix nanoseconds
 }
 
 // newJob loads the detectors and opens the outputs. It starts nothing. The memory budget is created with size 0, which
 // selects the default.
 func newJob(opts *settings, set *signature.Set, names *signature.Names, stdout, stderr io.Writer) (*job, error) {
 	j := &job{opts: opts, names: names, shared: &signature.Shared{}, stderr: stderr, budget: budget.New(0)}
-	j.set.Store(set)
+	j.signatures.Store(set)
 	if err := j.loadDetectors(); err != nil {
 		return nil, err
 	}
@@ -88,17 +88,17 @@ func newJob(opts *settings, set *signature.Set, names *signature.Names, stdout, 
 		j.eveFile, j.eveOut = f, eve.NewOutput(bufio.NewWriterSize(f, 1<<18))
 	}
 	if opts.eve != "-" {
-		j.alertsTo = bufio.NewWriterSize(stdout, 1<<16)
+		j.alertWriter = bufio.NewWriterSize(stdout, 1<<16)
 	}
-	if opts.extract != "" {
-		store, err := file.OpenStore(file.StoreConfig{Dir: opts.extract})
+	if opts.extractDir != "" {
+		store, err := file.OpenStore(file.StoreConfig{Dir: opts.extractDir})
 		if err != nil {
 			return nil, fmt.Errorf("extract: %w", err)
 		}
 		j.fileStore = store
 	}
-	if opts.evidence != "" {
-		store, err := evidence.NewStore(evidence.StoreConfig{Dir: opts.evidence})
+	if opts.evidenceDir != "" {
+		store, err := evidence.NewStore(evidence.StoreConfig{Dir: opts.evidenceDir})
 		if err != nil {
 			return nil, err
 		}
@@ -137,8 +137,8 @@ func (j *job) newWorker() *worker {
 		w.log = eve.NewLogger(eve.Config{
 			Types:     j.opts.eveTypes,
 			Interface: j.opts.iface,
-			Payload:   j.opts.payload,
-			Packet:    j.opts.packet,
+			Payload:   j.opts.evePayload,
+			Packet:    j.opts.evePacket,
 		}, j.eveOut)
 		inspectors = append(inspectors, w.log)
 	}
@@ -177,16 +177,16 @@ func (w *worker) handleAlert(a *alert.Alert) {
 			Source:  a.Src.Addr().String(),
 		})
 	}
-	if j.alertsTo == nil {
+	if j.alertWriter == nil {
 		return
 	}
-	line, err := appendAlert(w.line[:0], a, j.opts.json)
-	w.line = line
+	line, err := appendAlert(w.alertBuffer[:0], a, j.opts.json)
+	w.alertBuffer = line
 	if err == nil {
 		j.alertsMu.Lock()
-		_, err = j.alertsTo.Write(line)
+		_, err = j.alertWriter.Write(line)
 		if err == nil && j.opts.iface != "" { // a user is watching the live capture
-			err = j.alertsTo.Flush()
+			err = j.alertWriter.Flush()
 		}
 		j.alertsMu.Unlock()
 	}
@@ -266,8 +266,8 @@ func (j *job) close() error {
 	if err := j.saveState(); err != nil {
 		j.fail(err)
 	}
-	if j.alertsTo != nil {
-		if err := j.alertsTo.Flush(); err != nil {
+	if j.alertWriter != nil {
+		if err := j.alertWriter.Flush(); err != nil {
 			j.fail(fmt.Errorf("writing alerts: %w", err))
 		}
 	}

@@ -68,8 +68,8 @@ func (s *settings) ruleFiles() *RuleFiles {
 		HomeNet:     s.homeNet,
 		ExternalNet: s.externalNet,
 		Vars:        s.vars,
-		Thresholds:  s.thresholds,
-		Categories:  s.categories,
+		Thresholds:  s.thresholdFile,
+		Categories:  s.categoriesFile,
 		Reputation:  s.reputation,
 		State:       s.stateDir,
 	}

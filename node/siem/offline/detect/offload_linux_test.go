@@ -139,7 +139,7 @@ alert tcp any 80 -> any any (msg:"answered"; flow:established,to_client; content
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s := &settings{rules: []string{rules}, externalNet: "any", iface: "fs0", workers: 1, checksums: true}
+	s := &settings{rules: []string{rules}, externalNet: "any", iface: "fs0", workers: 1, validateChecksums: true}
 	set, _, err := load(s)
 	if err != nil {
 		t.Fatal(err)

@@ -23,30 +23,30 @@ type settings struct {
 	unordered bool
 	json      bool
 	// listRefused lists every refused rule instead of a summary.
-	listRefused   bool
-	homeNet       string
-	externalNet   string
-	vars          map[string]string
-	checksums     bool
-	midstream     bool
-	async         bool
-	repairs       pipeline.Repairs
-	builtin       bool
-	thresholds    string
-	categories    string
-	reputation    []string
-	indicators    []string
-	yara          []string
-	stateDir      string
-	digests       map[string]bool // file digests that the rules need
-	eve           string
-	eveTypes      eve.Types
-	payload       bool
-	packet        bool
-	evidence      string
-	extract       string
-	statsInterval time.Duration
-	top           int
+	listRefused       bool
+	homeNet           string
+	externalNet       string
+	vars              map[string]string
+	validateChecksums bool
+	midstream         bool
+	asyncOneSide      bool
+	repairs           pipeline.Repairs
+	builtin           bool
+	thresholdFile     string
+	categoriesFile    string
+	reputation        []string
+	indicators        []string
+	yara              []string
+	stateDir          string
+	digests           map[string]bool // file digests that the rules need
+	eve               string
+	eveTypes          eve.Types
+	evePayload        bool
+	evePacket         bool
+	evidenceDir       string
+	extractDir        string
+	statsInterval     time.Duration
+	topRules          int
 }
 
 // workersMax exceeds the useful number of workers on any supported machine.
@@ -77,24 +77,24 @@ func (s *settings) flags(raw *rawFlags) *flag.FlagSet {
 	set.StringVar(&s.externalNet, "external-net", "!$HOME_NET", "")
 	set.Var(Pairs(s.vars), "var", "")
 	set.StringVar(&raw.varsFile, "vars", "", "")
-	set.BoolVar(&s.checksums, "checksum-validation", true, "")
+	set.BoolVar(&s.validateChecksums, "checksum-validation", true, "")
 	set.BoolVar(&s.midstream, "midstream", false, "")
-	set.BoolVar(&s.async, "async-oneside", false, "")
+	set.BoolVar(&s.asyncOneSide, "async-oneside", false, "")
 	set.Var(repairFlag{&s.repairs}, "repair", "")
-	set.StringVar(&s.thresholds, "threshold-file", "", "")
-	set.StringVar(&s.categories, "reputation-categories", "", "")
+	set.StringVar(&s.thresholdFile, "threshold-file", "", "")
+	set.StringVar(&s.categoriesFile, "reputation-categories", "", "")
 	set.Var(&raw.reputation, "reputation", "")
 	set.Var(&raw.indicators, "indicators", "")
 	set.Var(&raw.yara, "yara", "")
 	set.StringVar(&s.stateDir, "state-dir", "", "")
 	set.StringVar(&s.eve, "eve", "", "")
 	set.StringVar(&raw.types, "eve-types", "all", "")
-	set.BoolVar(&s.payload, "eve-payload", false, "")
-	set.BoolVar(&s.packet, "eve-packet", false, "")
-	set.StringVar(&s.evidence, "evidence", "", "")
-	set.StringVar(&s.extract, "extract", "", "")
+	set.BoolVar(&s.evePayload, "eve-payload", false, "")
+	set.BoolVar(&s.evePacket, "eve-packet", false, "")
+	set.StringVar(&s.evidenceDir, "evidence", "", "")
+	set.StringVar(&s.extractDir, "extract", "", "")
 	set.IntVar(&raw.statsSeconds, "stats", 0, "")
-	set.IntVar(&s.top, "top", 10, "")
+	set.IntVar(&s.topRules, "top", 10, "")
 	return set
 }
 
@@ -117,7 +117,7 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 	s.yara = raw.yara
 	// A capture taken on the sending host has both wrong checksums and IP headers whose length is zero. Turning off
 	// checksum validation therefore also enables the repair of those headers.
-	s.repairs.ZeroLength = s.repairs.ZeroLength || !s.checksums
+	s.repairs.ZeroLength = s.repairs.ZeroLength || !s.validateChecksums
 	s.statsInterval = time.Duration(raw.statsSeconds) * time.Second
 	if set.NArg() > 0 {
 		return nil, fmt.Errorf("argument %q is not understood; files are given by --rules and --pcap", set.Arg(0))
@@ -131,7 +131,7 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 		return nil, err
 	}
 	if raw.varsFile != "" {
-		err = s.readVars(raw.varsFile)
+		err = s.mergeVarsFile(raw.varsFile)
 		set.Visit(func(f *flag.Flag) { // the command line overrides the file
 			switch f.Name {
 			case "home-net":
@@ -148,15 +148,15 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 func (s *settings) check(typesGiven bool, statsSeconds int) error {
 	switch {
 	case len(s.rules) == 0 && !s.builtin && len(s.indicators) == 0 && len(s.yara) == 0 && s.eve == "" &&
-		s.extract == "":
+		s.extractDir == "":
 		return errors.New("no rules: give --rules FILE or --builtin (or only --eve FILE to write what is seen)")
 	case len(s.pcaps) == 0 && s.iface == "":
 		return errors.New("no traffic: give --pcap FILE or --interface NAME")
 	case len(s.pcaps) > 0 && s.iface != "":
 		return errors.New("--pcap and --interface exclude each other: one reads captures, the other listens")
-	case len(s.reputation) > 0 && s.categories == "":
+	case len(s.reputation) > 0 && s.categoriesFile == "":
 		return errors.New("--reputation needs --reputation-categories")
-	case s.eve == "" && (typesGiven || s.payload || s.packet):
+	case s.eve == "" && (typesGiven || s.evePayload || s.evePacket):
 		return errors.New("--eve-types, --eve-payload and --eve-packet say what --eve FILE writes: give it too")
 	case s.eve == "-" && s.json:
 		return errors.New(
@@ -165,14 +165,14 @@ func (s *settings) check(typesGiven bool, statsSeconds int) error {
 		return fmt.Errorf("--workers %d: want 1 to %d", s.workers, workersMax)
 	case statsSeconds < 0 || statsSeconds > 86400:
 		return fmt.Errorf("--stats %d: want seconds, 1 to 86400", statsSeconds)
-	case s.top < 0:
-		return fmt.Errorf("--top %d: want 0 or more", s.top)
+	case s.topRules < 0:
+		return fmt.Errorf("--top %d: want 0 or more", s.topRules)
 	}
 	return nil
 }
 
-// readVars merges a vars file with the command line's variables, which take precedence.
-func (s *settings) readVars(name string) error {
+// mergeVarsFile merges a vars file with the command line's variables, which take precedence.
+func (s *settings) mergeVarsFile(name string) error {
 	vars, err := readVars(name)
 	if err != nil {
 		return &fileError{err}

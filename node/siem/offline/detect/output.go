@@ -23,13 +23,13 @@ func appendAlert(line []byte, a *alert.Alert, asJSON bool) ([]byte, error) {
 	if !asJSON {
 		return fmt.Appendf(line, "%s  [%d:%d:%d] %s  [priority %d]  %s%s %s -> %s\n",
 			a.Time.UTC().Format("2006-01-02T15:04:05.000000Z"),
-			a.GID, a.SID, a.Rev, a.Msg, a.Severity, a.Proto, appText(a), a.Src, a.Dst), nil
+			a.GID, a.SID, a.Rev, a.Msg, a.Severity, a.Proto, appProtoSuffix(a), a.Src, a.Dst), nil
 	}
 	line, err := a.AppendEVE(line)
 	return append(line, '\n'), err
 }
 
-func appText(a *alert.Alert) string {
+func appProtoSuffix(a *alert.Alert) string {
 	if a.AppProto == "" || a.AppProto == "failed" {
 		return ""
 	}
@@ -68,34 +68,34 @@ func printRefusals(w io.Writer, refusals []signature.Refusal, all bool) {
 	if all || len(refusals) <= refusalsListed {
 		for _, r := range refusals {
 			localize.Fprintf(w, "refused %s:%d:%d: sid %d: %s%s\n", r.File, r.Line, r.Column, r.SID,
-				keywordText(r.Keyword), localize.Message(w, r.Reason))
+				keywordPrefix(r.Keyword), localize.Message(w, r.Reason))
 		}
 		return
 	}
 	counts := map[string]int{}
-	first := map[string]signature.Refusal{}
+	firstByKeyword := map[string]signature.Refusal{}
 	for _, r := range refusals {
 		counts[r.Keyword]++
 		if counts[r.Keyword] == 1 {
-			first[r.Keyword] = r
+			firstByKeyword[r.Keyword] = r
 		}
 	}
-	names := make([]string, 0, len(counts))
-	for name := range counts {
-		names = append(names, name)
+	keywords := make([]string, 0, len(counts))
+	for keyword := range counts {
+		keywords = append(keywords, keyword)
 	}
-	slices.SortFunc(names, func(a, b string) int {
+	slices.SortFunc(keywords, func(a, b string) int {
 		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
 	})
 	localize.Fprintf(w, "refused rules by keyword (--refused lists each):\n")
-	for _, name := range names {
-		r := first[name]
-		localize.Fprintf(w, "%6d  %-22s first: %s:%d: %s\n", counts[name], cmp.Or(name, localize.T(w, "(form)")),
+	for _, keyword := range keywords {
+		r := firstByKeyword[keyword]
+		localize.Fprintf(w, "%6d  %-22s first: %s:%d: %s\n", counts[keyword], cmp.Or(keyword, localize.T(w, "(form)")),
 			r.File, r.Line, localize.Message(w, r.Reason))
 	}
 }
 
-func keywordText(keyword string) string {
+func keywordPrefix(keyword string) string {
 	if keyword == "" {
 		return ""
 	}
@@ -114,11 +114,11 @@ type ruleCount struct {
 func (j *job) topRules() (list []ruleCount, total int) {
 	hits := j.eng.Hits()
 	indexByRule := map[[2]uint32]int{}
-	for _, h := range hits[:min(len(hits), j.opts.top)] {
+	for _, h := range hits[:min(len(hits), j.opts.topRules)] {
 		indexByRule[[2]uint32{h.Rule.GID, h.Rule.SID}] = len(list)
 		list = append(list, ruleCount{id: fmt.Sprintf("%d:%d", h.Rule.GID, h.Rule.SID), alerts: h.Alerts})
 	}
-	j.set.Load().Rules(func(m *signature.Meta) {
+	j.signatures.Load().Rules(func(m *signature.Meta) {
 		if i, ok := indexByRule[[2]uint32{m.GID, m.SID}]; ok {
 			list[i].id = fmt.Sprintf("%d:%d:%d", m.GID, m.SID, m.Rev)
 			list[i].msg = m.Msg

@@ -9,20 +9,20 @@ import (
 
 // reputation implements the iprep keyword, with category and address lists in Suricata's format.
 type reputation struct {
-	ids      map[string]uint8 // category name to number
-	knownIDs map[uint8]bool
-	addrs    map[netip.Addr]map[uint8]uint8
-	networks map[netip.Prefix]map[uint8]uint8
-	lengths  map[int]bool // prefix lengths in use; 256 is added to those of IPv6
+	categoryIDs   map[string]uint8 // category name to number
+	knownIDs      map[uint8]bool
+	addrScores    map[netip.Addr]map[uint8]uint8
+	networkScores map[netip.Prefix]map[uint8]uint8
+	prefixLengths map[int]bool // prefix lengths in use; 256 is added to those of IPv6
 }
 
 // readReputation loads the category file and the lists.
 func readReputation(categories string, lists []string) (*reputation, error) {
 	r := &reputation{
-		ids: map[string]uint8{}, knownIDs: map[uint8]bool{}, addrs: map[netip.Addr]map[uint8]uint8{},
-		networks: map[netip.Prefix]map[uint8]uint8{}, lengths: map[int]bool{},
+		categoryIDs: map[string]uint8{}, knownIDs: map[uint8]bool{}, addrScores: map[netip.Addr]map[uint8]uint8{},
+		networkScores: map[netip.Prefix]map[uint8]uint8{}, prefixLengths: map[int]bool{},
 	}
-	err := eachLine(categories, func(fields []string) error {
+	err := eachCSVLine(categories, func(fields []string) error {
 		if len(fields) < 2 {
 			return fmt.Errorf("want id,name,text")
 		}
@@ -30,7 +30,7 @@ func readReputation(categories string, lists []string) (*reputation, error) {
 		if err != nil || id == 0 || id > 60 {
 			return fmt.Errorf("category id %q is not between 1 and 60", fields[0])
 		}
-		r.ids[fields[1]] = uint8(id)
+		r.categoryIDs[fields[1]] = uint8(id)
 		r.knownIDs[uint8(id)] = true
 		return nil
 	})
@@ -38,14 +38,14 @@ func readReputation(categories string, lists []string) (*reputation, error) {
 		return nil, fmt.Errorf("reputation categories: %w", err)
 	}
 	for _, name := range lists {
-		if err := eachLine(name, r.addEntry); err != nil {
+		if err := eachCSVLine(name, r.addEntry); err != nil {
 			return nil, fmt.Errorf("reputation: %w", err)
 		}
 	}
 	return r, nil
 }
 
-func eachLine(name string, use func(fields []string) error) error {
+func eachCSVLine(name string, use func(fields []string) error) error {
 	text, err := readText(name)
 	if err != nil {
 		return err
@@ -84,11 +84,11 @@ func (r *reputation) addEntry(fields []string) error {
 			return fmt.Errorf("%q is not a network", fields[0])
 		}
 		p = p.Masked()
-		if r.networks[p] == nil {
-			r.networks[p] = map[uint8]uint8{}
+		if r.networkScores[p] == nil {
+			r.networkScores[p] = map[uint8]uint8{}
 		}
-		r.networks[p][uint8(id)] = uint8(score)
-		r.lengths[lengthKey(p.Addr(), p.Bits())] = true
+		r.networkScores[p][uint8(id)] = uint8(score)
+		r.prefixLengths[lengthKey(p.Addr(), p.Bits())] = true
 		return nil
 	}
 	a, err := netip.ParseAddr(fields[0])
@@ -96,10 +96,10 @@ func (r *reputation) addEntry(fields []string) error {
 		return fmt.Errorf("%q is not an address", fields[0])
 	}
 	a = a.Unmap()
-	if r.addrs[a] == nil {
-		r.addrs[a] = map[uint8]uint8{}
+	if r.addrScores[a] == nil {
+		r.addrScores[a] = map[uint8]uint8{}
 	}
-	r.addrs[a][uint8(id)] = uint8(score)
+	r.addrScores[a][uint8(id)] = uint8(score)
 	return nil
 }
 
@@ -112,7 +112,7 @@ func lengthKey(a netip.Addr, bits int) int {
 
 // Known implements signature.Reputation.
 func (r *reputation) Known(category string) bool {
-	_, ok := r.ids[category]
+	_, ok := r.categoryIDs[category]
 	return ok
 }
 
@@ -125,20 +125,20 @@ func (r *reputation) Score(category string, a netip.Addr) uint8 {
 // Lookup implements signature.ReputationLookup. It tries the address itself, and then the longest prefix that has a
 // score in the category.
 func (r *reputation) Lookup(category string, a netip.Addr) (uint8, bool) {
-	id := r.ids[category]
+	id := r.categoryIDs[category]
 	a = a.Unmap()
-	if score, ok := r.addrs[a][id]; ok {
+	if score, ok := r.addrScores[a][id]; ok {
 		return score, true
 	}
 	for bits := a.BitLen(); bits >= 0; bits-- {
-		if !r.lengths[lengthKey(a, bits)] {
+		if !r.prefixLengths[lengthKey(a, bits)] {
 			continue
 		}
 		p, err := a.Prefix(bits)
 		if err != nil {
 			continue
 		}
-		if score, ok := r.networks[p][id]; ok {
+		if score, ok := r.networkScores[p][id]; ok {
 			return score, true
 		}
 	}

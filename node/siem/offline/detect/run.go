@@ -111,9 +111,9 @@ func checkTraffic(s *settings) error {
 
 func (s *settings) pipeline() pipeline.Config {
 	return pipeline.Config{
-		IgnoreChecksums: !s.checksums,
+		IgnoreChecksums: !s.validateChecksums,
 		Midstream:       s.midstream,
-		AsyncOneside:    s.async,
+		AsyncOneside:    s.asyncOneSide,
 		Repairs:         s.repairs,
 	}
 }

@@ -24,22 +24,22 @@ type Summary struct {
 	Invalid, BadChecksum          uint64
 	Truncated                     []string // captures that end inside a packet
 
-	kernelDrops, filtered uint64
-	flowsEvicted, txLost  uint64
-	searchesCut           uint64 // pattern searches of rules that were aborted as too slow
-	hostStateEvicted      uint64 // per-host threshold counters and flags of rules, evicted for lack of space
-	memoryBudget          budget.Stats
-	faults                []pipeline.Fault
-	eveRecords            uint64 // EVE records written
-	eveFile               string
-	topRules              []ruleCount
-	alertingRules         int
-	protocols             []string
-	malformed             map[string]uint64
-	store                 *file.StoreStats
-	storeDir              string
-	evidence              *evidence.Stats
-	evidenceDir           string
+	kernelDrops, filtered          uint64
+	flowsEvicted, transactionsLost uint64
+	searchesCut                    uint64 // pattern searches of rules that were aborted as too slow
+	hostStateEvicted               uint64 // per-host threshold counters and flags of rules, evicted for lack of space
+	memoryBudget                   budget.Stats
+	faults                         []pipeline.Fault
+	eveRecords                     uint64 // EVE records written
+	eveFile                        string
+	topRules                       []ruleCount
+	alertingRules                  int
+	protocolCounts                 []string
+	malformed                      map[string]uint64
+	extracted                      *file.StoreStats
+	extractDir                     string
+	evidence                       *evidence.Stats
+	evidenceDir                    string
 }
 
 func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elapsed time.Duration) {
@@ -51,7 +51,7 @@ func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elaps
 	s.Invalid = st.Invalid
 	s.BadChecksum = st.BadChecksum
 	s.flowsEvicted = st.Flows.Evicted
-	s.txLost = st.TxLost
+	s.transactionsLost = st.TxLost
 	s.malformed, s.memoryBudget = st.InvalidBy(), st.Shed.Budget
 	type count struct {
 		name                string
@@ -70,9 +70,9 @@ func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elaps
 	})
 	for _, c := range list {
 		if c.transactions > 0 {
-			s.protocols = append(s.protocols, fmt.Sprintf("%s %d (%d transactions)", c.name, c.flows, c.transactions))
+			s.protocolCounts = append(s.protocolCounts, fmt.Sprintf("%s %d (%d transactions)", c.name, c.flows, c.transactions))
 		} else {
-			s.protocols = append(s.protocols, fmt.Sprintf("%s %d", c.name, c.flows))
+			s.protocolCounts = append(s.protocolCounts, fmt.Sprintf("%s %d", c.name, c.flows))
 		}
 	}
 }
@@ -98,13 +98,13 @@ func (j *job) summary() Summary {
 	s.topRules, s.alertingRules = j.topRules()
 	if j.fileStore != nil {
 		st := j.fileStore.Stats()
-		s.store = &st
-		s.storeDir = j.opts.extract
+		s.extracted = &st
+		s.extractDir = j.opts.extractDir
 	}
 	if j.evidence != nil {
 		st := j.evidence.Stats()
 		s.evidence = &st
-		s.evidenceDir = j.opts.evidence
+		s.evidenceDir = j.opts.evidenceDir
 	}
 	return s
 }
@@ -130,22 +130,22 @@ func (s *Summary) print(w io.Writer) {
 			localize.Fprintf(out, "%8d  [%s] %s\n", r.alerts, r.id, r.msg)
 		}
 	}
-	if len(s.protocols) > 0 {
+	if len(s.protocolCounts) > 0 {
 		// The entries were formatted in English, so translate the word "transactions" in them.
-		english := strings.Join(s.protocols, ", ")
+		english := strings.Join(s.protocolCounts, ", ")
 		translated := strings.ReplaceAll(english, " transactions)", localize.T(out, " transactions)"))
 		localize.Fprintf(out, "flows by protocol: %s\n", translated)
 	}
 	if s.eveFile != "" && s.eveFile != "-" {
 		localize.Fprintf(out, "%d EVE records in %s\n", s.eveRecords, s.eveFile)
 	}
-	if s.store != nil {
+	if s.extracted != nil {
 		localize.Fprintf(out,
 			"files kept in %s: %d written, %d known already, %d not kept (incomplete, too large, or faster than the disk)\n",
-			s.storeDir, s.store.Written, s.store.Known, s.store.Refused)
-		if s.store.Failed > 0 {
-			localize.Fprintf(out, "%d files could not be written to %s: look at its space and rights\n", s.store.Failed,
-				s.storeDir)
+			s.extractDir, s.extracted.Written, s.extracted.Known, s.extracted.Refused)
+		if s.extracted.Failed > 0 {
+			localize.Fprintf(out, "%d files could not be written to %s: look at its space and rights\n", s.extracted.Failed,
+				s.extractDir)
 		}
 	}
 	if s.evidence != nil {
@@ -185,9 +185,9 @@ func (s *Summary) printLosses(out io.Writer) {
 	if s.flowsEvicted > 0 {
 		localize.Fprintf(out, "%d flows were evicted early because the flow table was full\n", s.flowsEvicted)
 	}
-	if s.txLost > 0 {
+	if s.transactionsLost > 0 {
 		localize.Fprintf(out,
-			"%d transactions were dropped early because their flow had too many open or held too much\n", s.txLost)
+			"%d transactions were dropped early because their flow had too many open or held too much\n", s.transactionsLost)
 	}
 	if s.searchesCut > 0 {
 		localize.Fprintf(out,

@@ -47,13 +47,13 @@ func (j *job) runParallel(ctx context.Context, src source.Source) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	jobWorkers := make([]*worker, workerCount(j.opts.workers, j.opts.unordered))
-	workers := make([]spread.Worker, len(jobWorkers))
+	spreadWorkers := make([]spread.Worker, len(jobWorkers))
 	for i := range jobWorkers {
 		jobWorkers[i] = j.newWorker()
 		jobWorkers[i].stop = stop
-		workers[i] = jobWorkers[i]
+		spreadWorkers[i] = jobWorkers[i]
 	}
-	spreader, err := spread.New(workers)
+	spreader, err := spread.New(spreadWorkers)
 	if err != nil {
 		return err
 	}
@@ -92,7 +92,7 @@ func (w *worker) FrameAt(number uint64, f *source.Frame) {
 		w.recorder.Frame(f)
 	}
 	w.pipe.FrameAt(number, f)
-	w.now.Store(f.Time.UnixNano())
+	w.lastPacketNanos.Store(f.Time.UnixNano())
 }
 
 // Tick implements spread.Worker.
@@ -151,7 +151,7 @@ func (w *worker) run(ctx context.Context, src source.Source) error {
 			w.recorder.Frame(f)
 		}
 		w.pipe.Frame(f)
-		w.now.Store(f.Time.UnixNano())
+		w.lastPacketNanos.Store(f.Time.UnixNano())
 		if live && w.log != nil && f.Time.Sub(lastFlush) >= time.Second { // a reader may be following the EVE file
 			lastFlush = f.Time
 			if err := errors.Join(w.log.Flush(), w.job.eveOut.Flush()); err != nil {
@@ -209,7 +209,7 @@ func (j *job) reload() {
 		return
 	}
 	j.eng.Swap(j.ruleset(set))
-	j.set.Store(set)
+	j.signatures.Store(set)
 	localize.Fprintf(j.stderr, "rules reloaded: %d loaded, %d refused, in %s\n", set.Len(), len(refusals),
 		time.Since(begun).Round(time.Millisecond))
 	printRefusals(j.stderr, refusals, j.opts.listRefused)
@@ -222,7 +222,7 @@ func (j *job) reportStats(ctx context.Context) {
 	}
 	tick := time.NewTicker(j.opts.statsInterval)
 	defer tick.Stop()
-	var before uint64
+	var previousPackets uint64
 	for {
 		select {
 		case <-ctx.Done():
@@ -230,8 +230,8 @@ func (j *job) reportStats(ctx context.Context) {
 		case <-tick.C:
 		}
 		t := j.totals()
-		rate := float64(t.Pipeline.Packets-before) / j.opts.statsInterval.Seconds()
-		before = t.Pipeline.Packets
+		rate := float64(t.Pipeline.Packets-previousPackets) / j.opts.statsInterval.Seconds()
+		previousPackets = t.Pipeline.Packets
 		localize.Fprintf(j.stderr,
 			"stats: %s up, packet time %s, packets %d (%.0f/s), flows %d now, alerts %d, not decoded %d, dropped by kernel %d\n",
 			t.Uptime.Round(time.Second), beijing.Format(t.At, time.DateTime), t.Pipeline.Packets, rate,
@@ -247,7 +247,7 @@ func (j *job) totals() *eve.Totals {
 	t := &eve.Totals{
 		Uptime:       time.Since(j.begun),
 		Alerts:       j.alerts.Load(),
-		RulesLoaded:  j.set.Load().Len(),
+		RulesLoaded:  j.signatures.Load().Len(),
 		RulesRefused: j.refusedRules,
 		At:           j.begun,
 	}
@@ -255,7 +255,7 @@ func (j *job) totals() *eve.Totals {
 	defer j.workersMu.Unlock()
 	for i, w := range j.workers {
 		t.Pipeline = pipeline.Sum(t.Pipeline, w.pipe.Stats())
-		if at := w.now.Load(); at != 0 && (i == 0 || at > t.At.UnixNano()) {
+		if at := w.lastPacketNanos.Load(); at != 0 && (i == 0 || at > t.At.UnixNano()) {
 			t.At = time.Unix(0, at)
 		}
 	}
