@@ -62,6 +62,7 @@ func (f *files) addFile(name string) error {
 		return fmt.Errorf("rules: %w", err)
 	}
 	if !isArchive {
+		// For a file that is not an archive, Unpack returns exactly one file.
 		return f.add(name, inner[0].Content)
 	}
 	before := len(f.sources)
@@ -124,6 +125,7 @@ func (f *files) addFolder(dir string) error {
 // readDataFile reads a file that a rule refers to. The name is relative to the rule's file.
 func (f *files) readDataFile(ruleFile, name string) ([]byte, error) {
 	if archive, ok := f.archives[ruleFile]; ok {
+		// ruleFile has the form archive:path.
 		full := archive + ":" + path.Join(path.Dir(ruleFile[len(archive)+1:]), name)
 		if text, ok := f.archivedData[full]; ok {
 			return document.PlainText(text), nil

@@ -23,7 +23,8 @@ import (
 	"fengsui/capture/source"
 )
 
-// job is one run of the command: an engine, its workers and its outputs.
+// job is one run of the command: an engine, its workers and its outputs. It captures live traffic if opts.iface names
+// an interface, and reads capture files otherwise.
 type job struct {
 	opts       *settings
 	eng        *engine.Engine
@@ -32,7 +33,7 @@ type job struct {
 	shared     *signature.Shared
 	stderr     io.Writer
 
-	alertWriter       *bufio.Writer // nil when EVE, Suricata's JSON log format, is written to standard output
+	alertWriter       *bufio.Writer // for alert lines; nil if standard output carries EVE, Suricata's JSON log format
 	alertsMu          sync.Mutex
 	eveOut            *eve.Output
 	eveFile           *os.File
@@ -131,6 +132,7 @@ func (j *job) newWorker() *worker {
 	inspectors := []pipeline.Inspector{w.detector}
 	if j.evidence != nil {
 		w.recorder = j.evidence.NewRecorder()
+		// The recorder comes first, so that it has buffered a packet before the detector raises an alert for it.
 		inspectors = []pipeline.Inspector{w.recorder, w.detector}
 	}
 	if j.eveOut != nil {
@@ -166,7 +168,7 @@ func (w *worker) handleAlert(a *alert.Alert) {
 		w.log.Alert(eveAlert(a))
 	}
 	if w.recorder != nil {
-		// Save the packets of the alert's flow as evidence.
+		// Cut starts an evidence file with the packets of the alert's flow.
 		w.recorder.Cut(evidence.Request{
 			ID:      a.ID,
 			Rule:    uint64(a.GID)<<32 | uint64(a.SID),

@@ -13,16 +13,19 @@ import (
 	"fengsui/capture/pipeline"
 )
 
-// settings holds the parsed command line.
+// settings holds the parsed command line. The method flags maps each flag to its field, and the command's help text
+// (see usageFor) describes the flags.
 type settings struct {
-	rules     []string
-	pcaps     []string
-	iface     string
-	filter    string
-	workers   int
+	rules   []string
+	pcaps   []string
+	iface   string
+	filter  string
+	workers int
+	// unordered lets workers skip synchronizing on per-host thresholds. That is faster, but the alerts may vary between
+	// runs.
 	unordered bool
 	json      bool
-	// listRefused lists every refused rule instead of a summary.
+	// listRefused lists every rule that failed to load, instead of a summary.
 	listRefused       bool
 	homeNet           string
 	externalNet       string
@@ -30,23 +33,24 @@ type settings struct {
 	validateChecksums bool
 	midstream         bool
 	asyncOneSide      bool
-	repairs           pipeline.Repairs
-	builtin           bool
-	thresholdFile     string
-	categoriesFile    string
-	reputation        []string
-	indicators        []string
-	yara              []string
-	stateDir          string
-	digests           map[string]bool // file digests that the rules need
-	eve               string
-	eveTypes          eve.Types
-	evePayload        bool
-	evePacket         bool
-	evidenceDir       string
-	extractDir        string
-	statsInterval     time.Duration
-	topRules          int
+	// repairs selects the capture faults to compensate for.
+	repairs        pipeline.Repairs
+	builtin        bool
+	thresholdFile  string
+	categoriesFile string
+	reputation     []string
+	indicators     []string
+	yara           []string
+	stateDir       string
+	digests        map[string]bool // the kinds of file digest that the rules need
+	eve            string
+	eveTypes       eve.Types
+	evePayload     bool
+	evePacket      bool
+	evidenceDir    string
+	extractDir     string
+	statsInterval  time.Duration
+	topRules       int
 }
 
 // workersMax exceeds the useful number of workers on any supported machine.
@@ -132,7 +136,7 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 	}
 	if raw.varsFile != "" {
 		err = s.mergeVarsFile(raw.varsFile)
-		set.Visit(func(f *flag.Flag) { // the command line overrides the file
+		set.Visit(func(f *flag.Flag) { // an explicit --home-net or --external-net overrides the file, so drop the file's value
 			switch f.Name {
 			case "home-net":
 				delete(s.vars, "HOME_NET")
@@ -171,7 +175,7 @@ func (s *settings) check(typesGiven bool, statsSeconds int) error {
 	return nil
 }
 
-// mergeVarsFile merges a vars file with the command line's variables, which take precedence.
+// mergeVarsFile merges a file of rule variables with the command line's variables, which take precedence.
 func (s *settings) mergeVarsFile(name string) error {
 	vars, err := readVars(name)
 	if err != nil {
@@ -182,7 +186,8 @@ func (s *settings) mergeVarsFile(name string) error {
 	return nil
 }
 
-// fileError marks a failure to read a file, which gives exit code 1 instead of 2.
+// fileError marks a failure to read a file. It gives exit code 1, whereas other errors of parse are usage errors and
+// give exit code 2.
 type fileError struct{ err error }
 
 func (e *fileError) Error() string { return e.err.Error() }

@@ -18,7 +18,7 @@ import (
 // refusalsListed is how many refused rules are listed individually without --refused.
 const refusalsListed = 20
 
-// appendAlert appends an alert as a line of text, or of EVE.
+// appendAlert appends an alert as a line of text or, if asJSON is set, as a record of EVE, Suricata's JSON log format.
 func appendAlert(line []byte, a *alert.Alert, asJSON bool) ([]byte, error) {
 	if !asJSON {
 		return fmt.Appendf(line, "%s  [%d:%d:%d] %s  [priority %d]  %s%s %s -> %s\n",
@@ -29,6 +29,8 @@ func appendAlert(line []byte, a *alert.Alert, asJSON bool) ([]byte, error) {
 	return append(line, '\n'), err
 }
 
+// appProtoSuffix returns "/" and the alert's application protocol. It returns "" if the protocol is unknown; "failed"
+// is EVE's value for a protocol that detection did not recognize.
 func appProtoSuffix(a *alert.Alert) string {
 	if a.AppProto == "" || a.AppProto == "failed" {
 		return ""
@@ -38,6 +40,8 @@ func appProtoSuffix(a *alert.Alert) string {
 
 // eveAlert converts an alert to the type of package eve.
 func eveAlert(a *alert.Alert) eve.Alert {
+	// extra is the JSON object {"id":…,"detector":…}. It holds the fields that EVE lacks, and is written under the key
+	// "fengsui".
 	extra := append(make([]byte, 0, 80), `{"id":"`...)
 	extra = hex.AppendEncode(extra, a.ID[:])
 	extra = append(extra, `","detector":`...)
@@ -60,7 +64,8 @@ func eveAlert(a *alert.Alert) eve.Alert {
 	}
 }
 
-// printRefusals lists refused rules individually if they are few or all is set, and otherwise as a table by keyword.
+// printRefusals prints the rules that the compiler refused. It lists each of them if there are few, or if the argument
+// all is true. Otherwise it prints a table with one row for each keyword that caused a refusal.
 func printRefusals(w io.Writer, refusals []signature.Refusal, all bool) {
 	if len(refusals) == 0 {
 		return
@@ -89,6 +94,7 @@ func printRefusals(w io.Writer, refusals []signature.Refusal, all bool) {
 	})
 	localize.Fprintf(w, "refused rules by keyword (--refused lists each):\n")
 	for _, keyword := range keywords {
+		// A refusal without a keyword concerns the syntax of the rule as a whole, and is shown as "(form)".
 		r := firstByKeyword[keyword]
 		localize.Fprintf(w, "%6d  %-22s first: %s:%d: %s\n", counts[keyword], cmp.Or(keyword, localize.T(w, "(form)")),
 			r.File, r.Line, localize.Message(w, r.Reason))
@@ -104,7 +110,7 @@ func keywordPrefix(keyword string) string {
 
 // ruleCount is how often a rule alerted.
 type ruleCount struct {
-	id     string // gid:sid:rev
+	id     string // gid:sid:rev, or gid:sid if the rule is no longer loaded
 	msg    string
 	alerts uint64
 }
@@ -112,12 +118,14 @@ type ruleCount struct {
 // topRules lists the rules with the most alerts, and returns the total number of rules that alerted. Rules removed by a
 // reload have no message.
 func (j *job) topRules() (list []ruleCount, total int) {
+	// Hits lists the rules that have alerted, the most frequent first.
 	hits := j.eng.Hits()
 	indexByRule := map[[2]uint32]int{}
 	for _, h := range hits[:min(len(hits), j.opts.topRules)] {
 		indexByRule[[2]uint32{h.Rule.GID, h.Rule.SID}] = len(list)
 		list = append(list, ruleCount{id: fmt.Sprintf("%d:%d", h.Rule.GID, h.Rule.SID), alerts: h.Alerts})
 	}
+	// Add the revision and the message from the current rule set.
 	j.signatures.Load().Rules(func(m *signature.Meta) {
 		if i, ok := indexByRule[[2]uint32{m.GID, m.SID}]; ok {
 			list[i].id = fmt.Sprintf("%d:%d:%d", m.GID, m.SID, m.Rev)

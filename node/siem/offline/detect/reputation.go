@@ -7,13 +7,14 @@ import (
 	"strings"
 )
 
-// reputation implements the iprep keyword, with category and address lists in Suricata's format.
+// reputation implements the rule keyword iprep (IP reputation), with category and address lists in Suricata's format.
+// addrScores and networkScores map an address or a network to its score in each category, by category number.
 type reputation struct {
 	categoryIDs   map[string]uint8 // category name to number
 	knownIDs      map[uint8]bool
 	addrScores    map[netip.Addr]map[uint8]uint8
 	networkScores map[netip.Prefix]map[uint8]uint8
-	prefixLengths map[int]bool // prefix lengths in use; 256 is added to those of IPv6
+	prefixLengths map[int]bool // prefix lengths that occur in networkScores; see lengthKey
 }
 
 // readReputation loads the category file and the lists.
@@ -45,6 +46,8 @@ func readReputation(categories string, lists []string) (*reputation, error) {
 	return r, nil
 }
 
+// eachCSVLine calls use with the comma-separated fields of each line of the named file. It skips blank lines and
+// comments.
 func eachCSVLine(name string, use func(fields []string) error) error {
 	text, err := readText(name)
 	if err != nil {
@@ -103,6 +106,7 @@ func (r *reputation) addEntry(fields []string) error {
 	return nil
 }
 
+// lengthKey returns the key of a prefix length in prefixLengths. It adds 256 for IPv6, to keep the two families apart.
 func lengthKey(a netip.Addr, bits int) int {
 	if a.Is4() {
 		return bits

@@ -30,7 +30,7 @@ type Summary struct {
 	hostStateEvicted               uint64 // per-host threshold counters and flags of rules, evicted for lack of space
 	memoryBudget                   budget.Stats
 	faults                         []pipeline.Fault
-	eveRecords                     uint64 // EVE records written
+	eveRecords                     uint64 // records written in EVE, Suricata's JSON log format
 	eveFile                        string
 	topRules                       []ruleCount
 	alertingRules                  int
@@ -52,6 +52,7 @@ func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elaps
 	s.BadChecksum = st.BadChecksum
 	s.flowsEvicted = st.Flows.Evicted
 	s.transactionsLost = st.TxLost
+	// InvalidBy counts packet anomalies by name. Shed.Budget tells how often the memory for traffic ran out.
 	s.malformed, s.memoryBudget = st.InvalidBy(), st.Shed.Budget
 	type count struct {
 		name                string
@@ -117,6 +118,7 @@ func (s *Summary) print(w io.Writer) {
 		rate = float64(s.Packets) / seconds
 	}
 	var text strings.Builder
+	// Collect the output in text, in the language of w, and write it in one piece at the end.
 	out := localize.WithLanguageOf(w, &text)
 	localize.Fprintf(out, "packets %d, bytes %d, flows %d, alerts %d, rules %d loaded %d refused, %s, %.0f packets/s\n",
 		s.Packets, s.Bytes, s.Flows, s.Alerts, s.RulesLoaded, s.RulesRefused, formatElapsed(s.Elapsed), rate)
@@ -148,6 +150,7 @@ func (s *Summary) print(w io.Writer) {
 				s.extractDir)
 		}
 	}
+	// Evidence is the packets that were saved for alerts. Joined counts the alerts that share another alert's file.
 	if s.evidence != nil {
 		localize.Fprintf(out,
 			"evidence in %s: %d files written, %d alerts share another's file, %d could not be kept (too many at once, or the disk)\n",
@@ -198,7 +201,8 @@ func (s *Summary) printLosses(out io.Writer) {
 		localize.Fprintf(out, "%d counts and bits of hosts were forgotten early because there were too many\n",
 			s.hostStateEvicted)
 	}
-	// Times counts how often flows had to release memory, and Most is the memory limit.
+	// Times counts how often flows had to release memory, and Bytes is the total that they released. Most is the memory
+	// limit. Shifting by 20 converts bytes to megabytes.
 	if s.memoryBudget.Times > 0 {
 		localize.Fprintf(out, "memory for traffic was full (%d MB): flows gave way %d times, with %d MB in all\n",
 			s.memoryBudget.Most>>20, s.memoryBudget.Times, s.memoryBudget.Bytes>>20)

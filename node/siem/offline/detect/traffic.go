@@ -35,6 +35,7 @@ func (j *job) processTraffic(ctx context.Context) error {
 		err = j.runParallel(ctx, src)
 	}
 	if src.Counters().Truncated > 0 {
+		// The counter does not say which capture was truncated, so all of them are named.
 		j.truncatedCaptures = []string{strings.Join(j.opts.pcaps, ", ")}
 	}
 	return err
@@ -108,7 +109,7 @@ func (j *job) setSources(sources ...source.Source) {
 	j.sources = sources
 }
 
-// runLive captures from the interface, with one worker for each ring.
+// runLive captures from the interface. Each source is one of the kernel's packet ring buffers, and gets its own worker.
 func (j *job) runLive(ctx context.Context) error {
 	sources := source.Live(j.opts.iface, j.opts.workers, source.LiveOptions{
 		Filter: j.opts.filter,
@@ -124,7 +125,7 @@ func (j *job) runLive(ctx context.Context) error {
 		group.Go(func() {
 			errs[i] = w.run(ctx, src)
 			if errs[i] != nil {
-				stop() // a failed ring stops the others
+				stop() // a failed source stops the others
 			}
 		})
 	}
@@ -255,6 +256,8 @@ func (j *job) totals() *eve.Totals {
 	defer j.workersMu.Unlock()
 	for i, w := range j.workers {
 		t.Pipeline = pipeline.Sum(t.Pipeline, w.pipe.Stats())
+		// At is the latest packet time of any worker. The first worker's time always replaces the initial value,
+		// because the packets of a capture may be older than the job.
 		if at := w.lastPacketNanos.Load(); at != 0 && (i == 0 || at > t.At.UnixNano()) {
 			t.At = time.Unix(0, at)
 		}
@@ -267,7 +270,7 @@ func (j *job) totals() *eve.Totals {
 	return t
 }
 
-// appName is the name of an application protocol by its number in the counters.
+// appName returns the name of the application protocol that has index i in the counters.
 func appName(i int) string { return flow.App(i).String() }
 
 // checkFilter validates a filter expression before any traffic is read.
