@@ -27,20 +27,20 @@ type cost struct {
 	Matches      uint64  `json:"matches"`
 	Time         int64   `json:"time_ns"`
 	TimePerCheck int64   `json:"time_per_check_ns"`
-	Share        float64 `json:"share_of_time"`
+	TimeFraction float64 `json:"share_of_time"`
 }
 
 // profileTotals holds the totals of a profile run.
 type profileTotals struct {
-	Packets    uint64 `json:"packets"`
-	Candidates uint64 `json:"candidates"`
-	Rules      int    `json:"rules"`
-	Evaluated  int    `json:"rules_judged"`
-	Checks     uint64 `json:"checks"`
-	Matches    uint64 `json:"matches"`
-	Alerts     uint64 `json:"alerts"`
-	Time       int64  `json:"time_judging_ns"`
-	Elapsed    int64  `json:"time_ns"`
+	Packets        uint64 `json:"packets"`
+	Candidates     uint64 `json:"candidates"`
+	Rules          int    `json:"rules"`
+	RulesEvaluated int    `json:"rules_judged"`
+	Checks         uint64 `json:"checks"`
+	Matches        uint64 `json:"matches"`
+	Alerts         uint64 `json:"alerts"`
+	Time           int64  `json:"time_judging_ns"`
+	Elapsed        int64  `json:"time_ns"`
 }
 
 // Profile implements `fengsui rules profile`. It runs the rules over captures and lists the cost of each, most
@@ -48,11 +48,11 @@ type profileTotals struct {
 func Profile(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	f := newFlags().withTraffic()
 	top := f.Int("top", 30, "")
-	order := f.String("sort", "time", "")
+	sortColumn := f.String("sort", "time", "")
 	if err := f.parse(args); err != nil {
 		return exitCode("profile", stderr, usageError{err})
 	}
-	return exitCode("profile", stderr, profile(ctx, f, *top, *order, stdout))
+	return exitCode("profile", stderr, profile(ctx, f, *top, *sortColumn, stdout))
 }
 
 // sortKeys are the columns by which a profile can be sorted, largest first. The map is never modified.
@@ -61,8 +61,8 @@ var sortKeys = map[string]func(c *cost) int64{
 	"matches": func(c *cost) int64 { return int64(c.Matches) }, "each": func(c *cost) int64 { return c.TimePerCheck },
 }
 
-func profile(ctx context.Context, f *flags, top int, order string, stdout io.Writer) error {
-	sortKey := sortKeys[order]
+func profile(ctx context.Context, f *flags, top int, sortColumn string, stdout io.Writer) error {
+	sortKey := sortKeys[sortColumn]
 	switch {
 	case len(f.args) > 0:
 		return usagef("argument %q is not understood; rules are given by --rules, captures by --pcap", f.args[0])
@@ -71,7 +71,7 @@ func profile(ctx context.Context, f *flags, top int, order string, stdout io.Wri
 	case len(f.pcaps) == 0:
 		return usagef("no traffic: give --pcap FILE")
 	case sortKey == nil:
-		return usagef("--sort %s: want time, checks, matches or each", order)
+		return usagef("--sort %s: want time, checks, matches or each", sortColumn)
 	case top < 1:
 		return usagef("--top %d: want 1 or more", top)
 	}
@@ -86,22 +86,22 @@ func profile(ctx context.Context, f *flags, top int, order string, stdout io.Wri
 	}
 	// Rules that the compiler refuses are left out of the profile.
 	set, _ := signature.Compile(sources, opt)
-	var t profileTotals
-	w := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) { t.Alerts++ })
-	w.Profile(true)
+	var totals profileTotals
+	worker := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) { totals.Alerts++ })
+	worker.Profile(true)
 	begun := time.Now()
-	if _, err := f.run(ctx, w); err != nil {
+	if _, err := f.run(ctx, worker); err != nil {
 		return err
 	}
-	t.Elapsed = time.Since(begun).Nanoseconds()
-	t.Packets, t.Candidates, t.Rules = w.Stats().Packets, w.Stats().Candidates, set.Len()
-	list := collectCosts(w, &t)
-	slices.SortStableFunc(list, func(a, b cost) int { return cmp.Compare(sortKey(&b), sortKey(&a)) })
+	totals.Elapsed = time.Since(begun).Nanoseconds()
+	totals.Packets, totals.Candidates, totals.Rules = worker.Stats().Packets, worker.Stats().Candidates, set.Len()
+	costs := collectCosts(worker, &totals)
+	slices.SortStableFunc(costs, func(a, b cost) int { return cmp.Compare(sortKey(&b), sortKey(&a)) })
 	out := bufio.NewWriter(stdout)
 	if f.json {
-		err = profileJSON(out, list, &t)
+		err = writeProfileJSON(out, costs, &totals)
 	} else {
-		printProfile(localize.WithLanguageOf(stdout, out), list, &t, top)
+		printProfile(localize.WithLanguageOf(stdout, out), costs, &totals, top)
 	}
 	if err == nil {
 		err = out.Flush()
@@ -114,56 +114,56 @@ func profile(ctx context.Context, f *flags, top int, order string, stdout io.Wri
 
 // collectCosts returns the cost of each rule that was evaluated, and adds the costs to t. The two directions of a
 // bidirectional (<>) rule count as one rule.
-func collectCosts(w *signature.Worker, t *profileTotals) []cost {
-	var list []cost
+func collectCosts(worker *signature.Worker, totals *profileTotals) []cost {
+	var costs []cost
 	indexByRule := map[[2]uint32]int{}
-	w.EachCost(func(m *signature.Meta, c signature.Cost) {
+	worker.EachCost(func(m *signature.Meta, c signature.Cost) {
 		i, ok := indexByRule[[2]uint32{m.GID, m.SID}]
 		if !ok {
-			i = len(list)
+			i = len(costs)
 			indexByRule[[2]uint32{m.GID, m.SID}] = i
-			list = append(list, cost{GID: m.GID, SID: m.SID, Rev: m.Rev, Msg: m.Msg, File: m.File, Line: m.Line})
+			costs = append(costs, cost{GID: m.GID, SID: m.SID, Rev: m.Rev, Msg: m.Msg, File: m.File, Line: m.Line})
 		}
-		entry := &list[i]
+		entry := &costs[i]
 		entry.Checks = entry.Checks + c.Checks
 		entry.Matches = entry.Matches + c.Matches
 		entry.Time = entry.Time + c.Time.Nanoseconds()
-		t.Checks = t.Checks + c.Checks
-		t.Matches = t.Matches + c.Matches
-		t.Time = t.Time + c.Time.Nanoseconds()
+		totals.Checks = totals.Checks + c.Checks
+		totals.Matches = totals.Matches + c.Matches
+		totals.Time = totals.Time + c.Time.Nanoseconds()
 	})
-	t.Evaluated = len(list)
-	for i := range list {
-		list[i].TimePerCheck = list[i].Time / int64(list[i].Checks)
-		list[i].Share = float64(list[i].Time) / float64(max(t.Time, 1))
+	totals.RulesEvaluated = len(costs)
+	for i := range costs {
+		costs[i].TimePerCheck = costs[i].Time / int64(costs[i].Checks)
+		costs[i].TimeFraction = float64(costs[i].Time) / float64(max(totals.Time, 1))
 	}
-	return list
+	return costs
 }
 
-func profileJSON(w io.Writer, list []cost, t *profileTotals) error {
+func writeProfileJSON(w io.Writer, costs []cost, totals *profileTotals) error {
 	enc := json.NewEncoder(w)
 	enc.SetEscapeHTML(false)
-	for i := range list {
-		if err := enc.Encode(&list[i]); err != nil {
+	for i := range costs {
+		if err := enc.Encode(&costs[i]); err != nil {
 			return err
 		}
 	}
-	return enc.Encode(t)
+	return enc.Encode(totals)
 }
 
-func printProfile(w io.Writer, list []cost, t *profileTotals, top int) {
+func printProfile(w io.Writer, costs []cost, totals *profileTotals, top int) {
 	localize.Fprintf(w,
-		"%d packets, %d of %d rules judged, %d checks, %d matches, %d alerts; judging took %s of %s\n\n", t.Packets,
-		t.Evaluated, t.Rules, t.Checks, t.Matches, t.Alerts,
-		time.Duration(t.Time).Round(time.Microsecond), time.Duration(t.Elapsed).Round(time.Microsecond))
+		"%d packets, %d of %d rules judged, %d checks, %d matches, %d alerts; judging took %s of %s\n\n", totals.Packets,
+		totals.RulesEvaluated, totals.Rules, totals.Checks, totals.Matches, totals.Alerts,
+		time.Duration(totals.Time).Round(time.Microsecond), time.Duration(totals.Elapsed).Round(time.Microsecond))
 	localize.Fprintf(w, "      time  share    checks  matches       each  rule\n")
-	for i := range list[:min(len(list), top)] {
-		c := &list[i]
+	for i := range costs[:min(len(costs), top)] {
+		c := &costs[i]
 		localize.Fprintf(w, "%10s %5.1f%% %9d %8d %10s  %d:%d:%d %s\n", time.Duration(c.Time).Round(time.Microsecond),
-			100*c.Share, c.Checks, c.Matches,
+			100*c.TimeFraction, c.Checks, c.Matches,
 			time.Duration(c.TimePerCheck), c.GID, c.SID, c.Rev, c.Msg)
 	}
-	if len(list) > top {
-		localize.Fprintf(w, "\n%d further rules cost less; --top N shows more\n", len(list)-top)
+	if len(costs) > top {
+		localize.Fprintf(w, "\n%d further rules cost less; --top N shows more\n", len(costs)-top)
 	}
 }

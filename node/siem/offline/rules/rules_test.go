@@ -180,7 +180,7 @@ alert udp any any -> any any (msg:"never"; content:"x"; sid:3;)
 	}
 	var sum profileTotals
 	if err := json.Unmarshal([]byte(lines[len(lines)-1]), &sum); err != nil || sum.Rules != 3 ||
-		sum.Evaluated != len(lines)-1 || sum.Alerts == 0 || sum.Time <= 0 || sum.Time > sum.Elapsed {
+		sum.RulesEvaluated != len(lines)-1 || sum.Alerts == 0 || sum.Time <= 0 || sum.Time > sum.Elapsed {
 		t.Errorf("%v %+v", err, sum)
 	}
 	seen := map[uint32]cost{}
