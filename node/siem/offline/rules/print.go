@@ -10,8 +10,9 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// printer writes, in human-readable form, the explanation of why a rule did or did not match. An attempt is one
-// evaluation of the rule, and a step is one of its options.
+// printer writes, in human-readable form, the explanation of why a rule did or did not match. An attempt summarizes the
+// evaluations of the rule on one direction of a flow, or on one side of a transaction. A step is one of the rule's
+// conditions, and its field What is the keyword as written in the rule.
 type printer struct{ w io.Writer }
 
 func (p *printer) line(format string, args ...any) { fmt.Fprintln(p.w, p.sprintf(format, args...)) }
@@ -72,8 +73,8 @@ func (p *printer) verdict(explanation *signature.Explanation) string {
 			p.noAlertReason(explanation))
 	case explanation.Packets == 0:
 		return localize.T(p.w, "NO PACKETS: the capture is empty")
-	// The rule inspects transactions (TxRule), but the capture had none of its protocol (Looked), and the rule's header
-	// rejected no packet.
+	// The rule inspects transactions (TxRule), but the capture had none of its protocol: Looked, the number of such
+	// requests and responses, is 0. The rule's header rejected no packet either.
 	case len(explanation.Attempts) == 0 && explanation.TxRule && explanation.Looked == 0 &&
 		len(explanation.Misfits) == 0:
 		return p.sprintf("MISSED: %s looks at transactions, and none of its protocol was seen in %d packets", id,
@@ -115,6 +116,8 @@ func (p *printer) noAlertReason(explanation *signature.Explanation) string {
 	return localize.T(p.w, "see below")
 }
 
+// packetName names the packet of an attempt. Packets are numbered from 1, and 0 stands for the evaluation at the end of
+// a flow.
 func (p *printer) packetName(a *signature.Attempt) string {
 	if a.Packet == 0 {
 		return localize.T(p.w, "the end of a flow")
@@ -232,6 +235,7 @@ func (p *printer) wrap(text string, indent, width int) {
 	pad := strings.Repeat(" ", indent)
 	for len(text) > width {
 		at := strings.LastIndexByte(text[:width], ' ')
+		// If there is no space in the second half of the line, break in the middle of a word.
 		if at <= width/2 {
 			at = width
 		}

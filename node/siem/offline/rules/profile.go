@@ -15,7 +15,9 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// cost is the measured cost of one rule. Times are in nanoseconds.
+// cost is the measured cost of one rule. A check is one evaluation of the rule, on a packet or on one side of a
+// transaction. Times are in nanoseconds. TimeFraction is the rule's part of the evaluation time of all rules, from 0 to
+// 1.
 type cost struct {
 	GID          uint32  `json:"gid"`
 	SID          uint32  `json:"sid"`
@@ -30,7 +32,10 @@ type cost struct {
 	TimeFraction float64 `json:"share_of_time"`
 }
 
-// profileTotals holds the totals of a profile run.
+// profileTotals holds the totals of a profile run. Candidates counts how often a rule was selected for evaluation,
+// either by the prefilter or because it has no pattern to prefilter on. RulesEvaluated is the number of rules that were
+// evaluated at least once; the output calls them "judged". Time is the time spent evaluating rules, and Elapsed is the
+// duration of the whole run, both in nanoseconds.
 type profileTotals struct {
 	Packets        uint64 `json:"packets"`
 	Candidates     uint64 `json:"candidates"`
@@ -55,7 +60,8 @@ func Profile(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	return exitCode("profile", stderr, profile(ctx, f, *top, *sortColumn, stdout))
 }
 
-// sortKeys are the columns by which a profile can be sorted, largest first. The map is never modified.
+// sortKeys are the columns by which a profile can be sorted, largest first. "each" is the time per check. The map is
+// never modified.
 var sortKeys = map[string]func(c *cost) int64{
 	"time": func(c *cost) int64 { return c.Time }, "checks": func(c *cost) int64 { return int64(c.Checks) },
 	"matches": func(c *cost) int64 { return int64(c.Matches) }, "each": func(c *cost) int64 { return c.TimePerCheck },
@@ -79,7 +85,8 @@ func profile(ctx context.Context, f *flags, top int, sortColumn string, stdout i
 	if err != nil {
 		return err
 	}
-	// nil means that there is no earlier rule set whose flowbit names must be preserved.
+	// Read returns the rules' texts and the options for compiling them. Its argument is the registry of flowbit names
+	// that an earlier rule set has used. There is no earlier set here, so it is nil.
 	sources, opt, err := files.Read(nil)
 	if err != nil {
 		return err
@@ -112,7 +119,7 @@ func profile(ctx context.Context, f *flags, top int, sortColumn string, stdout i
 	return nil
 }
 
-// collectCosts returns the cost of each rule that was evaluated, and adds the costs to t. The two directions of a
+// collectCosts returns the cost of each rule that was evaluated, and adds the costs to totals. The two directions of a
 // bidirectional (<>) rule count as one rule.
 func collectCosts(worker *signature.Worker, totals *profileTotals) []cost {
 	var costs []cost
@@ -134,12 +141,14 @@ func collectCosts(worker *signature.Worker, totals *profileTotals) []cost {
 	})
 	totals.RulesEvaluated = len(costs)
 	for i := range costs {
+		// Checks is never 0, because EachCost reports only rules that were evaluated.
 		costs[i].TimePerCheck = costs[i].Time / int64(costs[i].Checks)
 		costs[i].TimeFraction = float64(costs[i].Time) / float64(max(totals.Time, 1))
 	}
 	return costs
 }
 
+// writeProfileJSON writes one JSON object per line: one for each rule, and then the totals.
 func writeProfileJSON(w io.Writer, costs []cost, totals *profileTotals) error {
 	enc := json.NewEncoder(w)
 	enc.SetEscapeHTML(false)
