@@ -87,7 +87,7 @@ Each rule that matched is one line: level, events, files, id, title.
 				cfg.Encoding, err = logs.ParseEncoding(name)
 				return err
 			})
-			f.BoolVar(&cfg.Events, "events", false, "")
+			f.BoolVar(&cfg.ShowEvents, "events", false, "")
 			f.BoolVar(&cfg.Coverage, "coverage", false, "")
 			f.BoolVar(&cfg.Profile, "profile", false, "")
 			// The bounds 0 and -1 allow any number of positional arguments.

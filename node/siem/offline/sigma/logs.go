@@ -67,14 +67,14 @@ func logFiles(paths []string) ([]string, error) {
 }
 
 // ReadLogs calls do for each event of a log, or of the logs in a folder. The event is valid only until do returns.
-func ReadLogs(path string, do func(*event.Event)) error { return readLogs(path, false, do) }
+func ReadLogs(path string, emit func(*event.Event)) error { return readLogs(path, false, emit) }
 
 // ReadLogsAsNode is like ReadLogs, but reads logs as a running node would ("node mode"). It treats a JSON object as an
 // already parsed event only if the object has the field fengsui.node. It returns a DamageError if some records could
 // not be read.
-func ReadLogsAsNode(path string, do func(*event.Event)) error { return readLogs(path, true, do) }
+func ReadLogsAsNode(path string, emit func(*event.Event)) error { return readLogs(path, true, emit) }
 
-func readLogs(path string, asNode bool, do func(*event.Event)) error {
+func readLogs(path string, asNode bool, emit func(*event.Event)) error {
 	paths, err := logFiles([]string{path})
 	if err != nil {
 		return err
@@ -82,10 +82,10 @@ func readLogs(path string, asNode bool, do func(*event.Event)) error {
 	r, err := newReader(logSource{})
 	for i := 0; err == nil && i < len(paths); i++ {
 		r.asNode = asNode
-		err = r.readFile(paths[i], do)
+		err = r.readFile(paths[i], emit)
 	}
-	if err == nil && asNode && r.unreadable > 0 {
-		return &DamageError{Path: path, Records: r.unreadable}
+	if err == nil && asNode && r.damagedRecords > 0 {
+		return &DamageError{Path: path, Records: r.damagedRecords}
 	}
 	return err
 }
@@ -109,34 +109,34 @@ func parseSource(text string) (s logSource, err error) {
 	}
 	for part := range strings.SplitSeq(text, ",") {
 		key, value, _ := strings.Cut(part, "=")
-		to := map[string]*string{
+		target := map[string]*string{
 			"product":  &s.product,
 			"category": &s.category,
 			"service":  &s.service,
 		}[strings.TrimSpace(key)]
-		if to == nil || value == "" {
+		if target == nil || value == "" {
 			return s, fmt.Errorf("--logsource %q: write product=linux,service=auditd, or category=webserver", text)
 		}
-		*to = strings.TrimSpace(value)
+		*target = strings.TrimSpace(value)
 	}
 	return s, nil
 }
 
 // reader reads files into events.
 type reader struct {
-	source     logSource
-	lines      *logread.Reader
-	sender     *logs.Sender // the file being read
-	encoding   string
-	zeek       func(path string, line []byte, e *event.Event) error
-	eve        func(line []byte, e *event.Event) error
-	path       string // path of the file being read
-	asNode     bool   // selects node mode; see ReadLogsAsNode
-	isZeekTSV  bool   // the file has a Zeek #separator header
-	parser     fastjson.Parser
-	object     event.Reader
-	event      event.Event
-	unreadable uint64
+	source              logSource
+	lineParser          *logread.Reader
+	sender              *logs.Sender // the file being read
+	encoding            string
+	parseZeek           func(path string, line []byte, e *event.Event) error
+	parseEVE            func(line []byte, e *event.Event) error
+	path                string // path of the file being read
+	asNode              bool   // selects node mode; see ReadLogsAsNode
+	isZeekTSV           bool   // the file has a Zeek #separator header
+	parser              fastjson.Parser
+	exportedEventReader event.Reader
+	event               event.Event
+	damagedRecords      uint64
 }
 
 func newReader(s logSource) (*reader, error) {
@@ -145,11 +145,11 @@ func newReader(s logSource) (*reader, error) {
 		return nil, err
 	}
 	return &reader{
-		source: s,
-		lines:  logread.New(normalize.NewPacks(set), &logread.Memory{}),
-		sender: &logs.Sender{},
-		zeek:   zeek.NewReader(),
-		eve:    suricata.NewReader(),
+		source:     s,
+		lineParser: logread.New(normalize.NewPacks(set), &logread.Memory{}),
+		sender:     &logs.Sender{},
+		parseZeek:  zeek.NewReader(),
+		parseEVE:   suricata.NewReader(),
 	}, nil
 }
 
@@ -158,47 +158,47 @@ func newReader(s logSource) (*reader, error) {
 var jsonStart = regexp.MustCompile(`^\s*(\[\s*)?\{`)
 
 // readFile calls do for each event of a file. The event is valid only until do returns.
-func (r *reader) readFile(path string, do func(*event.Event)) error {
+func (r *reader) readFile(path string, emit func(*event.Event)) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return fmt.Errorf("read logs: %w", err)
 	}
 	defer f.Close()
-	text, err := logfile.Unpack(f)
+	unpacked, err := logfile.Unpack(f)
 	if err != nil {
 		return fmt.Errorf("read logs: %s: %w", path, err)
 	}
-	in := bufio.NewReaderSize(text, 1<<16)
+	in := bufio.NewReaderSize(unpacked, 1<<16)
 	r.path = path
 	r.sender = &logs.Sender{Name: path, Encoding: r.encoding}
-	defer func() { r.flush(time.Now(), do) }()
+	defer func() { r.flush(time.Now(), emit) }()
 	read := r.readText
 	if head, _ := in.Peek(8); evtx.Is(head) {
 		read = r.readEVTX
 	} else if head, _ := in.Peek(64); jsonStart.Match(head) {
 		read = r.readJSON
 	}
-	if err := read(in, do); err != nil {
+	if err := read(in, emit); err != nil {
 		return fmt.Errorf("read logs: %s: %w", path, err)
 	}
 	return nil
 }
 
-func (r *reader) readEVTX(in *bufio.Reader, do func(*event.Event)) error {
-	bad, err := evtx.Read(in, &r.event, func() { do(&r.event) })
-	r.unreadable += bad
+func (r *reader) readEVTX(in *bufio.Reader, emit func(*event.Event)) error {
+	damaged, err := evtx.Read(in, &r.event, func() { emit(&r.event) })
+	r.damagedRecords += damaged
 	return err
 }
 
 // readText reads lines of text, or Windows events in XML, in the same way as a node.
-func (r *reader) readText(in *bufio.Reader, do func(*event.Event)) error {
+func (r *reader) readText(in *bufio.Reader, emit func(*event.Event)) error {
 	r.isZeekTSV = false
 	records, err := logfile.NewReader(in)
 	for err == nil {
 		var line []byte
 		line, err = records.Next()
 		if err == nil {
-			r.parseLine(line, do)
+			r.parseLine(line, emit)
 		}
 	}
 	if errors.Is(err, io.EOF) {
@@ -208,57 +208,57 @@ func (r *reader) readText(in *bufio.Reader, do func(*event.Event)) error {
 }
 
 // flush emits the pending multi-line events that are older than before, or that must be evicted for lack of space.
-func (r *reader) flush(before time.Time, do func(*event.Event)) {
-	r.lines.Flush(before, time.Now(), &r.event, func(*logs.Sender) { do(&r.event) })
+func (r *reader) flush(before time.Time, emit func(*event.Event)) {
+	r.lineParser.Flush(before, time.Now(), &r.event, func(*logs.Sender) { emit(&r.event) })
 }
 
-func (r *reader) parseLine(line []byte, do func(*event.Event)) {
+func (r *reader) parseLine(line []byte, emit func(*event.Event)) {
 	e := &r.event
 	e.Reset("", e.When())
 	e.Time = 0
 	e.Class = event.ClassLog
 	r.isZeekTSV = r.isZeekTSV || bytes.HasPrefix(line, []byte("#separator"))
 	if r.isZeekTSV {
-		if r.zeek(r.path, line, e) == nil {
-			do(e)
+		if r.parseZeek(r.path, line, e) == nil {
+			emit(e)
 		}
 		return
 	}
-	if r.lines.Line(r.sender, line, time.Now(), e).IsEvent() {
+	if r.lineParser.Line(r.sender, line, time.Now(), e).IsEvent() {
 		if r.source != (logSource{}) && e.Find(event.WinlogChannel) == nil {
 			r.setLogSource(e)
 		}
-		do(e)
+		emit(e)
 	}
 	// No event is older than the zero time, so this emits only those that must be evicted.
-	r.flush(time.Time{}, do)
+	r.flush(time.Time{}, emit)
 }
 
-func (r *reader) readJSON(in *bufio.Reader, do func(*event.Event)) error {
+func (r *reader) readJSON(in *bufio.Reader, emit func(*event.Event)) error {
 	r.isZeekTSV = false
-	scanner := objectScanner{in: in, onText: func(line []byte) { r.parseLine(line, do) }}
-	defer func() { r.unreadable += scanner.damaged }()
+	scanner := objectScanner{in: in, onText: func(line []byte) { r.parseLine(line, emit) }}
+	defer func() { r.damagedRecords += scanner.damaged }()
 	for {
-		text, err := scanner.next()
+		object, err := scanner.next()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		if r.parseObject(text, do) != nil {
+		if r.parseObject(object, emit) != nil {
 			scanner.damaged++
 		}
 	}
 }
 
 // parseObject converts a JSON object to an event.
-func (r *reader) parseObject(text []byte, do func(*event.Event)) error {
+func (r *reader) parseObject(object []byte, emit func(*event.Event)) error {
 	e := &r.event
 	e.Reset("", e.When())
 	e.Time = 0
 	e.Class = event.ClassLog
-	v, err := r.parser.ParseBytes(text)
+	v, err := r.parser.ParseBytes(object)
 	if err != nil {
 		return err
 	}
@@ -273,19 +273,19 @@ func (r *reader) parseObject(text []byte, do func(*event.Event)) error {
 	switch {
 	// Recognize Suricata's EVE records and Zeek's JSON logs by their fields.
 	case v.Exists("event_type") && v.Exists("timestamp"):
-		err = r.eve(text, e)
+		err = r.parseEVE(object, e)
 	case v.Exists("ts") && (v.Exists("_path") || v.Exists("@stream")):
-		err = r.zeek(r.path, text, e)
+		err = r.parseZeek(r.path, object, e)
 	case isExportedEvent():
 		// The object is an event that this program has already parsed and exported.
-		err = r.object.Object(e, text)
+		err = r.exportedEventReader.Object(e, object)
 		r.setLogSource(e)
 	default:
-		r.parseLine(text, do)
+		r.parseLine(object, emit)
 		return nil
 	}
 	if err == nil {
-		do(e)
+		emit(e)
 	}
 	return err
 }

@@ -56,25 +56,25 @@ type matchSummary struct {
 	Files      map[string]uint64 `json:"files,omitempty"`
 }
 
-var levels = []string{"critical", "high", "medium", "low", "informational", ""}
+var levelsBySeverity = []string{"critical", "high", "medium", "low", "informational", ""}
 
 func (r *run) report(took time.Duration) error {
-	var all []matchSummary
+	var matches []matchSummary
 	for i, rule := range r.set.Rules() {
-		if h := &r.hits[i]; h.events > 0 {
-			all = append(all, matchSummary{
-				"match", rule.ID, rule.Title, rule.Level, rule.File, rule.Techniques(), h.events, h.byFile,
+		if h := &r.hits[i]; h.total > 0 {
+			matches = append(matches, matchSummary{
+				"match", rule.ID, rule.Title, rule.Level, rule.File, rule.Techniques(), h.total, h.byFile,
 			})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b matchSummary) int {
-		return cmp.Or(cmp.Compare(slices.Index(levels, a.Level), slices.Index(levels, b.Level)),
+	slices.SortStableFunc(matches, func(a, b matchSummary) int {
+		return cmp.Or(cmp.Compare(slices.Index(levelsBySeverity, a.Level), slices.Index(levelsBySeverity, b.Level)),
 			cmp.Compare(b.Events, a.Events))
 	})
 	// In a header, a trailing ">" aligns the column to the right, and a trailing "…" lets it be cut to fit the
 	// terminal.
 	table := terminal.NewTable("level", "events>", "files>", "id", "rule…")
-	for _, m := range all {
+	for _, m := range matches {
 		if r.JSON {
 			if err := r.printJSON(m); err != nil {
 				return err
@@ -96,20 +96,20 @@ func (r *run) report(took time.Duration) error {
 			return err
 		}
 	}
-	where := localize.Sprintf(r.Stderr, "in %d files", r.files)
+	where := localize.Sprintf(r.Stderr, "in %d files", r.fileCount)
 	// With Stored, the events were fetched from a node instead of being read from files.
 	if r.Stored != nil {
 		where = localize.T(r.Stderr, "fetched")
 	}
-	localize.Fprintf(r.Stderr, "%d events %s, %.1f s; %d rules matched", r.events, where, took.Seconds(), len(all))
-	if r.logs.unreadable > 0 {
-		localize.Fprintf(r.Stderr, "; %d pieces could not be read", r.logs.unreadable)
+	localize.Fprintf(r.Stderr, "%d events %s, %.1f s; %d rules matched", r.eventCount, where, took.Seconds(), len(matches))
+	if r.logReader.damagedRecords > 0 {
+		localize.Fprintf(r.Stderr, "; %d pieces could not be read", r.logReader.damagedRecords)
 	}
 	if r.undated > 0 {
 		localize.Fprintf(r.Stderr, "; %d events name no time and were not counted", r.undated)
 	}
 	// The counter holds the state of the correlation rules, for a limited number of groups.
-	if n := r.counter.Evicted(); n > 0 {
+	if n := r.correlations.Evicted(); n > 0 {
 		localize.Fprintf(r.Stderr, "; %d groups of correlations made room for others", n)
 	}
 	fmt.Fprintln(r.Stderr)
@@ -142,12 +142,12 @@ func (r *run) printCoverage() error {
 				byTechnique[t] = c
 			}
 			c.Rules++
-			if hasLogSource[i] || r.hits[i].events > 0 {
+			if hasLogSource[i] || r.hits[i].total > 0 {
 				c.WithLogSource++
 			}
-			if r.hits[i].events > 0 {
+			if r.hits[i].total > 0 {
 				c.Matched++
-				c.Events += r.hits[i].events
+				c.Events += r.hits[i].total
 			}
 		}
 	}
@@ -181,18 +181,18 @@ const maxCostRows = 20
 
 func (r *run) printProfile() error {
 	costs := r.evaluator.Costs()
-	order := make([]int, 0, len(costs))
+	ruleIndexes := make([]int, 0, len(costs))
 	total := time.Duration(0)
 	for i, c := range costs {
 		total += c.Time
 		// Judged counts the events on which the rule was evaluated.
 		if c.Judged > 0 || c.Time > 0 {
-			order = append(order, i)
+			ruleIndexes = append(ruleIndexes, i)
 		}
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(costs[b].Time, costs[a].Time) })
+	slices.SortStableFunc(ruleIndexes, func(a, b int) int { return cmp.Compare(costs[b].Time, costs[a].Time) })
 	table := terminal.NewTable("time>", "share>", "judged>", "matched>", "woken by", "rule…")
-	for n, i := range order {
+	for rank, i := range ruleIndexes {
 		c, rule := costs[i], r.set.Rules()[i]
 		if r.JSON {
 			if err := r.printJSON(map[string]any{
@@ -208,7 +208,7 @@ func (r *run) printProfile() error {
 			}
 			continue
 		}
-		if n < maxCostRows {
+		if rank < maxCostRows {
 			trigger := "its text"
 			// Always means that the rule is evaluated on every event, rather than only on those that contain its text.
 			if c.Always {

@@ -20,18 +20,18 @@ import (
 
 // Config selects the rules, the logs and the output of a run.
 type Config struct {
-	Rules     []string // files and folders
-	Logs      []string // files and folders; empty: only check the rules
-	LogSource string   // assigned to events, such as "product=linux,service=auditd"
-	Encoding  string   // of the logs, as logs.ParseEncoding returns it
-	Values    string   // file that defines the rules' placeholders
-	Events    bool     // show each event that matched
-	Coverage  bool     // report coverage by ATT&CK technique
-	Profile   bool     // report the time spent on each rule
-	Stored    *Stored  // instead of files, use the events stored by a node and the sites below
-	JSON      bool
-	Stdout    io.Writer
-	Stderr    io.Writer
+	Rules      []string // files and folders
+	Logs       []string // files and folders; empty: only check the rules
+	LogSource  string   // assigned to events, such as "product=linux,service=auditd"
+	Encoding   string   // of the logs, as logs.ParseEncoding returns it
+	Values     string   // file that defines the rules' placeholders
+	ShowEvents bool     // show each event that matched
+	Coverage   bool     // report coverage by ATT&CK technique
+	Profile    bool     // report the time spent on each rule
+	Stored     *Stored  // instead of files, use the events stored by a node and the sites below
+	JSON       bool
+	Stdout     io.Writer
+	Stderr     io.Writer
 }
 
 // ErrRefused is returned when a check of rules finds invalid ones.
@@ -43,13 +43,13 @@ type run struct {
 	set             *sigma.Set
 	refused         []*rule.Error
 	evaluator       *sigma.Evaluator
-	counter         *sigma.Counter
+	correlations    *sigma.Counter
 	buffered        event.Batch // events that count for correlations
-	events          uint64
-	files           int
+	eventCount      uint64
+	fileCount       int
 	undated         uint64 // events left out of correlations for lack of a timestamp
 	unreadableFiles int    // files that could not be read to their end
-	logs            *reader
+	logReader       *reader
 	hits            []ruleHits        // by Rule.Number
 	file            string            // the file being read, or the node that stored the event
 	bufferedIDs     map[string]bool   // IDs of the stored events already buffered
@@ -58,7 +58,7 @@ type run struct {
 
 // ruleHits counts the matches of one rule.
 type ruleHits struct {
-	events uint64
+	total  uint64
 	byFile map[string]uint64
 }
 
@@ -78,11 +78,11 @@ func Run(ctx context.Context, c Config) error {
 			return err
 		}
 	}
-	files, err := ReadRules(c.Rules)
+	ruleFiles, err := ReadRules(c.Rules)
 	if err != nil {
 		return err
 	}
-	r.set, r.refused = sigma.Compile(files, options)
+	r.set, r.refused = sigma.Compile(ruleFiles, options)
 	if err := r.printRefused(); err != nil {
 		return err
 	}
@@ -92,12 +92,12 @@ func Run(ctx context.Context, c Config) error {
 		}
 		return nil
 	}
-	r.logs, err = newReader(source)
+	r.logReader, err = newReader(source)
 	if err != nil {
 		return err
 	}
-	r.logs.encoding = c.Encoding
-	r.evaluator, r.counter, r.hits = r.set.NewEvaluator(), r.set.NewCounter(), make([]ruleHits, len(r.set.Rules()))
+	r.logReader.encoding = c.Encoding
+	r.evaluator, r.correlations, r.hits = r.set.NewEvaluator(), r.set.NewCounter(), make([]ruleHits, len(r.set.Rules()))
 	if c.Profile {
 		r.evaluator.Measure()
 	}
@@ -113,14 +113,14 @@ func Run(ctx context.Context, c Config) error {
 		return err
 	}
 	r.correlateBuffered()
-	r.counter.End(r.set, r.recordFinding)
+	r.correlations.End(r.set, r.recordFinding)
 	if err := r.report(time.Since(start)); err != nil {
 		return err
 	}
 	if r.unreadableFiles == 0 {
 		return nil
 	}
-	return fmt.Errorf("%d of %d files could not be read; the result is incomplete", r.unreadableFiles, r.files)
+	return fmt.Errorf("%d of %d files could not be read; the result is incomplete", r.unreadableFiles, r.fileCount)
 }
 
 // evaluateFiles evaluates the rules over the log files.
@@ -134,11 +134,11 @@ func (r *run) evaluateFiles(ctx context.Context) error {
 	defer progress.Done()
 	for _, path := range paths {
 		r.file = path
-		if !r.Events { // with Events, findings are printed as they occur, so show no progress
-			progress.Count("reading files", int64(r.files), int64(len(paths)))
+		if !r.ShowEvents { // with Events, findings are printed as they occur, so show no progress
+			progress.Count("reading files", int64(r.fileCount), int64(len(paths)))
 		}
-		r.files++
-		if err := r.logs.readFile(path, r.evaluateEvent); err != nil {
+		r.fileCount++
+		if err := r.logReader.readFile(path, r.evaluateEvent); err != nil {
 			errs = append(errs, err)
 			progress.Done()
 			localize.Fprintf(r.Stderr, "fengsui sigma: %v\n", err)
@@ -148,7 +148,7 @@ func (r *run) evaluateFiles(ctx context.Context) error {
 		}
 	}
 	r.unreadableFiles = len(errs)
-	if r.unreadableFiles == len(paths) && r.events == 0 {
+	if r.unreadableFiles == len(paths) && r.eventCount == 0 {
 		return errors.Join(errs...)
 	}
 	return nil
@@ -160,7 +160,7 @@ const maxBufferedBytes = 64 << 20
 // evaluateEvent evaluates the rules on one event. An event that counts towards a correlation is buffered and replayed
 // later in time order, because files from several hosts cover the same hours.
 func (r *run) evaluateEvent(e *event.Event) {
-	r.events++
+	r.eventCount++
 	countsForCorrelation := false
 	r.evaluator.Evaluate(e, func(matched *sigma.Rule) {
 		countsForCorrelation = countsForCorrelation || matched.FeedsCorrelation()
@@ -172,7 +172,7 @@ func (r *run) evaluateEvent(e *event.Event) {
 	if countsForCorrelation && e.Time == 0 {
 		r.undated++
 	} else if countsForCorrelation {
-		e.Sequence = r.events
+		e.Sequence = r.eventCount
 		r.buffered.Add(e)
 		if r.buffered.Size() > maxBufferedBytes {
 			r.correlateBuffered()
@@ -196,7 +196,7 @@ func (r *run) correlateBuffered() {
 	r.file = ""
 	for _, i := range order {
 		r.buffered.Event(i, &e)
-		evaluator.Find(&e, r.counter, func(f sigma.Finding) {
+		evaluator.Find(&e, r.correlations, func(f sigma.Finding) {
 			if f.Match != nil {
 				r.recordFinding(f)
 			}
@@ -207,14 +207,14 @@ func (r *run) correlateBuffered() {
 
 func (r *run) recordFinding(f sigma.Finding) {
 	h := &r.hits[f.Rule.Number]
-	h.events++
+	h.total++
 	if r.file != "" {
 		if h.byFile == nil {
 			h.byFile = map[string]uint64{}
 		}
 		h.byFile[r.file]++
 	}
-	if r.Events {
+	if r.ShowEvents {
 		r.printEvent(f)
 	}
 }

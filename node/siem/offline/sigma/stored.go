@@ -39,8 +39,8 @@ func (r *run) evaluateStored(ctx context.Context) error {
 	for _, rule := range r.set.Rules() {
 		for _, store := range r.Stored.Stores {
 			// Filter translates the rule into a query for the events that it could match.
-			filter, ok := rule.Filter(classes[store])
-			if !ok {
+			filter, applies := rule.Filter(classes[store])
+			if !applies {
 				continue
 			}
 			if err := r.queryRule(ctx, rule, store, filter); err != nil {
@@ -72,7 +72,7 @@ func (r *run) queryRule(ctx context.Context, rule *sigma.Rule, store, filter str
 			}
 		}
 		for _, row := range answer.Events {
-			r.events++
+			r.eventCount++
 			// Hits are counted by r.file. A stored event has no file, so the node that stored it is used instead.
 			r.file = row[event.Node.String()]
 			r.evaluateRow(rule, store, row)
@@ -87,11 +87,11 @@ func (r *run) queryRule(ctx context.Context, rule *sigma.Rule, store, filter str
 // evaluateRow evaluates a stored event against the rule that it was fetched for. Matches of other rules are ignored,
 // because those rules fetch the event themselves.
 func (r *run) evaluateRow(rule *sigma.Rule, store string, row api.Event) {
-	e := &r.logs.event
+	e := &r.logReader.event
 	fillEvent(e, row)
 	e.Class = classes[store]
-	r.evaluator.Evaluate(e, func(hit *sigma.Rule) {
-		if hit != rule {
+	r.evaluator.Evaluate(e, func(matched *sigma.Rule) {
+		if matched != rule {
 			return
 		}
 		// Report ordinary rules at once. A rule with a Window is a correlation over time, and a Silent rule only
