@@ -66,7 +66,7 @@ func logFiles(paths []string) ([]string, error) {
 	return all, nil
 }
 
-// ReadLogs calls do for each event of a log, or of the logs in a folder. The event is valid only until do returns.
+// ReadLogs calls emit for each event of a log, or of the logs in a folder. The event is valid only until emit returns.
 func ReadLogs(path string, emit func(*event.Event)) error { return readLogs(path, false, emit) }
 
 // ReadLogsAsNode is like ReadLogs, but reads logs as a running node would ("node mode"). It treats a JSON object as an
@@ -126,7 +126,7 @@ func parseSource(text string) (s logSource, err error) {
 type reader struct {
 	source              logSource
 	lineParser          *logread.Reader
-	sender              *logs.Sender // the file being read
+	sender              *logs.Sender // describes the file being read to lineParser, as the source of its lines
 	encoding            string
 	parseZeek           func(path string, line []byte, e *event.Event) error
 	parseEVE            func(line []byte, e *event.Event) error
@@ -157,7 +157,7 @@ func newReader(s logSource) (*reader, error) {
 // brackets.
 var jsonStart = regexp.MustCompile(`^\s*(\[\s*)?\{`)
 
-// readFile calls do for each event of a file. The event is valid only until do returns.
+// readFile calls emit for each event of a file. The event is valid only until emit returns.
 func (r *reader) readFile(path string, emit func(*event.Event)) error {
 	f, err := os.Open(path)
 	if err != nil {
@@ -171,6 +171,7 @@ func (r *reader) readFile(path string, emit func(*event.Event)) error {
 	in := bufio.NewReaderSize(unpacked, 1<<16)
 	r.path = path
 	r.sender = &logs.Sender{Name: path, Encoding: r.encoding}
+	// At the end of the file, emit all multi-line events that are still incomplete.
 	defer func() { r.flush(time.Now(), emit) }()
 	read := r.readText
 	if head, _ := in.Peek(8); evtx.Is(head) {
@@ -212,6 +213,8 @@ func (r *reader) flush(before time.Time, emit func(*event.Event)) {
 	r.lineParser.Flush(before, time.Now(), &r.event, func(*logs.Sender) { emit(&r.event) })
 }
 
+// parseLine parses one line of text, and emits an event if the line completes one. The event starts without a time,
+// which the parser then sets.
 func (r *reader) parseLine(line []byte, emit func(*event.Event)) {
 	e := &r.event
 	e.Reset("", e.When())
@@ -252,7 +255,7 @@ func (r *reader) readJSON(in *bufio.Reader, emit func(*event.Event)) error {
 	}
 }
 
-// parseObject converts a JSON object to an event.
+// parseObject converts a JSON object to an event. An object of an unknown format is parsed like a line of text.
 func (r *reader) parseObject(object []byte, emit func(*event.Event)) error {
 	e := &r.event
 	e.Reset("", e.When())
@@ -290,8 +293,8 @@ func (r *reader) parseObject(object []byte, emit func(*event.Event)) error {
 	return err
 }
 
-// setLogSource applies --logsource to an event that is not a Windows event. If no log source is known, it classifies an
-// event from the sensor as traffic.
+// setLogSource applies --logsource to an event that is not a Windows event. Without that option, it classifies the
+// event as traffic if the event comes from the sensor and names no log source.
 func (r *reader) setLogSource(e *event.Event) {
 	if r.source != (logSource{}) { // --logsource overrides the event's own fields
 		for _, n := range []event.Name{event.LogsourceProduct, event.LogsourceCategory, event.LogsourceService} {

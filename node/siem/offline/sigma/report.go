@@ -58,6 +58,8 @@ type matchSummary struct {
 
 var levelsBySeverity = []string{"critical", "high", "medium", "low", "informational", ""}
 
+// report prints the rules that matched, the most severe first, and then a summary on standard error. With JSON output,
+// the tables in this file get no rows, and a table without rows is not printed.
 func (r *run) report(took time.Duration) error {
 	var matches []matchSummary
 	for i, rule := range r.set.Rules() {
@@ -102,6 +104,7 @@ func (r *run) report(took time.Duration) error {
 		where = localize.T(r.Stderr, "fetched")
 	}
 	localize.Fprintf(r.Stderr, "%d events %s, %.1f s; %d rules matched", r.eventCount, where, took.Seconds(), len(matches))
+	// The "pieces" are damaged records in the log files.
 	if r.logReader.damagedRecords > 0 {
 		localize.Fprintf(r.Stderr, "; %d pieces could not be read", r.logReader.damagedRecords)
 	}
@@ -151,6 +154,7 @@ func (r *run) printCoverage() error {
 			}
 		}
 	}
+	// The column "fed" shows WithLogSource.
 	table := terminal.NewTable("technique", "rules>", "fed>", "matched>", "events>")
 	for _, t := range slices.Sorted(maps.Keys(byTechnique)) {
 		c := byTechnique[t]
@@ -179,6 +183,7 @@ func (r *run) printTable(t *terminal.Table) error {
 // maxCostRows is the number of rules in the table of costs. JSON output has all rules.
 const maxCostRows = 20
 
+// printProfile prints the evaluation cost of each rule that ran, the most expensive first.
 func (r *run) printProfile() error {
 	costs := r.evaluator.Costs()
 	ruleIndexes := make([]int, 0, len(costs))
@@ -191,6 +196,7 @@ func (r *run) printProfile() error {
 		}
 	}
 	slices.SortStableFunc(ruleIndexes, func(a, b int) int { return cmp.Compare(costs[b].Time, costs[a].Time) })
+	// The column "judged" counts evaluations. The column "woken by" shows which events cause the rule to be evaluated.
 	table := terminal.NewTable("time>", "share>", "judged>", "matched>", "woken by", "rule…")
 	for rank, i := range ruleIndexes {
 		c, rule := costs[i], r.set.Rules()[i]

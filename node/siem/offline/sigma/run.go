@@ -37,20 +37,21 @@ type Config struct {
 // ErrRefused is returned when a check of rules finds invalid ones.
 var ErrRefused = errors.New("some rules are refused")
 
-// run holds the state of one call of Run.
+// run holds the state of one call of Run. A correlation is a rule that counts the matches of other rules within a time
+// window.
 type run struct {
 	Config
 	set             *sigma.Set
 	refused         []*rule.Error
 	evaluator       *sigma.Evaluator
 	correlations    *sigma.Counter
-	buffered        event.Batch // events that count for correlations
+	buffered        event.Batch // matching events that have not yet been fed to the correlations
 	eventCount      uint64
 	fileCount       int
 	undated         uint64 // events left out of correlations for lack of a timestamp
 	unreadableFiles int    // files that could not be read to their end
 	logReader       *reader
-	hits            []ruleHits        // by Rule.Number
+	hits            []ruleHits        // indexed by Rule.Number
 	file            string            // the file being read, or the node that stored the event
 	bufferedIDs     map[string]bool   // IDs of the stored events already buffered
 	incompleteSites map[string]string // sites that did not answer in full, and why
@@ -86,6 +87,7 @@ func Run(ctx context.Context, c Config) error {
 	if err := r.printRefused(); err != nil {
 		return err
 	}
+	// Without any logs, the run only checks the rules.
 	if len(c.Logs) == 0 && c.Stored == nil {
 		if len(r.refused) > 0 {
 			return ErrRefused
@@ -113,6 +115,7 @@ func Run(ctx context.Context, c Config) error {
 		return err
 	}
 	r.correlateBuffered()
+	// Close the time windows that are still open, and record the correlations that match as a result.
 	r.correlations.End(r.set, r.recordFinding)
 	if err := r.report(time.Since(start)); err != nil {
 		return err
@@ -123,7 +126,8 @@ func Run(ctx context.Context, c Config) error {
 	return fmt.Errorf("%d of %d files could not be read; the result is incomplete", r.unreadableFiles, r.fileCount)
 }
 
-// evaluateFiles evaluates the rules over the log files.
+// evaluateFiles evaluates the rules over the log files. It prints read errors and continues, and returns them only if
+// no file gave any event.
 func (r *run) evaluateFiles(ctx context.Context) error {
 	paths, err := logFiles(r.Logs)
 	if err != nil {
@@ -134,7 +138,7 @@ func (r *run) evaluateFiles(ctx context.Context) error {
 	defer progress.Done()
 	for _, path := range paths {
 		r.file = path
-		if !r.ShowEvents { // with Events, findings are printed as they occur, so show no progress
+		if !r.ShowEvents { // with ShowEvents, findings are printed as they occur, so show no progress
 			progress.Count("reading files", int64(r.fileCount), int64(len(paths)))
 		}
 		r.fileCount++
@@ -172,6 +176,7 @@ func (r *run) evaluateEvent(e *event.Event) {
 	if countsForCorrelation && e.Time == 0 {
 		r.undated++
 	} else if countsForCorrelation {
+		// Number the event, because a correlation lists its events by their sequence numbers.
 		e.Sequence = r.eventCount
 		r.buffered.Add(e)
 		if r.buffered.Size() > maxBufferedBytes {
@@ -193,10 +198,12 @@ func (r *run) correlateBuffered() {
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(times[a], times[b]) })
 	evaluator := r.set.NewEvaluator()
+	// A correlation can span several files, so its findings are attributed to none.
 	r.file = ""
 	for _, i := range order {
 		r.buffered.Event(i, &e)
 		evaluator.Find(&e, r.correlations, func(f sigma.Finding) {
+			// Match is set only for correlations. evaluateEvent has already recorded the findings of plain rules.
 			if f.Match != nil {
 				r.recordFinding(f)
 			}

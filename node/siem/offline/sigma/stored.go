@@ -38,7 +38,8 @@ const pageRows = 1000
 func (r *run) evaluateStored(ctx context.Context) error {
 	for _, rule := range r.set.Rules() {
 		for _, store := range r.Stored.Stores {
-			// Filter translates the rule into a query for the events that it could match.
+			// Filter translates the rule into a query for the events that it could match. It returns false if the
+			// rule's log source has no events in this store.
 			filter, applies := rule.Filter(classes[store])
 			if !applies {
 				continue
@@ -73,7 +74,8 @@ func (r *run) queryRule(ctx context.Context, rule *sigma.Rule, store, filter str
 		}
 		for _, row := range answer.Events {
 			r.eventCount++
-			// Hits are counted by r.file. A stored event has no file, so the node that stored it is used instead.
+			// r.file names the input from which the current event comes, and findings are counted under that name. A
+			// stored event has no file, so the name of the node that stored it is used.
 			r.file = row[event.Node.String()]
 			r.evaluateRow(rule, store, row)
 		}
@@ -99,7 +101,8 @@ func (r *run) evaluateRow(rule *sigma.Rule, store string, row api.Event) {
 		if !rule.Silent && rule.Window == nil {
 			r.recordFinding(sigma.Finding{Rule: rule, Event: e})
 		}
-		// Several rules may fetch the same event, so buffer it for correlations only once.
+		// Several rules may fetch the same event, so buffer it for correlations only once. The node's name (in r.file)
+		// and the sequence number identify the event.
 		id := r.file + "/" + strconv.FormatUint(e.Sequence, 10)
 		if rule.FeedsCorrelation() && !r.bufferedIDs[id] {
 			r.bufferedIDs[id] = true
