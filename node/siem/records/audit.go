@@ -35,10 +35,10 @@ const maxClockSkew = 24 * time.Hour
 func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(*api.AuditLine)) AuditLines {
 	return func(yield func(*api.AuditLine) error) error {
 		// Page backward from the position f.Before, where 0 means the newest entry.
-		at := f.Before
-		end := at == 1 // positions start at 1, so nothing precedes it
+		position := f.Before
+		end := position == 1 // positions start at 1, so nothing precedes it
 		for !end {
-			list, next, reachedEnd, err := r.readPage(ctx, wire.ClassAudit, at, true /* back */)
+			list, next, reachedEnd, err := r.readPage(ctx, wire.ClassAudit, position, true /* back */)
 			if err = errors.Join(err, ctx.Err()); err != nil {
 				return err
 			}
@@ -50,7 +50,7 @@ func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(
 					return err
 				}
 			}
-			at, end = next, reachedEnd
+			position, end = next, reachedEnd
 		}
 		return nil
 	}
@@ -78,7 +78,7 @@ func (r *Reader) auditBatch(
 // auditLine converts the record at index i of a batch. The record's first part describes the command. Its second part,
 // if there is one, holds the actor's encrypted details.
 func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.AuditLine {
-	after := e.After()
+	hashAfter := e.After()
 	out := api.AuditLine{
 		Site:     e.Origin.String(),
 		Seq:      e.First + i,
@@ -86,7 +86,7 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 		At:       time.Unix(0, rec.At),
 		Topics:   []string{},
 		Before:   hex.EncodeToString(e.Before[:]),
-		After:    hex.EncodeToString(after[:]),
+		After:    hex.EncodeToString(hashAfter[:]),
 	}
 	if rec.Type != audit.Type || len(rec.Parts) == 0 || rec.Parts[0].Withheld() {
 		return out
@@ -126,8 +126,10 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	pipeReader, pipeWriter := io.Pipe()
 	written := make(chan error, 1)
 	go func() {
-		own := func(l journal.Stream) bool { return l.Origin == r.cfg.Site && l.Class == wire.ClassAudit }
-		err := r.export(ctx, pipeWriter, own, api.ExportRequest{}, &api.Export{})
+		isOwnAudit := func(stream journal.Stream) bool {
+			return stream.Origin == r.cfg.Site && stream.Class == wire.ClassAudit
+		}
+		err := r.export(ctx, pipeWriter, isOwnAudit, api.ExportRequest{}, &api.Export{})
 		written <- err
 		_ = pipeWriter.CloseWithError(err) // never fails
 	}()
@@ -148,16 +150,16 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	p := api.AuditProof{Valid: true, Lines: report.Records, Root: report.Root.String()}
 	// report.Lanes has one element for each stream of records. GivenUp counts the stream's records that were discarded
 	// and left a gap.
-	for _, l := range report.Lanes {
-		p.InGaps += l.GivenUp
+	for _, stream := range report.Lanes {
+		p.InGaps += stream.GivenUp
 	}
 	return p, nil
 }
 
 // ProveAudit writes the audit entries from the time since on, with their proofs.
 func (r *Reader) ProveAudit(ctx context.Context, w io.Writer, site string, since time.Time) error {
-	want := func(l journal.Stream) bool {
-		return l.Class == wire.ClassAudit && (site == "" || site == l.Origin.String())
+	want := func(stream journal.Stream) bool {
+		return stream.Class == wire.ClassAudit && (site == "" || site == stream.Origin.String())
 	}
 	return r.export(ctx, w, want, api.ExportRequest{Since: since}, &api.Export{})
 }

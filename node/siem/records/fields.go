@@ -37,7 +37,7 @@ func parseMatcher(expr string) (matcher, error) {
 		return matcher{}, err
 	}
 	m := matcherOf(filter)
-	m.fields = fields
+	m.fieldExpr = fields
 	return m, nil
 }
 

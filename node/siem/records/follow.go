@@ -21,7 +21,7 @@ func (r *Reader) End() (string, error) {
 // Events adds the alerts after a position to b, as events, and returns the position after them. It blocks until there
 // is at least one.
 func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next string, err error) {
-	from, err := startOf(after)
+	from, err := parseStartCursor(after)
 	if err != nil {
 		return after, err
 	}
@@ -79,7 +79,7 @@ func (r *Reader) TypeReader(
 		// A walk always merges two journals. To read only this class, mark the second journal as ended.
 		w := &walk{
 			r:        r,
-			journals: [...]journalCursor{{class: class, position: from, nextPage: from}, {exhausted: true}},
+			journals: [...]journalState{{class: class, position: from, nextPage: from}, {exhausted: true}},
 		}
 		_, err := w.each(ctx, func(*journal.Entry) bool { return true },
 			func(e *journal.Entry, _ uint64, rec *journal.Record) error {

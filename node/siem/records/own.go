@@ -18,7 +18,7 @@ func (r *Reader) Own(
 ) (uint64, error) {
 	// A walk normally merges the journals of two classes. The second is marked as ended here, so that only the given
 	// class is read. A cursor's field at is the position of its next record.
-	w := &walk{r: r, journals: [...]journalCursor{{class: class, position: from, nextPage: from}, {exhausted: true}}}
+	w := &walk{r: r, journals: [...]journalState{{class: class, position: from, nextPage: from}, {exhausted: true}}}
 	_, err := w.each(ctx, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site },
 		func(_ *journal.Entry, _ uint64, rec *journal.Record) error {
 			// The cursor has already moved past rec, so the position of rec is one less.

@@ -20,7 +20,7 @@ func (m *matcher) startOf(after string) (cursor, error) {
 	if isLegacy {
 		after = ""
 	}
-	return startOf(after)
+	return parseStartCursor(after)
 }
 
 // parseLegacyPosition parses a position issued by the first release, so that a program that follows the alerts resumes

@@ -58,7 +58,7 @@ func New(cfg Config) (*Reader, error) {
 // matcher selects records by a filter. It is not safe for concurrent use.
 type matcher struct {
 	filter       *logsql.Filter
-	fields       *fieldquery.Expr          // used instead of filter if set
+	fieldExpr    *fieldquery.Expr          // used instead of filter if set
 	skipThrough  map[journal.Stream]uint64 // per stream, the last sequence number to skip; set by matcher.startOf
 	event        *event.Event
 	row          *logsql.Row
@@ -93,7 +93,7 @@ func matcherOf(f *logsql.Filter) matcher {
 
 // matchesAll reports whether the expression matches every alert, so that payloads need not be read.
 func (m matcher) matchesAll() bool {
-	return m.fields == nil && (m.filter == nil || m.filter.MatchesAll())
+	return m.fieldExpr == nil && (m.filter == nil || m.filter.MatchesAll())
 }
 
 // fillRow sets the matcher's row from an alert.
@@ -138,7 +138,7 @@ func (r *Reader) decodeMatching(m matcher, e *journal.Entry, rec *journal.Record
 		r.cfg.Logger.Warn("a record cannot be read", "lane", e.Lane.String(), "id", rec.ID.String(), "error", err)
 		return nil
 	}
-	if m.fields != nil && !m.fields.Match(fieldRow(a, e, rec)) {
+	if m.fieldExpr != nil && !m.fieldExpr.Match(fieldRow(a, e, rec)) {
 		return nil
 	}
 	if !m.matchesAll() {
@@ -161,10 +161,10 @@ func apiAlert(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) 
 	return out
 }
 
-// startOf returns the cursor at which a page or a tail begins. Alerts are kept in two journals, one for each class of
+// parseStartCursor returns the cursor at which a page or a tail begins. Alerts are kept in two journals, one for each class of
 // alert, and a cursor holds a position in each. Positions start at 1. The method matcher.startOf wraps this function,
 // and also accepts the legacy format of positions.
-func startOf(after string) (cursor, error) {
+func parseStartCursor(after string) (cursor, error) {
 	if after == "" {
 		return cursor{1, 1}, nil
 	}
@@ -189,12 +189,12 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 			return page, err
 		}
 	}
-	w := r.walk(from, f.Newest)
-	reachedEnd, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+	walker := r.walk(from, f.Newest)
+	reachedEnd, err := walker.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 		if a := r.decodeMatching(m, e, rec); a != nil {
 			out := apiAlert(a, e, seq, rec)
 			if !f.Newest {
-				out.Position = w.cursor().String()
+				out.Position = walker.cursor().String()
 			}
 			page.Alerts = append(page.Alerts, out)
 		}
@@ -203,9 +203,9 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 		}
 		return nil
 	})
-	page.Unreadable = w.unreadable
+	page.Unreadable = walker.unreadable
 	if err == nil && !reachedEnd && !f.Newest {
-		page.Next = w.cursor().String()
+		page.Next = walker.cursor().String()
 	}
 	return page, err
 }
@@ -221,8 +221,8 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 	if err != nil {
 		return page, err
 	}
-	w := r.walk(from, false /* back */)
-	reachedEnd, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+	walker := r.walk(from, false /* back */)
+	reachedEnd, err := walker.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 		matchesWithoutDecoding := m.matchesAll() && m.inTimeRange(rec)
 		if matchesWithoutDecoding || r.decodeMatching(m, e, rec) != nil {
 			page.IDs = append(page.IDs, api.AlertID{
@@ -238,9 +238,9 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 		}
 		return nil
 	})
-	page.Unreadable = w.unreadable
+	page.Unreadable = walker.unreadable
 	if err == nil && !reachedEnd {
-		page.Next = w.cursor().String()
+		page.Next = walker.cursor().String()
 	}
 	return page, err
 }
@@ -273,11 +273,11 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 	for ctx.Err() == nil {
 		changed := r.cfg.Ledger.Watch()
 		var out []api.Alert
-		w := r.walk(from, false /* back */)
-		reachedEnd, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+		walker := r.walk(from, false /* back */)
+		reachedEnd, err := walker.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 			if a := r.decodeMatching(m, e, rec); a != nil {
 				row := apiAlert(a, e, seq, rec)
-				row.Position = w.cursor().String()
+				row.Position = walker.cursor().String()
 				out = append(out, row)
 			}
 			if len(out) == tailBatchSize {
@@ -291,7 +291,7 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 			}
 			return err
 		}
-		from = w.cursor()
+		from = walker.cursor()
 		if len(out) > 0 {
 			if err := emit(out); err != nil {
 				return err
@@ -358,9 +358,9 @@ func (r *Reader) search(
 	m.since = q.Since
 	m.until = q.Until
 	recordsRead := 0
-	w := r.walk(cursor{}, true /* back */)
+	walker := r.walk(cursor{}, true /* back */)
 	shouldRead := func(e *journal.Entry) bool { return wanted(e) && m.mayMatchBatch(e) }
-	_, err = w.each(ctx, shouldRead,
+	_, err = walker.each(ctx, shouldRead,
 		func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 			recordsRead++
 			if recordsRead > searchRecordsMax {
@@ -375,8 +375,8 @@ func (r *Reader) search(
 	switch {
 	case err != nil && ctx.Err() != nil:
 		err = ErrIncomplete
-	case err == nil && w.unreadable > 0:
-		err = fmt.Errorf("%w: %d records lie in damaged files", ErrIncomplete, w.unreadable)
+	case err == nil && walker.unreadable > 0:
+		err = fmt.Errorf("%w: %d records lie in damaged files", ErrIncomplete, walker.unreadable)
 	}
 	return matched, err
 }

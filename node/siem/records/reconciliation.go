@@ -106,13 +106,13 @@ func (r *Reader) export(
 		// The origin may not have signed the newest records yet, so this site signs the end of each branch itself. The
 		// statement is a StatementHead for this site's own records, and a receipt for those of other sites. e.After is
 		// the hash of the chain after the last record of the branch.
-		for _, e := range stream.Ends {
+		for _, branch := range stream.Ends {
 			s := journal.Statement{
 				Kind: journal.StatementReceipt,
 				By:   r.cfg.Site,
 				Lane: stream.Lane,
-				Seq:  e.Last,
-				Head: e.After,
+				Seq:  branch.Last,
+				Head: branch.After,
 				At:   time.Now().UnixNano(),
 			}
 			if stream.Origin == r.cfg.Site {
@@ -138,7 +138,9 @@ func (r *Reader) export(
 	for _, stream := range all {
 		signedBranches[stream.Lane] = stream.Ends
 	}
-	wantBatch := func(e *journal.Entry) bool { return want(e.Lane) && signedBranches[e.Lane].Spans(e.Link()) }
+	wantBatch := func(branch *journal.Entry) bool {
+		return want(branch.Lane) && signedBranches[branch.Lane].Spans(branch.Link())
+	}
 	for _, class := range classes {
 		if err := r.exportClass(ctx, w, class, wantBatch, request, out); err != nil {
 			return err
@@ -158,19 +160,19 @@ func (r *Reader) exportClass(
 	request api.ExportRequest,
 	out *api.Export,
 ) error {
-	at := uint64(1) // the first position of a journal
-	end := false
-	for !end {
+	position := uint64(1) // the first position of a journal
+	reachedEnd := false
+	for !reachedEnd {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		var list []*journal.Entry
+		var entries []*journal.Entry
 		var err error
-		list, at, end, err = r.readPage(ctx, class, at, false /* back */)
+		entries, position, reachedEnd, err = r.readPage(ctx, class, position, false /* back */)
 		if err != nil {
 			return err
 		}
-		for _, e := range list {
+		for _, e := range entries {
 			if e.ReceivedTime().Before(request.Since) || !want(e) {
 				continue
 			}

@@ -19,16 +19,16 @@ const pageBytes = 256 << 10
 // is set, backward from the entry before that position. next is the position to continue from, and end reports whether
 // the end of the journal was reached.
 func (r *Reader) readPage(
-	ctx context.Context, class wire.Class, at uint64, back bool,
+	ctx context.Context, class wire.Class, position uint64, backward bool,
 ) (list []*journal.Entry, next uint64, end bool, err error) {
 	read := journal.Read
-	if back {
+	if backward {
 		read = journal.ReadBack
 	}
 	for {
 		var page *journal.Page
 		err := r.cfg.Ledger.View(func(b *bbolt.Bucket) (err error) {
-			page, err = read(b, class, at, pageBytes)
+			page, err = read(b, class, position, pageBytes)
 			return err
 		})
 		if err != nil || page.Away == nil {
@@ -38,22 +38,22 @@ func (r *Reader) readPage(
 		// if it has expired, and otherwise read it from the archive.
 		run := page.Away
 		switch {
-		case run.Expired && back:
-			at = run.First
+		case run.Expired && backward:
+			position = run.First
 		case run.Expired:
-			at = run.End()
+			position = run.End()
 		case r.cfg.Archive == nil:
-			return nil, at, false, fmt.Errorf("run %d of %s is archived in a segment, and segments cannot be read here",
+			return nil, position, false, fmt.Errorf("run %d of %s is archived in a segment, and segments cannot be read here",
 				run.Number, class.Word())
-		case back:
+		case backward:
 			startsBefore := func(e *journal.Entry) bool { return e.Position < page.Next }
-			return r.readArchived(ctx, run, page.Next-1, startsBefore, back)
+			return r.readArchived(ctx, run, page.Next-1, startsBefore, backward)
 		default:
 			endsAfter := func(e *journal.Entry) bool { return e.Position+uint64(e.Records) > page.Next }
-			return r.readArchived(ctx, run, page.Next, endsAfter, back)
+			return r.readArchived(ctx, run, page.Next, endsAfter, backward)
 		}
 		// Positions start at 1, so a backward read ends there.
-		if at <= 1 && back {
+		if position <= 1 && backward {
 			return nil, 1, true, nil
 		}
 	}
@@ -62,7 +62,7 @@ func (r *Reader) readPage(
 // readArchived reads the entries around a position from an archive segment, and returns those that keep accepts. Its
 // results are like those of readPage.
 func (r *Reader) readArchived(
-	ctx context.Context, run *journal.Run, position uint64, keep func(*journal.Entry) bool, back bool,
+	ctx context.Context, run *journal.Run, position uint64, keep func(*journal.Entry) bool, backward bool,
 ) (list []*journal.Entry, next uint64, end bool, err error) {
 	all, err := r.cfg.Archive.Around(ctx, run, position)
 	if err != nil {
@@ -77,7 +77,7 @@ func (r *Reader) readArchived(
 		return nil, 0, false, fmt.Errorf("reading run %d of %s: its segment does not hold position %d", run.Number,
 			run.Class.Word(), position)
 	}
-	if !back {
+	if !backward {
 		last := list[len(list)-1]
 		return list, last.Position + uint64(last.Records), false, nil
 	}

@@ -8,9 +8,9 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// journalCursor is the state of a walk in one journal. A journal entry is a batch of records, and a position counts
+// journalState is the state of a walk in one journal. A journal entry is a batch of records, and a position counts
 // records from 1.
-type journalCursor struct {
+type journalState struct {
 	class     wire.Class
 	position  uint64 // forward: position of the next record; backward: position before which to continue
 	buffered  []*journal.Entry
@@ -23,7 +23,7 @@ type journalCursor struct {
 type walk struct {
 	r        *Reader
 	backward bool
-	journals [len(alertClasses)]journalCursor
+	journals [len(alertClasses)]journalState
 
 	unreadable uint64 // records skipped because their file is damaged
 }
@@ -31,7 +31,7 @@ type walk struct {
 func (r *Reader) walk(c cursor, backward bool) *walk {
 	w := &walk{r: r, backward: backward}
 	for i, class := range alertClasses {
-		w.journals[i] = journalCursor{class: class, position: c[i], nextPage: c[i]}
+		w.journals[i] = journalState{class: class, position: c[i], nextPage: c[i]}
 	}
 	return w
 }
@@ -46,58 +46,58 @@ func (w *walk) cursor() (c cursor) {
 
 // next returns the next batch of any journal, with that journal's cursor. It returns nil at the end. It skips gaps,
 // which are placeholders for discarded records.
-func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error) {
+func (w *walk) next(ctx context.Context) (*journalState, *journal.Entry, error) {
 	for {
 		if err := ctx.Err(); err != nil {
 			return nil, nil, err
 		}
-		var first *journalCursor
+		var chosen *journalState
 		for i := range w.journals {
-			source := &w.journals[i]
-			for len(source.buffered) == 0 && !source.exhausted {
-				list, next, end, err := w.r.readPage(ctx, source.class, source.nextPage, w.backward)
-				if w.skipUnreadable(source, err) {
+			state := &w.journals[i]
+			for len(state.buffered) == 0 && !state.exhausted {
+				list, next, end, err := w.r.readPage(ctx, state.class, state.nextPage, w.backward)
+				if w.skipUnreadable(state, err) {
 					continue
 				}
 				if err != nil {
 					return nil, nil, err
 				}
-				source.buffered = list
-				source.nextPage = next
-				source.exhausted = end
+				state.buffered = list
+				state.nextPage = next
+				state.exhausted = end
 			}
-			if len(source.buffered) > 0 && (first == nil || w.before(source.buffered[0], first.buffered[0])) {
-				first = source
+			if len(state.buffered) > 0 && (chosen == nil || w.before(state.buffered[0], chosen.buffered[0])) {
+				chosen = state
 			}
 		}
-		if first == nil {
+		if chosen == nil {
 			return nil, nil, nil
 		}
-		e := first.buffered[0]
-		first.buffered = first.buffered[1:]
+		e := chosen.buffered[0]
+		chosen.buffered = chosen.buffered[1:]
 		if e.Gap == nil {
-			return first, e, nil
+			return chosen, e, nil
 		}
-		first.advancePast(e, w.backward)
+		chosen.advancePast(e, w.backward)
 	}
 }
 
 // skipUnreadable advances past the records that err reports as unreadable, and reports whether it did. The records are
 // counted, so that the caller can report an incomplete result.
-func (w *walk) skipUnreadable(source *journalCursor, err error) bool {
+func (w *walk) skipUnreadable(state *journalState, err error) bool {
 	var unreadable *journal.UnreadableError
 	if !errors.As(err, &unreadable) {
 		return false
 	}
-	source.nextPage = unreadable.End
+	state.nextPage = unreadable.End
 	if w.backward {
-		source.nextPage = unreadable.First
-		source.exhausted = source.nextPage <= 1
+		state.nextPage = unreadable.First
+		state.exhausted = state.nextPage <= 1
 	}
-	source.position = source.nextPage
+	state.position = state.nextPage
 	w.unreadable += unreadable.End - unreadable.First
 	w.r.unreadable.Add(unreadable.End - unreadable.First)
-	w.r.cfg.Logger.Error("records cannot be read and are left out of an answer", "class", source.class.Word(),
+	w.r.cfg.Logger.Error("records cannot be read and are left out of an answer", "class", state.class.Word(),
 		"error", err)
 	return true
 }
@@ -110,10 +110,10 @@ func (w *walk) before(a, b *journal.Entry) bool {
 }
 
 // advancePast moves the position past an entry.
-func (c *journalCursor) advancePast(e *journal.Entry, back bool) {
-	c.position = e.Position + uint64(e.Records)
-	if back {
-		c.position = e.Position
+func (s *journalState) advancePast(e *journal.Entry, backward bool) {
+	s.position = e.Position + uint64(e.Records)
+	if backward {
+		s.position = e.Position
 	}
 }
 
@@ -129,7 +129,7 @@ func (w *walk) each(
 	f func(e *journal.Entry, seq uint64, rec *journal.Record) error,
 ) (end bool, err error) {
 	for {
-		source, e, err := w.next(ctx)
+		state, e, err := w.next(ctx)
 		if err != nil {
 			return false, err
 		}
@@ -137,7 +137,7 @@ func (w *walk) each(
 			return true, nil
 		}
 		if !wanted(e) {
-			source.advancePast(e, w.backward)
+			state.advancePast(e, w.backward)
 			continue
 		}
 		records, err := w.r.cfg.Codec.Records(e, w.r.cfg.Sealer)
@@ -145,7 +145,7 @@ func (w *walk) each(
 			// One batch that cannot be read must not hide the rest.
 			w.r.cfg.Logger.Error("a batch cannot be read", "lane", e.Lane.String(), "first", e.First,
 				"records", e.Records, "error", err)
-			source.advancePast(e, w.backward)
+			state.advancePast(e, w.backward)
 			continue
 		}
 		for step := range records {
@@ -153,13 +153,13 @@ func (w *walk) each(
 			if w.backward {
 				i = len(records) - 1 - step
 			}
-			at := e.Position + uint64(i)
-			if !w.backward && at < source.position {
+			position := e.Position + uint64(i)
+			if !w.backward && position < state.position {
 				continue // an earlier walk stopped inside this batch, and has already passed this record
 			}
-			source.position = at
+			state.position = position
 			if !w.backward {
-				source.position++
+				state.position++
 			}
 			if err := f(e, e.First+uint64(i), &records[i]); err != nil {
 				if errors.Is(err, errStopWalk) {
