@@ -30,8 +30,9 @@ func (r *Reader) SealActor(name string) []byte {
 // further back in the order of arrival, so that it does not miss that site's records.
 const maxClockSkew = 24 * time.Hour
 
-// AuditLines returns the audit entries in reverse order of arrival. It calls reveal for each entry before it applies
-// the filter, so that reveal can add details that only this site knows.
+// AuditLines returns the audit entries, starting with the one that arrived last. Entries are stored in batches in the
+// journal, where each has a position. It calls reveal for each entry before it applies the filter, so that reveal can
+// add details that only this site knows.
 func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(*api.AuditLine)) AuditLines {
 	return func(yield func(*api.AuditLine) error) error {
 		// Page backward from the position f.Before, where 0 means the newest entry.
@@ -43,6 +44,7 @@ func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(
 				return err
 			}
 			for _, e := range list {
+				// This batch arrived too early to match the filter, and so did all the remaining ones.
 				if e.ReceivedTime().Add(maxClockSkew).Before(f.Since) {
 					return nil
 				}
@@ -56,7 +58,8 @@ func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(
 	}
 }
 
-// auditBatch yields the matching audit entries of one batch of the journal, newest first.
+// auditBatch yields the matching audit entries of one batch of the journal, newest first. If e is a gap, it only stands
+// for discarded records and has no entries.
 func (r *Reader) auditBatch(
 	e *journal.Entry, f *api.AuditFilter, reveal func(*api.AuditLine), yield func(*api.AuditLine) error,
 ) error {
@@ -75,8 +78,10 @@ func (r *Reader) auditBatch(
 	return err
 }
 
-// auditLine converts the record at index i of a batch. The record's first part describes the command. Its second part,
-// if there is one, holds the actor's encrypted details.
+// auditLine converts the record at index i of a batch. The record's first part describes the audited command. Its
+// second part, if there is one, holds the actor's encrypted details.
+//
+// The batches form a hash chain. In the result, Before and After are the chain's hashes before and after this batch.
 func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.AuditLine {
 	hashAfter := e.After()
 	out := api.AuditLine{
@@ -88,6 +93,7 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 		Before:   hex.EncodeToString(e.Before[:]),
 		After:    hex.EncodeToString(hashAfter[:]),
 	}
+	// A part is withheld if a site that relayed it has replaced its content with a hash.
 	if rec.Type != audit.Type || len(rec.Parts) == 0 || rec.Parts[0].Withheld() {
 		return out
 	}
@@ -106,7 +112,8 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 	out.Topics = decoded.Topics()
 	out.Roles = decoded.ActorRoles()
 	out.Actor = decoded.Actor.String()
-	// A user without an account number was not logged in. The API has a fixed actor name for such a caller.
+	// A user without an account number was not logged in. The API has a fixed actor name for such a caller. For the
+	// other actors, the number 0 is shown only if the record has details about the actor.
 	if decoded.Actor == ledger.ActorUser && decoded.Number == 0 {
 		out.Actor = "stranger"
 	} else if decoded.Number != 0 || len(rec.Parts) > 1 {

@@ -23,7 +23,7 @@ import (
 // Config configures a Reader. Signer, Archive and Logger may be nil.
 type Config struct {
 	Site    identity.Site
-	Ledger  *ledger.Handle // the replicated table that holds the journal, the site's log of records
+	Ledger  *ledger.Handle // the replicated table that holds the journals, the site's logs of records
 	Codec   *journal.Codec
 	Sealer  journal.Sealer
 	Signer  journal.Signer   // signs exports; nil: exports are not possible
@@ -56,10 +56,13 @@ func New(cfg Config) (*Reader, error) {
 }
 
 // matcher selects records by a filter. It is not safe for concurrent use.
+//
+// skipThrough is set only if the client resumes from a position in the legacy format. Reading then starts at the
+// beginning of the journals, and the records that the client already has are skipped.
 type matcher struct {
 	filter       *logsql.Filter
-	fieldExpr    *fieldquery.Expr          // used instead of filter if set
-	skipThrough  map[journal.Stream]uint64 // per stream, the last sequence number to skip; set by matcher.startOf
+	fieldExpr    *fieldquery.Expr          // a field=value expression; if set, filter matches everything
+	skipThrough  map[journal.Stream]uint64 // per stream, the last sequence number to skip
 	event        *event.Event
 	row          *logsql.Row
 	since, until time.Time
@@ -83,10 +86,11 @@ func newMatcher(expr string, since, until time.Time, origin string) (matcher, er
 	return m, nil
 }
 
+// matcherOf returns a matcher for a LogsQL filter. If the filter asks for one record ID, the matcher notes that ID.
 func matcherOf(f *logsql.Filter) matcher {
 	m := matcher{filter: f, event: &event.Event{}, row: &logsql.Row{}}
 	if id, err := journal.ParseID(f.ID()); err == nil {
-		m.id = id // lets batches that cannot hold it be skipped
+		m.id = id // lets batches without that record be skipped
 	}
 	return m
 }
@@ -102,9 +106,11 @@ func (m matcher) fillRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
 	m.row.Set(m.event, e.Origin.String()+"/"+a.GetNode())
 }
 
-// mayMatchBatch reports whether any record of a batch can match. A batch is ruled out if the client has already
-// received it, or if it does not fit the origin, the ID or the time range. e.Lane is the batch's stream, and e.First
-// the sequence number of its first record. e.From and e.To are its earliest and latest event times.
+// mayMatchBatch reports whether any record of the batch e can match. A batch is ruled out if the client has already
+// received it, or if it does not fit the origin, the ID or the time range.
+//
+// e.Lane is the batch's stream, a numbered sequence of records from one site. e.First is the sequence number of the
+// batch's first record. e.From and e.To are its earliest and latest event times.
 func (m matcher) mayMatchBatch(e *journal.Entry) bool {
 	switch {
 	case e.First <= m.skipThrough[e.Lane]:
@@ -161,9 +167,9 @@ func apiAlert(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) 
 	return out
 }
 
-// parseStartCursor returns the cursor at which a page or a tail begins. Alerts are kept in two journals, one for each class of
-// alert, and a cursor holds a position in each. Positions start at 1. The method matcher.startOf wraps this function,
-// and also accepts the legacy format of positions.
+// parseStartCursor returns the cursor at which a page or a tail begins. Alerts are kept in two journals, one for each
+// class of urgency, and a cursor holds a position in each. Positions start at 1, and an empty after means the start of
+// both journals. The method matcher.startOf wraps this function, and also accepts the legacy format of positions.
 func parseStartCursor(after string) (cursor, error) {
 	if after == "" {
 		return cursor{1, 1}, nil
@@ -175,13 +181,15 @@ func parseStartCursor(after string) (cursor, error) {
 	return c, nil
 }
 
-// Alerts returns one page of the alerts that match f.
+// Alerts returns one page of the alerts that match f. With f.Newest it reads backward from the newest alert, and the
+// result has no positions to resume from. Otherwise it reads forward from f.After.
 func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, error) {
 	page := api.AlertPage{Alerts: []api.Alert{}}
 	m, err := newMatcher(f.Expr, f.Since, f.Until, f.Origin)
 	if err != nil {
 		return page, err
 	}
+	// A backward walk needs no start cursor.
 	from := cursor{}
 	if !f.Newest {
 		from, err = m.startOf(f.After)
@@ -348,6 +356,7 @@ func (r *Reader) Search(ctx context.Context, q Query, found func(*Found)) (match
 	return r.search(ctx, q, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site }, found)
 }
 
+// search is like Search, but reads the batches for which wanted returns true.
 func (r *Reader) search(
 	ctx context.Context, q Query, wanted func(*journal.Entry) bool, found func(*Found),
 ) (matched uint64, err error) {

@@ -71,7 +71,7 @@ func (r *Reader) Export(ctx context.Context, request api.ExportRequest) (api.Exp
 // leaves out batches that arrived after it signed the streams.
 //
 // In the journal's types, a field named Lane identifies a stream. A branch is an unbroken range of a stream's records
-// that this site holds, and Ends lists the end of each branch.
+// that this site holds, and Ends lists a stream's branches.
 func (r *Reader) export(
 	ctx context.Context,
 	dst io.Writer,
@@ -104,8 +104,8 @@ func (r *Reader) export(
 			return r.cfg.Trust != nil && errors.Is(s.Verify(r.cfg.Trust), identity.ErrUntrusted)
 		})
 		// The origin may not have signed the newest records yet, so this site signs the end of each branch itself. The
-		// statement is a StatementHead for this site's own records, and a receipt for those of other sites. e.After is
-		// the hash of the chain after the last record of the branch.
+		// statement is a StatementHead for this site's own records, and a receipt for those of other sites. A branch's
+		// After is the hash of the chain after its last record.
 		for _, branch := range stream.Ends {
 			s := journal.Statement{
 				Kind: journal.StatementReceipt,
@@ -191,6 +191,7 @@ func (r *Reader) exportClass(
 			if journal.RootOf(journal.Leaves(records)) != e.Root {
 				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: changedText(len(records))}
 			}
+			// Withholding a part replaces it with its hash, so the proofs remain valid.
 			if request.Withhold {
 				for i := range records {
 					records[i].Withhold(journal.TagParties) // omits the part that names the parties involved

@@ -15,9 +15,13 @@ import (
 // pageBytes is the amount read from a journal at once.
 const pageBytes = 256 << 10
 
-// readPage reads one page of entries from the journal of a record class. It reads forward from position at or, if back
-// is set, backward from the entry before that position. next is the position to continue from, and end reports whether
-// the end of the journal was reached.
+// readPage reads one page of entries from the journal of a record class. An entry is a batch of records, and a position
+// is the index of a record in the journal, counted from 1.
+//
+// readPage reads forward from position or, if backward is set, backward from the entry before position. next is the
+// position to continue from, and end reports whether there are no more entries in that direction.
+//
+// The loop repeats only to skip ranges that have expired.
 func (r *Reader) readPage(
 	ctx context.Context, class wire.Class, position uint64, backward bool,
 ) (list []*journal.Entry, next uint64, end bool, err error) {
@@ -34,8 +38,9 @@ func (r *Reader) readPage(
 		if err != nil || page.Away == nil {
 			return page.Entries, page.Next, page.End, err
 		}
-		// Away is set, so the next entries belong to a run (a range of the journal) that has left the ledger. Skip it
-		// if it has expired, and otherwise read it from the archive.
+		// page.Away is set, so the entries at page.Next have been moved from the ledger to the archive. They belong to
+		// a run, a contiguous range of the journal that is archived as one segment file. Skip the run if it has
+		// expired, and otherwise read it from the archive.
 		run := page.Away
 		switch {
 		case run.Expired && backward:
@@ -59,8 +64,8 @@ func (r *Reader) readPage(
 	}
 }
 
-// readArchived reads the entries around a position from an archive segment, and returns those that keep accepts. Its
-// results are like those of readPage.
+// readArchived reads the entries around a position from the run's segment file, and returns those that keep accepts. If
+// backward is set, the newest entry comes first. next and end are as in readPage.
 func (r *Reader) readArchived(
 	ctx context.Context, run *journal.Run, position uint64, keep func(*journal.Entry) bool, backward bool,
 ) (list []*journal.Entry, next uint64, end bool, err error) {
@@ -86,7 +91,8 @@ func (r *Reader) readArchived(
 	return list, next, next <= 1, nil
 }
 
-// endCursor returns the cursor after the newest records.
+// endCursor returns the cursor after the newest records. A cursor holds one position for each of the journals that
+// contain alerts.
 func (r *Reader) endCursor() (c cursor, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		for i, class := range alertClasses {
@@ -102,7 +108,8 @@ func (r *Reader) endCursor() (c cursor, err error) {
 }
 
 // isDelivered reports whether the parent site is known to hold the batch of records in e. e.Lane identifies the batch's
-// stream, and e.Link is the batch's range in that stream. stream.Above lists the ranges that the parent holds.
+// stream (see Reader.streams), and e.Link is the batch's range in that stream. stream.Above lists the ranges that the
+// parent holds.
 func (r *Reader) isDelivered(e *journal.Entry) (delivered bool) {
 	_ = r.cfg.Ledger.View(func(b *bbolt.Bucket) error { // on a read error, delivery is not known
 		stream, err := journal.StreamOf(b, e.Lane)
@@ -122,6 +129,7 @@ func (r *Reader) streams() (list []streamInfo, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		states, err := journal.Streams(b, 0 /* all classes */)
 		for _, s := range states {
+			// Package journal also calls a stream a Lane, so LaneState is the stream's state and s.Lane identifies it.
 			stream := streamInfo{LaneState: s}
 			for _, kind := range []byte{journal.StatementHead, journal.StatementReceipt} {
 				signed, err := journal.Statements(b, kind, s.Lane)
@@ -158,10 +166,13 @@ func (r *Reader) Balance(isTopSite bool) (api.Balances, error) {
 			Class:     stream.Class.Word(),
 			Produced:  stream.Produced(),
 			Delivered: stream.Delivered(),
-			Shed:      stream.Shed,
-			Pending:   stream.Pending(),
+			// Shed counts the records that were discarded.
+			Shed:    stream.Shed,
+			Pending: stream.Pending(),
 			// Ends has one element for each branch, which is an unbroken range of the stream that is held here.
 			Branches: len(stream.Ends),
+			// Disputed is the sequence number for which the origin signed two conflicting heads, or 0. A disputed
+			// stream is halted, and accepts no entries until an operator resumes it.
 			Disputed: stream.Disputed,
 			Halted:   stream.Halted(),
 		}
@@ -170,6 +181,7 @@ func (r *Reader) Balance(isTopSite bool) (api.Balances, error) {
 			balance.Pending = 0
 		}
 		for _, s := range stream.signed {
+			// A head covers all records up to its sequence number, so the highest one is the number of signed records.
 			if s.Kind == journal.StatementHead {
 				balance.Signed = max(balance.Signed, s.Seq)
 			}

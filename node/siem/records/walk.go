@@ -8,18 +8,20 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// journalState is the state of a walk in one journal. A journal entry is a batch of records, and a position counts
-// records from 1.
+// journalState is the state of a walk in one journal. A journal is the log of one class of records. Each of its entries
+// is a batch of records, and a position counts records from 1.
 type journalState struct {
-	class     wire.Class
-	position  uint64 // forward: position of the next record; backward: position before which to continue
-	buffered  []*journal.Entry
+	class    wire.Class
+	position uint64 // forward: position of the next record; backward: position before which to continue
+	// buffered holds the entries that have been read but not yet returned.
+	buffered []*journal.Entry
+	// nextPage is the position at which the next page of entries is read.
 	nextPage  uint64
 	exhausted bool
 }
 
 // walk iterates over the journals that hold alerts, one for each class of urgency. It merges them by the time of
-// receipt, either forward from a cursor or backward.
+// receipt. It starts at a cursor, which holds one position for each journal, and moves forward or backward.
 type walk struct {
 	r        *Reader
 	backward bool
@@ -36,7 +38,7 @@ func (r *Reader) walk(c cursor, backward bool) *walk {
 	return w
 }
 
-// cursor returns the position to continue from.
+// cursor returns the positions from which a later walk can continue.
 func (w *walk) cursor() (c cursor) {
 	for i := range w.journals {
 		c[i] = w.journals[i].position
@@ -44,13 +46,14 @@ func (w *walk) cursor() (c cursor) {
 	return c
 }
 
-// next returns the next batch of any journal, with that journal's cursor. It returns nil at the end. It skips gaps,
+// next returns the next batch of any journal, with that journal's state. It returns nil at the end. It skips gaps,
 // which are placeholders for discarded records.
 func (w *walk) next(ctx context.Context) (*journalState, *journal.Entry, error) {
 	for {
 		if err := ctx.Err(); err != nil {
 			return nil, nil, err
 		}
+		// Choose the journal whose next batch comes first in the direction of the walk.
 		var chosen *journalState
 		for i := range w.journals {
 			state := &w.journals[i]
@@ -102,6 +105,7 @@ func (w *walk) skipUnreadable(state *journalState, err error) bool {
 	return true
 }
 
+// before reports whether a comes before b in the direction of the walk.
 func (w *walk) before(a, b *journal.Entry) bool {
 	if w.backward {
 		return a.Received > b.Received
@@ -157,6 +161,7 @@ func (w *walk) each(
 			if !w.backward && position < state.position {
 				continue // an earlier walk stopped inside this batch, and has already passed this record
 			}
+			// Move the position past this record.
 			state.position = position
 			if !w.backward {
 				state.position++
