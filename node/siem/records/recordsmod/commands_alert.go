@@ -121,8 +121,8 @@ func hasMore(ctx context.Context, c *api.Client, filter api.AlertFilter, last ap
 	defer cancel()
 	filter.Newest = !filter.Newest
 	filter.Limit = 1
-	end, err := c.Alerts(ctx, filter)
-	return err != nil || len(end.Alerts) > 0 && end.Alerts[0].ID != last.ID
+	farEnd, err := c.Alerts(ctx, filter)
+	return err != nil || len(farEnd.Alerts) > 0 && farEnd.Alerts[0].ID != last.ID
 }
 
 // AlertRow is a localized command.AlertRow. In Chinese it shows the alert's Chinese title, and its level instead of the

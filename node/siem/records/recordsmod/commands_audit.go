@@ -68,8 +68,8 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 						l.Action = detail
 					}
 					// An actor is written as its kind and, optionally, a number. Only the kind is translated.
-					who, number, _ := strings.Cut(l.Actor, " ")
-					l.Actor = strings.TrimSpace(e.T(who) + " " + number)
+					actorKind, number, _ := strings.Cut(l.Actor, " ")
+					l.Actor = strings.TrimSpace(e.T(actorKind) + " " + number)
 				}
 				return []any{
 					command.FormatTime(l.At),
@@ -129,18 +129,18 @@ export it: fengsui audit export --format fsx --reason TEXT.
 			if err != nil {
 				return err
 			}
-			p, err := VerifyAudit.Call(ctx, c, api.NoInput{})
+			result, err := VerifyAudit.Call(ctx, c, api.NoInput{})
 			if err != nil {
 				return err
 			}
 			if *f.JSON {
-				err = command.PrintJSON(e.Stdout, p)
-			} else if p.Valid {
+				err = command.PrintJSON(e.Stdout, result)
+			} else if result.Valid {
 				// Print the number of verified entries, and the number of entries that lie in gaps of the log.
-				e.Printf("%d lines hold, %d were given up\nroot of trust: %s\n", p.Lines, p.InGaps, p.Root)
+				e.Printf("%d lines hold, %d were given up\nroot of trust: %s\n", result.Lines, result.InGaps, result.Root)
 			}
-			if !p.Valid {
-				err = errors.Join(err, fmt.Errorf("audit verification failed: %s", p.Mismatch))
+			if !result.Valid {
+				err = errors.Join(err, fmt.Errorf("audit verification failed: %s", result.Mismatch))
 			}
 			return err
 		},

@@ -106,7 +106,7 @@ func auditRoutes(r *api.Router, svc LedgerService, auditModule *Module) {
 	api.Handle(r, tag, VerifyAudit, func(ctx context.Context, _ *api.NoInput) (api.AuditProof, error) {
 		return svc.VerifyAudit(ctx)
 	})
-	o := api.Operation{
+	exportOp := api.Operation{
 		Method:      "POST",
 		Path:        api.RouteAuditExport,
 		ID:          "export-audit",
@@ -114,11 +114,11 @@ func auditRoutes(r *api.Router, svc LedgerService, auditModule *Module) {
 		LongRunning: true,
 		Summary:     "Lines as a file, for who says why",
 	}
-	huma.Register(r.Huma, o.Describe(tag),
+	huma.Register(r.Huma, exportOp.Describe(tag),
 		func(ctx context.Context, in *api.Body[AuditExport]) (*huma.StreamResponse, error) {
 			write, err := auditModule.ExportAudit(ctx, in.Body)
 			if err != nil {
-				return nil, r.Problem(ctx, o.ID, err)
+				return nil, r.Problem(ctx, exportOp.ID, err)
 			}
 			return &huma.StreamResponse{Body: func(ctx huma.Context) {
 				_, w := humago.Unwrap(ctx)
