@@ -114,8 +114,9 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 
 const alertPageMax = 1000
 
-// hasMore reports whether more alerts follow the last one of a page, by checking whether a different alert is at the
-// far end of the list. If that takes more than a second, it assumes that there are more.
+// hasMore reports whether more alerts follow last, the final alert of a page. It fetches one alert in the opposite
+// order, which is the final alert of the whole list, and compares the two. If that fails or takes more than a second,
+// it assumes that there are more.
 func hasMore(ctx context.Context, c *api.Client, filter api.AlertFilter, last api.Alert) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
@@ -125,8 +126,8 @@ func hasMore(ctx context.Context, c *api.Client, filter api.AlertFilter, last ap
 	return err != nil || len(farEnd.Alerts) > 0 && farEnd.Alerts[0].ID != last.ID
 }
 
-// AlertRow is a localized command.AlertRow. In Chinese it shows the alert's Chinese title, and its level instead of the
-// rule's priority.
+// AlertRow returns the row of command.AlertRow in the user's language. In Chinese it shows the alert's Chinese title,
+// and the alert's level instead of its severity (the rule's priority).
 func AlertRow(e command.Env, a api.Alert) []any {
 	a.Msg = alertTitle(e, a)
 	a.Outcome = alert.Outcome(outcomeWord(e, a.Outcome))
@@ -148,6 +149,8 @@ func outcomeWord(e command.Env, o alert.Outcome) string {
 	return localize.T(localize.WithContext(e.Stdout, "alert"), string(o))
 }
 
+// levelWord returns the localized name of the alert's level, such as "critical". Alert.Level derives the level from the
+// detector's own rating (Grade), the rule's metadata, or the rule's priority (Severity).
 func levelWord(e command.Env, a api.Alert) string {
 	level := (&alert.Alert{Grade: alert.Level(a.Level), Severity: a.Severity, Metadata: a.Metadata}).Level()
 	return localize.T(localize.WithContext(e.Stdout, "alert"), level.String())
@@ -158,6 +161,7 @@ func levelWord(e command.Env, a api.Alert) string {
 func alertWarnings(ctx context.Context, c *api.Client, expr string) []logsql.Warning {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
+	// Expand parses and rewrites the expression as a search would. The callback reports whether a field is unknown.
 	return records.Expand(expr).Warnings(func(name string) bool {
 		page, err := c.Alerts(ctx, api.AlertFilter{Expr: logsql.HasField(name), Limit: 1, Newest: true})
 		return err == nil && len(page.Alerts) == 0 && page.Unreadable == 0
@@ -233,9 +237,11 @@ func showAlert(e command.Env, a api.Alert) error {
 	add("attacker", command.WithAssetName(a.Attacker, a.AttackerAsset))
 	add("victim", command.WithAssetName(a.Victim, a.VictimAsset))
 	a.Outcome = alert.Outcome(outcomeWord(e, a.Outcome))
+	// Outcome is a field of the embedded Roles, so this prints the word that was localized above.
 	add("outcome", command.OutcomeText(a.Roles))
 	add("about", a.Entity)
 	for _, key := range slices.Sorted(maps.Keys(a.Metadata)) {
+		// Skip the keys that hold the roles (attacker, victim and outcome), which are printed above.
 		if !slices.Contains(alertcodec.RoleLabels(), key) {
 			add(key, strings.Join(a.Metadata[key], ", "))
 		}
@@ -268,6 +274,7 @@ func alertTailCommand() command.Command {
 			if *fromStart {
 				request.After = api.TailStart
 			}
+			// The nil omits the optional callback for the start of the stream.
 			return c.TailAlerts(ctx, request, nil, func(a api.Alert) error {
 				if *f.JSON {
 					return command.PrintJSON(e.Stdout, a)

@@ -87,8 +87,9 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 	}
 }
 
-// parseKind finds a ledger command kind by its number or by a part of its name. The text must match exactly one kind.
-// An empty text gives 0, which selects all kinds.
+// parseKind finds a kind of command by its number or by a part of its name. A command here is an audited change to the
+// ledger, the site's replicated state. The text must match exactly one kind. An empty text gives 0, which selects all
+// kinds.
 func parseKind(text string) (uint16, error) {
 	var found []string
 	var number uint16
@@ -136,7 +137,8 @@ export it: fengsui audit export --format fsx --reason TEXT.
 			if *f.JSON {
 				err = command.PrintJSON(e.Stdout, result)
 			} else if result.Valid {
-				// Print the number of verified entries, and the number of entries that lie in gaps of the log.
+				// "hold" means that the entries were verified. "given up" counts the entries that are missing because
+				// the log has only a gap record in their place.
 				e.Printf("%d lines hold, %d were given up\nroot of trust: %s\n", result.Lines, result.InGaps, result.Root)
 			}
 			if !result.Valid {

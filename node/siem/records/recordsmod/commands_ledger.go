@@ -16,9 +16,11 @@ import (
 	"fengsui/node/module/command"
 )
 
-// ledgerBalanceCommand returns the command that accounts for the records of each stream. A stream is the sequence of
-// records of one class that one site, the origin, produced in one epoch. A new epoch begins, for example, when a site
-// starts with an empty ledger. Shed records were dropped because of the quota.
+// ledgerBalanceCommand returns the command that accounts for the records of each stream in the ledger, the site's
+// replicated state. A stream is the sequence of records of one class that one site, the origin, produced in one epoch.
+// A new epoch begins, for example, when a site starts with an empty ledger.
+//
+// Each record is either delivered to the parent site, shed (dropped because of the quota), or still pending.
 func ledgerBalanceCommand() command.Command {
 	return command.Command{
 		Name:    "ledger reconcile",
@@ -53,17 +55,20 @@ standard error, and is "alerts" with --json.
 			for _, stream := range b.Streams {
 				total.Add(stream)
 			}
+			// The class alarm holds the alerts of the two highest levels, and the class alert holds the others.
 			e.Notef("total of alerts (classes alert and alarm): %d produced, %d delivered, %d shed, %d pending\n",
 				total.Produced, total.Delivered, total.Shed, total.Pending)
 			for _, stream := range b.Streams {
-				// The "head" in the message is the latest hash of the stream's hash chain.
+				// The records of a stream form a hash chain, and the "head" in the message is the chain's hash at a
+				// record. A stream is halted if its origin has signed another hash than the one stored here. Disputed
+				// is the number of that record.
 				if stream.Halted {
 					e.Notef("%s/%d/%s is halted: its origin signed another head at record %d than the one here (see: fengsui help ledger resume)\n",
 						stream.Origin, stream.Epoch, stream.Class, stream.Disputed)
 				}
 			}
-			// The column "life" is the epoch. "strands" counts the unbroken parts of the stream that this site holds. A
-			// trailing ">" aligns a column to the right.
+			// The column "life" is the epoch. "signed" is the last record that the origin has signed. "strands" counts
+			// the unbroken parts of the stream that this site holds. A trailing ">" aligns a column to the right.
 			return command.PrintAll(f, b.Streams, []string{
 				"origin", "class", "life", "signed>", "produced>", "delivered>", "shed>", "pending>", "strands>",
 			}, func(stream api.Balance) []any {
@@ -137,8 +142,8 @@ sixteen of each stream are kept.
 			if err != nil {
 				return err
 			}
-			// "through" is the last record that a receipt covers, and "head" is the start of the chain's hash at that
-			// record.
+			// "through" is the last record that a receipt covers, and "by" is the site that signed the receipt. "head"
+			// shows the first 16 characters of the chain's hash at that record.
 			return command.PrintAll(f, list, []string{"origin", "class", "life", "through>", "by", "at", "head"},
 				func(r api.Receipt) []any {
 					return []any{
@@ -245,8 +250,8 @@ printed when it was created, or give it with --root.
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, r)
 			}
-			// Lanes has one report for each stream. The column "life" is the epoch, and "given up" counts discarded
-			// records.
+			// Lanes has one report for each stream. The column "life" is the epoch. "given up" counts the discarded
+			// records, and "signed to" is the last record that the origin's signature covers.
 			if err := command.PrintAll(f, r.Lanes, []string{
 				"origin", "class", "life", "from>", "to>", "records>", "given up>", "signed to>", "receipts",
 			}, func(stream *proof.StreamReport) []any {

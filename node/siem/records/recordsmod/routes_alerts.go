@@ -22,7 +22,8 @@ type AlertService interface {
 	Tail(ctx context.Context, r api.TailRequest, emit func([]api.Alert) error) error
 }
 
-// AlertParams is an AlertFilter in the form of URL query parameters.
+// AlertParams is an AlertFilter in the form of URL query parameters. After is a position, the opaque cursor that every
+// alert carries. Only the alerts after that position are returned.
 type AlertParams struct {
 	Origin string    `query:"origin" doc:"site code"`
 	Expr   string    `query:"q" maxLength:"4096" doc:"query expression"`
@@ -67,6 +68,8 @@ func AlertRoutes(r *api.Router, alerts AlertService) {
 		}
 		return alerts.Alerts(ctx, f)
 	})
+	// The next route lists only the IDs of the alerts. An ID identifies the same record at every site, so the list
+	// serves to count alerts.
 	type idsInput struct {
 		AlertParams
 		Limit int `query:"limit" default:"100" minimum:"1" maximum:"50000"`
@@ -96,6 +99,7 @@ func tailRoute(r *api.Router, alerts AlertService, tag string) {
 		After  string `query:"after" doc:"position to go on behind; \"start\": the oldest; nothing: from now on"`
 		Origin string `query:"origin"`
 		Expr   string `query:"q" maxLength:"4096"`
+		// Last is the position of the last event that a reconnecting browser received. It overrides After.
 		Last   string `header:"Last-Event-ID" doc:"position of the last event that a browser saw"`
 		Accept string `header:"Accept"`
 	}
@@ -117,6 +121,7 @@ func tailRoute(r *api.Router, alerts AlertService, tag string) {
 			err := alerts.Tail(ctx.Context(), api.TailRequest{After: in.After, Origin: in.Origin, Expr: in.Expr},
 				out.send)
 			switch {
+			// An error can be sent to the client only while the response has not started. After that it is only logged.
 			case err != nil && !out.started:
 				api.Refuse(w, r.Problem(ctx.Context(), op.ID, err))
 			case err != nil && ctx.Context().Err() == nil:
@@ -146,7 +151,7 @@ func (s *alertStream) send(list []api.Alert) error {
 		s.w.Header().Set("Cache-Control", "no-store")
 		s.w.WriteHeader(http.StatusOK)
 	}
-	// The alerts go out in one write, because the router checks the caller's rights before each.
+	// Send all alerts in one write, because the router checks the caller's rights again before every write.
 	var batch []byte
 	for i := range list {
 		b, err := json.Marshal(&list[i])

@@ -12,14 +12,19 @@ import (
 )
 
 // ResumeRequest is a request to resume a halted stream. A stream is the hash chain of the records of one class that one
-// site, its origin, has produced.
+// site, its origin, has produced in one epoch. A site begins a new epoch when it must not continue its old streams,
+// such as after a recovery.
 type ResumeRequest struct {
 	Stream string `json:"lane"` // origin/epoch/class, as given in the reason for the halt
 	Reason string `json:"why"`  // written into the audit
 }
 
-// LedgerRoutes declares the routes of balances, receipts, exports and the audit log. A balance accounts for all records
-// of a stream. A receipt is the signed confirmation that a site above has received records.
+// LedgerRoutes registers the routes of balances, receipts, exports and the audit log. The ledger is the site's
+// replicated store of records.
+//
+// A balance accounts for all records of a stream. Each record that was produced has been delivered to the parent site,
+// has been dropped because of the quota ("shed"), or is still pending. A receipt is the signed confirmation that a site
+// above has received records.
 func LedgerRoutes(
 	r *api.Router,
 	balance func(context.Context) (api.Balances, error),
@@ -54,6 +59,7 @@ func LedgerRoutes(
 		LongRunning: true,
 		Summary:     "Write records with their proofs into a file on the node's machine",
 	}, func(ctx context.Context, in *api.Body[api.ExportRequest]) (api.Export, error) {
+		// To is the path of the file to write. A network caller may write only inside the configured directories.
 		if err := r.CheckPath(ctx, in.Body.To); err != nil {
 			return api.Export{}, err
 		}
@@ -78,8 +84,8 @@ type LedgerService interface {
 
 // AuditExport is a request to export audit entries as a file.
 type AuditExport struct {
-	// The format fsx carries proofs for `fengsui ledger verify`. It ignores Until, because a proof must extend to the
-	// newest entry.
+	// Format is the file format. An fsx file includes proofs, so that `fengsui ledger verify` can check it. That format
+	// ignores Until, because a proof must extend to the newest entry.
 	Format string    `json:"format" enum:"csv,jsonl,fsx" doc:"fsx proves itself to fengsui ledger verify, and so goes on to the newest line"`
 	Since  time.Time `json:"since,omitzero"`
 	Until  time.Time `json:"until,omitzero"`
@@ -106,6 +112,8 @@ func auditRoutes(r *api.Router, svc LedgerService, auditModule *Module) {
 	api.Handle(r, tag, VerifyAudit, func(ctx context.Context, _ *api.NoInput) (api.AuditProof, error) {
 		return svc.VerifyAudit(ctx)
 	})
+	// Download audit entries as a file. The caller must give a reason, which is itself audited. The response is
+	// streamed instead of being JSON, so the route is registered with huma directly.
 	exportOp := api.Operation{
 		Method:      "POST",
 		Path:        api.RouteAuditExport,

@@ -22,7 +22,7 @@ func (m *Module) openReaders() (err error) {
 		Sealer:  m.Cred.Sealer,
 		Archive: m.History,
 		Signer:  m.Signer(),
-		// Present accepts only the current roots of trust, not former ones.
+		// Present returns a trust store that accepts only the current root certificates, not former ones.
 		Trust:  m.Cred.Trust.Present(),
 		Logger: m.Log,
 	})
@@ -56,7 +56,8 @@ func (m *Module) auditLines(ctx context.Context, f api.AuditFilter) records.Audi
 	})
 }
 
-// AuditSummary counts the audit entries, and returns the state of each site's audit chain.
+// AuditSummary counts the audit entries. It also returns, for each site, the state of the hash chain of its audit
+// entries.
 func (m *Module) AuditSummary(ctx context.Context, f api.AuditFilter) (api.AuditSummary, error) {
 	summary, countErr := m.auditLines(ctx, f).Count()
 	isTopSite := m.Parent() == nil
@@ -71,7 +72,8 @@ func (m *Module) AuditSummary(ctx context.Context, f api.AuditFilter) (api.Audit
 	return summary, errors.Join(countErr, chainsErr, treeErr)
 }
 
-// ExportAudit records the export in the audit trail, and returns a function that writes the file.
+// ExportAudit returns a function that writes the audit trail as a file. It first records the export itself in the audit
+// trail, with AuditDisclosure, and fails if that is not possible.
 func (m *Module) ExportAudit(ctx context.Context, r AuditExport) (func(io.Writer) error, error) {
 	if err := m.AuditDisclosure(ctx, cmp.Or(r.Site, "all sites"), "exported the audit as "+r.Format,
 		r.Reason); err != nil {
@@ -92,7 +94,8 @@ func (m *Module) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	return m.Reader.VerifyAudit(ctx)
 }
 
-// Resume resumes a halted stream.
+// Resume resumes a halted stream, and returns its reconciliation counts. A stream is halted when its origin has signed
+// a chain hash that differs from the one at this site.
 func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, err error) {
 	stream, err := journal.ParseStream(r.Stream)
 	if err != nil {
@@ -120,7 +123,8 @@ func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, 
 	return out, err
 }
 
-// Export writes records with their proofs.
+// Export writes records with their proofs to r.To, after recording the export in the audit trail. With r.Withhold, it
+// omits the identifying data: addresses, accounts and excerpts.
 func (m *Module) Export(ctx context.Context, r api.ExportRequest) (api.Export, error) {
 	description := "records with their payloads, written to " + r.To
 	if r.Withhold {
