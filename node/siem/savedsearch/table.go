@@ -72,10 +72,10 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	}
 	owner := actor
 	b := tx.Bucket()
-	present := b.Get(body.ID)
-	if present != nil {
+	stored := b.Get(body.ID)
+	if stored != nil {
 		var r record
-		if err := json.Unmarshal(present, &r); err != nil {
+		if err := json.Unmarshal(stored, &r); err != nil {
 			return nil, fmt.Errorf("saved search: %w", err)
 		}
 		if actor != commandLine && r.Owner != actor {
@@ -84,22 +84,22 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		owner = r.Owner
 	}
 	switch {
-	case present == nil && !body.IsNew:
+	case stored == nil && !body.IsNew:
 		return nil, &ledger.Refusal{Code: codeUnknown, Text: "there is none"}
 	case body.Sealed == nil:
 		return nil, b.Delete(body.ID)
-	case present == nil:
-		own, all := 0, 0
+	case stored == nil:
+		ownerCount, siteCount := 0, 0
 		if err := forEachRecord(b, func(_ []byte, r *record) error {
-			all++
+			siteCount++
 			if r.Owner == owner {
-				own++
+				ownerCount++
 			}
 			return nil
 		}); err != nil {
 			return nil, err
 		}
-		if own >= maxPerOwner || all >= maxPerSite {
+		if ownerCount >= maxPerOwner || siteCount >= maxPerSite {
 			return nil, &ledger.Refusal{Code: codeFull, Text: "there are too many"}
 		}
 	}
@@ -121,18 +121,18 @@ func forEachRecord(b *bbolt.Bucket, f func(id []byte, r *record) error) error {
 }
 
 // Describe returns the search that a command concerns and the action taken, for the audit trail.
-func Describe(body []byte) (object, what string) {
+func Describe(body []byte) (object, action string) {
 	var c command
 	if json.Unmarshal(body, &c) != nil {
 		return "", ""
 	}
 	switch {
 	case c.Sealed == nil:
-		what = "forgotten"
+		action = "forgotten"
 	case c.Shared:
-		what = "saved for the whole site"
+		action = "saved for the whole site"
 	default:
-		what = "saved"
+		action = "saved"
 	}
-	return fmt.Sprintf("search %x", c.ID), what
+	return fmt.Sprintf("search %x", c.ID), action
 }
