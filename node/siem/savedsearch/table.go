@@ -24,15 +24,17 @@ const (
 	sealedMax   = 2 * bodyMax
 )
 
-// record is a search as stored in the bucket, under its ID.
+// record is a search as stored in the bucket, under its ID. Sealed is the encrypted search. Shared makes it visible to
+// the whole site. Changed is the time of the last change, in Unix nanoseconds.
 type record struct {
-	Owner   uint32 `json:"owner"` // 0: the command line
+	Owner   uint32 `json:"owner"` // user number; 0 if saved from the command line
 	Shared  bool   `json:"shared,omitempty"`
 	Changed int64  `json:"changed"`
 	Sealed  []byte `json:"sealed"`
 }
 
-// command stores a search, or deletes it if Sealed is nil.
+// command stores a search, or deletes it if Sealed is nil. IsNew permits creating the search; without it, an unknown ID
+// is refused.
 type command struct {
 	ID     []byte `json:"id"`
 	IsNew  bool   `json:"fresh,omitempty"`
@@ -46,13 +48,15 @@ const (
 	codeFull
 )
 
-// Table is the ledger table of saved searches. All of its state is in its bucket.
+// Table is the table of saved searches in the ledger, the site's replicated state store. All of its state is in its
+// bucket.
 type Table struct{}
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply applies one command. Only its owner may change a search, except that the command line may change any.
+// Apply applies one command. A user may change only their own searches. The command line may change any search, which
+// then keeps its owner.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Kind != KindSaved || c.Version > 1 {
 		return nil, fmt.Errorf("command kind %d, version %d, does not belong to saved searches: upgrade this node",
@@ -89,6 +93,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	case body.Sealed == nil:
 		return nil, b.Delete(body.ID)
 	case stored == nil:
+		// The search is new, so check the limits.
 		ownerCount, siteCount := 0, 0
 		if err := forEachRecord(b, func(_ []byte, r *record) error {
 			siteCount++
