@@ -28,8 +28,8 @@ const (
 // until found returns false. It returns the number of matches and, if q.Figure asks for one, an aggregation: a
 // histogram or a top list.
 func (s *Site) searchEvents(
-	ctx context.Context, c event.Class, q *wire.Query, found func(*wire.Row) bool, extraFilters ...string,
-) (n uint64, stats *wire.Aggregates, err error) {
+	ctx context.Context, c event.Class, q *wire.Query, emit func(*wire.Row) bool, extraFilters ...string,
+) (n uint64, aggregates *wire.Aggregates, err error) {
 	if s.Store == nil {
 		return 0, nil, wire.Refuse(wire.CodeUnavailable, "it keeps no events")
 	}
@@ -40,8 +40,8 @@ func (s *Site) searchEvents(
 	}
 	now := time.Now()
 	// Some values are stored encrypted. sealed converts searched values to that form, so that they can be found.
-	sealed := s.encryptedSearchTerms(q, masking)
-	parsed, err := logsql.Parse(expansion.Text, now, sealed)
+	encryptTerm := s.encryptedSearchTerms(q, masking)
+	parsed, err := logsql.Parse(expansion.Text, now, encryptTerm)
 	if err == nil {
 		err = s.checkAllowedFields(q, parsed, masking)
 	}
@@ -55,7 +55,7 @@ func (s *Site) searchEvents(
 		ExtraFilters: extraFilters,
 	}
 	// Prefer a form of the query that uses the store's word index, if there is one.
-	if indexedQuery, ok := logsql.Indexed(expansion.Text, now, sealed); ok {
+	if indexedQuery, ok := logsql.Indexed(expansion.Text, now, encryptTerm); ok {
 		storeQuery.Query = indexedQuery
 		storeQuery.Indexed = true
 	}
@@ -64,7 +64,7 @@ func (s *Site) searchEvents(
 	if masking == nil {
 		storeQuery.HiddenFields = columns(q.GetHidden())
 	}
-	search := eventSearch{site: s, ctx: ctx, class: c, q: q, storeQuery: storeQuery, found: found, masking: masking}
+	search := eventSearch{site: s, ctx: ctx, class: c, q: q, storeQuery: storeQuery, emit: emit, masking: masking}
 	if parsed.Piped {
 		return search.runPiped()
 	}
@@ -73,7 +73,7 @@ func (s *Site) searchEvents(
 		return 0, nil, err
 	}
 	for _, r := range rows {
-		if !found(r) {
+		if !emit(r) {
 			break
 		}
 	}
@@ -81,7 +81,7 @@ func (s *Site) searchEvents(
 	case aggregation.GetStep() > 0:
 		return search.histogram(aggregation)
 	case aggregation != nil:
-		stats, err = search.top(aggregation)
+		aggregates, err = search.top(aggregation)
 		if err != nil {
 			return 0, nil, err
 		}
@@ -90,7 +90,7 @@ func (s *Site) searchEvents(
 		return uint64(len(rows)), nil, nil
 	}
 	n, err = s.Store.Count(ctx, c, search.storeQuery)
-	return n, stats, err
+	return n, aggregates, err
 }
 
 // eventSearch holds the state of one query to the event store.
@@ -100,7 +100,7 @@ type eventSearch struct {
 	class      event.Class
 	q          *wire.Query
 	storeQuery victorialogs.Query
-	found      func(*wire.Row) bool
+	emit       func(*wire.Row) bool
 	masking    *privacy.Transforms // masking rules for a query from another site; nil: no masking
 }
 
@@ -117,13 +117,13 @@ func (s *eventSearch) runPiped() (n uint64, _ *wire.Aggregates, err error) {
 	}
 	s.storeQuery.Limit = int(s.q.GetLimit()) // otherwise a query such as "* | fields x" would read the whole store
 	// Once found has returned false, the remaining rows are only counted.
-	wanted := true
+	wantsMore := true
 	err = s.site.Store.Query(s.ctx, s.class, s.storeQuery, func(r victorialogs.Row) error {
 		// rowID inverts the sequence number, so inverting it here keeps the rows in their original order.
 		id := rowID("", ^n)
 		n++
-		if wanted {
-			wanted = s.found(&wire.Row{
+		if wantsMore {
+			wantsMore = s.emit(&wire.Row{
 				Origin:  s.site.Records.Site().String(),
 				Id:      id,
 				Type:    TypeGroup,
@@ -169,7 +169,7 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 	storeQuery.Limit = remaining
 	p := page{limit: remaining}
 	err := s.site.Store.Newest(s.ctx, s.class, storeQuery, func(r victorialogs.Row) error {
-		row, err := s.row(r)
+		row, err := s.convertRow(r)
 		if err == nil {
 			p.add(row)
 		}
@@ -187,8 +187,8 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 	for len(p.rows) > 0 && p.rows[len(p.rows)-1].At == oldest {
 		p.rows = p.rows[:len(p.rows)-1]
 	}
-	same, err := s.rowsAt(oldest, nil, remaining-len(p.rows))
-	return append(append(rows, p.rows...), same...), err
+	oldestRows, err := s.rowsAt(oldest, nil, remaining-len(p.rows))
+	return append(append(rows, p.rows...), oldestRows...), err
 }
 
 // rowsAt returns the first rows that have the timestamp at. If after is not nil, it returns only rows that follow that
@@ -208,7 +208,7 @@ func (s *eventSearch) rowsAt(at int64, after *wire.Row, limit int) ([]*wire.Row,
 	storeQuery.Query += fmt.Sprintf("\n| sort by (event.sequence desc) | limit %d", limit) + withoutStream
 	p := page{after: after, limit: limit}
 	err := s.site.Store.Query(s.ctx, s.class, storeQuery, func(r victorialogs.Row) error {
-		row, err := s.row(r)
+		row, err := s.convertRow(r)
 		if err == nil && p.wants(row) {
 			p.add(row)
 		}
@@ -218,7 +218,7 @@ func (s *eventSearch) rowsAt(at int64, after *wire.Row, limit int) ([]*wire.Row,
 	return p.rows, err
 }
 
-func (s *eventSearch) row(r victorialogs.Row) (*wire.Row, error) {
+func (s *eventSearch) convertRow(r victorialogs.Row) (*wire.Row, error) {
 	at, err := time.Parse(time.RFC3339Nano, r.Get("_time"))
 	if err != nil {
 		return nil, fmt.Errorf("read the time of an event: %w", err)
@@ -276,13 +276,13 @@ func appendMembers(b []byte, r victorialogs.Row, limit int) []byte {
 func (s *eventSearch) histogram(aggregation *wire.Figure) (n uint64, _ *wire.Aggregates, err error) {
 	list, err := s.site.Store.Histogram(s.ctx, s.class, s.storeQuery, time.Duration(aggregation.GetStep()),
 		time.Duration(aggregation.GetOffset()))
-	stats := &wire.Aggregates{}
+	aggregates := &wire.Aggregates{}
 	for _, b := range list {
 		n += b.Count
-		stats.Steps = append(stats.Steps, &wire.Step{At: b.At.UnixNano(), Count: b.Count})
+		aggregates.Steps = append(aggregates.Steps, &wire.Step{At: b.At.UnixNano(), Count: b.Count})
 	}
 	// Keep only as many of the newest histogram buckets (steps) as fit in a message.
-	return n, newestSteps(stats), err
+	return n, newestSteps(aggregates), err
 }
 
 func (s *eventSearch) top(aggregation *wire.Figure) (*wire.Aggregates, error) {
@@ -296,7 +296,7 @@ func (s *eventSearch) top(aggregation *wire.Figure) (*wire.Aggregates, error) {
 		storeQuery.ExtraFilters = append(slices.Clip(storeQuery.ExtraFilters),
 			strconv.Quote(field)+":in("+strings.Join(quoted, ",")+")")
 	}
-	list, rest, err := s.site.Store.Top(s.ctx, s.class, storeQuery, field, query.ValueLimit(aggregation))
+	list, maxUnlistedCount, err := s.site.Store.Top(s.ctx, s.class, storeQuery, field, query.ValueLimit(aggregation))
 	if err != nil {
 		return nil, err
 	}
@@ -304,10 +304,10 @@ func (s *eventSearch) top(aggregation *wire.Figure) (*wire.Aggregates, error) {
 	for _, m := range list {
 		counts[m.Value] = m.Count
 	}
-	stats := query.AggregateCounts(aggregation, counts)
+	aggregates := query.AggregateCounts(aggregation, counts)
 	if len(aggregation.GetOnly()) == 0 {
 		// Rest accounts for the values that are not listed.
-		stats.Rest = max(stats.Rest, rest)
+		aggregates.Rest = max(aggregates.Rest, maxUnlistedCount)
 	}
-	return stats, nil
+	return aggregates, nil
 }

@@ -48,9 +48,9 @@ type Mirror interface {
 
 // Search implements query.Searcher.
 func (s *Site) Search(
-	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
+	ctx context.Context, q *wire.Query, emit func(*wire.Row) bool,
 ) (uint64, *wire.Aggregates, error) {
-	var n uint64
+	var matched uint64
 	var stats *wire.Aggregates
 	var err error
 	switch q.GetStore() {
@@ -64,18 +64,18 @@ func (s *Site) Search(
 		if storeCanAnswer && s.Mirror.IsUpToDate(ctx) {
 			// This LogsQL filter selects the alerts that this site raised, as stored by this node.
 			ownFilter := fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
-			n, stats, err = s.searchEvents(ctx, event.ClassAlert, q, found, ownFilter)
+			matched, stats, err = s.searchEvents(ctx, event.ClassAlert, q, emit, ownFilter)
 		} else {
-			stats, err = searchAlerts(q, found, func(recordQuery records.Query, each func(*records.Found)) (err error) {
-				n, err = s.Records.Search(ctx, recordQuery, each)
+			stats, err = searchAlerts(q, emit, func(recordQuery records.Query, each func(*records.Found)) (err error) {
+				matched, err = s.Records.Search(ctx, recordQuery, each)
 				return err
 			})
 		}
 	case Events:
-		n, stats, err = s.searchEvents(ctx, event.ClassTraffic, q, found)
+		matched, stats, err = s.searchEvents(ctx, event.ClassTraffic, q, emit)
 		err = cmp.Or(err, s.checkBacklog(event.ClassTraffic))
 	case Logs:
-		n, stats, err = s.searchEvents(ctx, event.ClassLog, q, found)
+		matched, stats, err = s.searchEvents(ctx, event.ClassLog, q, emit)
 		err = cmp.Or(err, s.checkBacklog(event.ClassLog), s.checkMissing())
 	default:
 		return 0, nil, wire.Refuse(wire.CodeQuery, "there is no store %q: ask %s, %s or %s", q.GetStore(), Alerts,
@@ -94,7 +94,7 @@ func (s *Site) Search(
 	case errors.Is(err, victorialogs.ErrDown):
 		return 0, nil, wire.Refuse(wire.CodeUnavailable, "%s", victorialogs.ErrDown.Error())
 	}
-	return n, stats, err
+	return matched, stats, err
 }
 
 // checkBacklog returns an error if the answer lacks events that are still waiting in the journal.
@@ -161,9 +161,9 @@ func (p *page) sortAndTrim() {
 // SearchCopies implements query.Copies. It searches this site's copies of the alerts of other sites. If a site's
 // Holdings are given, they describe the alerts that the site still has itself, and those alerts are skipped.
 func (s *Site) SearchCopies(
-	ctx context.Context, q *wire.Query, sites map[identity.Site]*wire.Holdings, found func(*wire.Row) bool,
+	ctx context.Context, q *wire.Query, sites map[identity.Site]*wire.Holdings, emit func(*wire.Row) bool,
 ) (matched map[identity.Site]uint64, stats *wire.Aggregates, err error) {
-	stats, err = searchAlerts(q, found, func(recordQuery records.Query, each func(*records.Found)) (err error) {
+	stats, err = searchAlerts(q, emit, func(recordQuery records.Query, each func(*records.Found)) (err error) {
 		matched, err = s.Records.SearchCopies(ctx, recordQuery, sites, each)
 		return err
 	})
@@ -172,14 +172,14 @@ func (s *Site) SearchCopies(
 
 // searchAlerts builds rows and statistics from the matches of a ledger search.
 func searchAlerts(
-	q *wire.Query, found func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error,
+	q *wire.Query, emit func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error,
 ) (*wire.Aggregates, error) {
 	p := page{after: q.GetAfter(), limit: int(q.GetLimit())}
 	// GetFigure returns the query's aggregation. That is a histogram if it has a time step, and otherwise a list of a
 	// field's most frequent values.
 	aggregation := q.GetFigure()
-	counts := map[string]uint64{}
-	steps := map[int64]uint64{}
+	countByValue := map[string]uint64{}
+	countByStep := map[int64]uint64{}
 	recordQuery := records.Query{
 		Expr:  q.GetExpr(),
 		Since: timeFromNanos(q.GetSince()),
@@ -194,10 +194,10 @@ func searchAlerts(
 		}
 		switch {
 		case aggregation.GetStep() > 0:
-			steps[stepStart(match.At, aggregation)]++
+			countByStep[stepStart(match.At, aggregation)]++
 		case aggregation != nil:
 			if v := match.Get(aggregation.GetField()); v != "" {
-				counts[v]++
+				countByValue[v]++
 			}
 		}
 	})
@@ -206,7 +206,7 @@ func searchAlerts(
 	}
 	p.sortAndTrim()
 	for _, r := range p.rows {
-		if !found(r) {
+		if !emit(r) {
 			break
 		}
 	}
@@ -214,10 +214,10 @@ func searchAlerts(
 	case aggregation == nil:
 		return nil, err
 	case aggregation.GetStep() == 0:
-		return query.AggregateCounts(aggregation, counts), err
+		return query.AggregateCounts(aggregation, countByValue), err
 	}
 	stats := &wire.Aggregates{}
-	for at, count := range steps {
+	for at, count := range countByStep {
 		stats.Steps = append(stats.Steps, &wire.Step{At: at, Count: count})
 	}
 	return newestSteps(stats), err
@@ -232,11 +232,11 @@ func newestSteps(stats *wire.Aggregates) *wire.Aggregates {
 
 // stepStart returns the start of the histogram step that contains at.
 func stepStart(at int64, aggregation *wire.Figure) int64 {
-	into := (at - aggregation.GetOffset()) % aggregation.GetStep()
-	if into < 0 {
-		into += aggregation.GetStep()
+	offsetInStep := (at - aggregation.GetOffset()) % aggregation.GetStep()
+	if offsetInStep < 0 {
+		offsetInStep += aggregation.GetStep()
 	}
-	return at - into
+	return at - offsetInStep
 }
 
 var _ query.Searcher = (*Site)(nil)
