@@ -24,9 +24,9 @@ const (
 	TypeGroup = "group" // the same form, for a row that a query computed
 )
 
-// searchEvents queries the event store, restricted by extraFilters. It calls found for each row of the requested page,
-// until found returns false. It returns the number of matches and, if q.Figure asks for one, an aggregation: a
-// histogram or a top list.
+// searchEvents queries the event store, restricted by extraFilters. It calls emit for each row of the requested page,
+// until emit returns false. It returns the number of matches. If q.Figure is set, it also returns the aggregation that
+// q.Figure requests: a histogram over time, or the most frequent values of a field.
 func (s *Site) searchEvents(
 	ctx context.Context, c event.Class, q *wire.Query, emit func(*wire.Row) bool, extraFilters ...string,
 ) (n uint64, aggregates *wire.Aggregates, err error) {
@@ -39,7 +39,7 @@ func (s *Site) searchEvents(
 		return 0, nil, expansion.Err
 	}
 	now := time.Now()
-	// Some values are stored encrypted. sealed converts searched values to that form, so that they can be found.
+	// Some values are stored encrypted. encryptTerm converts a searched value to that form, so that it can be found.
 	encryptTerm := s.encryptedSearchTerms(q, masking)
 	parsed, err := logsql.Parse(expansion.Text, now, encryptTerm)
 	if err == nil {
@@ -59,8 +59,9 @@ func (s *Site) searchEvents(
 		storeQuery.Query = indexedQuery
 		storeQuery.Indexed = true
 	}
-	// Hidden fields are those that the caller may not see, and the store normally leaves them out. For a query from
-	// another site they are read anyway, so that their values can be masked where they occur in other fields.
+	// Hidden fields are those that the caller may not see, and the store normally leaves them out. masking is set only
+	// for a query from another site. In that case the hidden fields are read anyway, so that their values can be masked
+	// where they occur in other fields.
 	if masking == nil {
 		storeQuery.HiddenFields = columns(q.GetHidden())
 	}
@@ -104,8 +105,9 @@ type eventSearch struct {
 	masking    *privacy.Transforms // masking rules for a query from another site; nil: no masking
 }
 
-// runPiped runs a query with pipes, which computes its own result. Such results cannot be merged, so the query is
-// limited to one site.
+// runPiped runs a query with pipes, which computes its own result. The results of several sites cannot be merged, so
+// the query is refused if it comes from another site or covers the sites below. It is also refused if it requests an
+// aggregation or a later page.
 func (s *eventSearch) runPiped() (n uint64, _ *wire.Aggregates, err error) {
 	if s.masking != nil || s.q.GetSubtree() || s.q.GetFigure() != nil || s.q.GetAfter() != nil {
 		return 0, nil, wire.Refuse(wire.CodeQuery,
@@ -116,10 +118,11 @@ func (s *eventSearch) runPiped() (n uint64, _ *wire.Aggregates, err error) {
 		return n, nil, err
 	}
 	s.storeQuery.Limit = int(s.q.GetLimit()) // otherwise a query such as "* | fields x" would read the whole store
-	// Once found has returned false, the remaining rows are only counted.
+	// Once emit has returned false, the remaining rows are only counted.
 	wantsMore := true
 	err = s.site.Store.Query(s.ctx, s.class, s.storeQuery, func(r victorialogs.Row) error {
-		// rowID inverts the sequence number, so inverting it here keeps the rows in their original order.
+		// Rows with equal timestamps are sorted by ID. rowID inverts the bits of the number that it is given, so pass
+		// the inverted row number n. The IDs then ascend, and the rows keep their order.
 		id := rowID("", ^n)
 		n++
 		if wantsMore {
@@ -140,8 +143,9 @@ func (s *eventSearch) runPiped() (n uint64, _ *wire.Aggregates, err error) {
 // it cannot name yet.
 const withoutStream = "\n| delete _stream"
 
-// newest returns the requested page. The engine applies its limit arbitrarily among rows with equal timestamps, so the
-// rows with the last timestamp are queried again, in order.
+// newest returns the requested page, newest row first. If the engine's limit falls among rows with equal timestamps,
+// the engine returns an arbitrary selection of them. The rows with the page's oldest timestamp are therefore queried
+// again, sorted by sequence number.
 func (s *eventSearch) newest() ([]*wire.Row, error) {
 	remaining := int(s.q.GetLimit())
 	if remaining == 0 {
@@ -191,19 +195,20 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 	return append(append(rows, p.rows...), oldestRows...), err
 }
 
-// rowsAt returns the first rows that have the timestamp at. If after is not nil, it returns only rows that follow that
-// row.
+// rowsAt returns the first rows that have the timestamp at, in descending order of their sequence numbers. If after is
+// not nil, it returns only rows that follow that row.
 func (s *eventSearch) rowsAt(at int64, after *wire.Row, limit int) ([]*wire.Row, error) {
 	storeQuery := s.storeQuery
 	storeQuery.Start = time.Unix(0, at)
 	storeQuery.End = time.Unix(0, at+1)
-	// sequence numbers of other sites are unrelated to this site's
+	// Filter by sequence number only if the row after came from this site. The sequence numbers of other sites are
+	// unrelated to this site's.
 	if after != nil && after.GetOrigin() == s.site.Records.Site().String() {
 		// The ID begins with the inverted sequence number; see rowID.
 		sequence := ^binary.BigEndian.Uint64(after.GetId()[:8])
 		storeQuery.ExtraFilters = append(slices.Clip(storeQuery.ExtraFilters),
 			"event.sequence:<="+strconv.FormatUint(sequence, 10))
-		limit++ // the cursor row, after, may itself be among the results
+		limit++ // the row after may itself be among the results
 	}
 	storeQuery.Query += fmt.Sprintf("\n| sort by (event.sequence desc) | limit %d", limit) + withoutStream
 	p := page{after: after, limit: limit}
@@ -247,7 +252,8 @@ func encodeRow(r victorialogs.Row) []byte {
 	}
 }
 
-// appendMembers appends at most limit fields of a row, each truncated to limit bytes.
+// appendMembers appends a row's fields as JSON members. To bound the size of the result, limit serves both as the
+// maximum number of fields and as the maximum length of each value in bytes.
 func appendMembers(b []byte, r victorialogs.Row, limit int) []byte {
 	for _, v := range r[:min(len(r), limit)] {
 		name := v.Name
@@ -273,6 +279,7 @@ func appendMembers(b []byte, r victorialogs.Row, limit int) []byte {
 	return b
 }
 
+// histogram returns the number of matches, and their counts per interval of the aggregation's Step.
 func (s *eventSearch) histogram(aggregation *wire.Figure) (n uint64, _ *wire.Aggregates, err error) {
 	list, err := s.site.Store.Histogram(s.ctx, s.class, s.storeQuery, time.Duration(aggregation.GetStep()),
 		time.Duration(aggregation.GetOffset()))
@@ -285,6 +292,8 @@ func (s *eventSearch) histogram(aggregation *wire.Figure) (n uint64, _ *wire.Agg
 	return n, newestSteps(aggregates), err
 }
 
+// top returns the most frequent values of the aggregation's field. If Only is set, it counts just the values listed
+// there.
 func (s *eventSearch) top(aggregation *wire.Figure) (*wire.Aggregates, error) {
 	field := logsql.Column(aggregation.GetField())
 	storeQuery := s.storeQuery
@@ -306,7 +315,7 @@ func (s *eventSearch) top(aggregation *wire.Figure) (*wire.Aggregates, error) {
 	}
 	aggregates := query.AggregateCounts(aggregation, counts)
 	if len(aggregation.GetOnly()) == 0 {
-		// Rest accounts for the values that are not listed.
+		// Rest is an upper bound on the count of any value that is not listed.
 		aggregates.Rest = max(aggregates.Rest, maxUnlistedCount)
 	}
 	return aggregates, nil

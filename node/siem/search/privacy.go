@@ -12,7 +12,9 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// maskingFor returns the masking rules for a query from another site, or nil for this site's own queries.
+// maskingFor returns the masking rules for a query from another site, or nil for this site's own queries. The rules
+// alter or omit sensitive fields in the rows that leave this site. A query's asker is the site at which a user entered
+// it.
 func (s *Site) maskingFor(q *wire.Query) *privacy.Transforms {
 	if s.Masking == nil || q.GetAsker() == "" || q.GetAsker() == s.Records.Site().String() {
 		return nil
@@ -20,14 +22,17 @@ func (s *Site) maskingFor(q *wire.Query) *privacy.Transforms {
 	return s.Masking()
 }
 
-// encryptedSearchTerms returns the mapping from searched values to their encrypted form in the store, or nil if values
-// are stored in clear. The mapping excludes the kinds of personal or secret data that the caller may not read: those of
-// the query's hidden fields, and those that masking omits. Otherwise the caller could confirm a guessed value by
-// searching for it.
+// encryptedSearchTerms returns the mapping from searched values to their encrypted form in the store. s.Seals encrypts
+// the stored values. If s.Seals is nil, values are stored in clear and the result is nil.
+//
+// The mapping excludes the kinds of personal or secret data that the caller may not read. Otherwise the caller could
+// confirm a guessed value by searching for it.
 func (s *Site) encryptedSearchTerms(q *wire.Query, masking *privacy.Transforms) logsql.Sealed {
 	if s.Seals == nil {
 		return nil
 	}
+	// A query's hidden fields are those that its caller may neither read nor search. The kinds of data in those fields
+	// are forbidden, and so are the kinds that the masking rules omit entirely.
 	forbidden := privacy.KindsOf(q.GetHidden())
 	if masking != nil {
 		forbidden = append(forbidden, masking.Hidden()...)
@@ -35,13 +40,14 @@ func (s *Site) encryptedSearchTerms(q *wire.Query, masking *privacy.Transforms) 
 	return privacy.SearchExpander{Seals: s.Seals, ForbiddenKinds: forbidden}
 }
 
-// needsLedgerSearch reports whether an alert query must search the ledger instead of the event store. That is so if
-// values are stored encrypted and the query matches substrings, because the event store cannot find a substring of an
-// encrypted value.
+// needsLedgerSearch reports whether an alert query must search the ledger (the site's replicated state, which holds the
+// original alerts) instead of the event store. That is so if values are stored encrypted and the query matches
+// substrings, because the event store cannot find a substring of an encrypted value.
 func (s *Site) needsLedgerSearch(q *wire.Query) bool {
 	if s.Seals == nil {
 		return false
 	}
+	// Expand rewrites the user's expression as LogsQL, the event store's query language.
 	parsed, err := logsql.Parse(Expand(q.GetStore(), q.GetExpr()).Text, time.Now(), nil)
 	return err == nil && parsed.MatchesSubstring
 }
@@ -67,7 +73,8 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 		}
 		readsWholeLines = readsWholeLines || isWildcard || isWholeLine(name)
 	}
-	// If the rules drop a field that is stored unencrypted, a search of whole lines would still find its values.
+	// DropsPlain reports whether the rules drop a field that is stored unencrypted. A search of whole lines would still
+	// find the values of such a field.
 	if readsWholeLines && masking.DropsPlain(s.Seals) {
 		return wire.Refuse(wire.CodeForbidden,
 			"lines of this site hold fields that do not leave it: name the field to look in, or ask there")
@@ -76,6 +83,7 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 	// values unmasked.
 	topField := q.GetFigure().GetField()
 	field, known := event.Lookup(topField)
+	// Changes reports whether the rules alter or omit the field.
 	isMaskedField := known && masking.Changes(field)
 	if isMaskedField || slices.Contains(q.GetHidden(), topField) {
 		return refuse(topField)
@@ -91,7 +99,7 @@ func isWholeLine(name string) bool {
 	return name == event.EventOriginal.String() || logsql.Column(name) == "_msg"
 }
 
-// columns converts field names to the engine's column names.
+// columns converts field names to the column names of the storage engine, VictoriaLogs.
 func columns(names []string) []string {
 	var list []string
 	for _, n := range names {

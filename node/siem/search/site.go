@@ -37,7 +37,8 @@ type Site struct {
 	Seals   *privacy.Seals             // encrypts values in the store; nil: none are encrypted
 	Masking func() *privacy.Transforms // masking rules for queries from other sites; nil: no masking
 	Backlog func(event.Class) uint64   // number of events that the store has not accepted yet; nil: none
-	// why the copies of some logs cannot be searched; nil or "": all can be
+	// MissingLogsReason returns why the copies of some logs cannot be searched. If it is nil or returns "", all logs
+	// can be searched.
 	MissingLogsReason func() string
 }
 
@@ -46,7 +47,8 @@ type Mirror interface {
 	IsUpToDate(ctx context.Context) bool
 }
 
-// Search implements query.Searcher.
+// Search implements query.Searcher. It passes each row of the result to emit until emit returns false. It returns the
+// number of matches and the aggregation, if the query asks for one.
 func (s *Site) Search(
 	ctx context.Context, q *wire.Query, emit func(*wire.Row) bool,
 ) (uint64, *wire.Aggregates, error) {
@@ -116,13 +118,14 @@ func timeFromNanos(ns int64) time.Time {
 	return time.Unix(0, ns)
 }
 
-// compareRows defines the order of rows in an answer.
+// compareRows defines the order of rows in an answer: newest first, then by originating site and ID.
 func compareRows(a, b *wire.Row) int {
 	return cmp.Or(cmp.Compare(b.GetAt(), a.GetAt()), cmp.Compare(a.GetOrigin(), b.GetOrigin()),
 		bytes.Compare(a.GetId(), b.GetId()))
 }
 
-// page keeps the first limit rows, in order, of the rows added to it.
+// page keeps the first limit rows, in the order of compareRows, of the rows added to it. after is the last row of the
+// previous page, or nil on the first page.
 type page struct {
 	after *wire.Row
 	limit int
@@ -175,8 +178,8 @@ func searchAlerts(
 	q *wire.Query, emit func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error,
 ) (*wire.Aggregates, error) {
 	p := page{after: q.GetAfter(), limit: int(q.GetLimit())}
-	// GetFigure returns the query's aggregation. That is a histogram if it has a time step, and otherwise a list of a
-	// field's most frequent values.
+	// GetFigure returns the query's aggregation, or nil. An aggregation with a step, the time span of one bucket, is a
+	// histogram. Otherwise it lists a field's most frequent values.
 	aggregation := q.GetFigure()
 	countByValue := map[string]uint64{}
 	countByStep := map[int64]uint64{}
