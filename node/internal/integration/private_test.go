@@ -97,7 +97,7 @@ func TestPersonalDataIsSealedMaskedAndShownToWhoSaysWhy(t *testing.T) {
 	clear, err := searchmod.Unmask.Call(t.Context(), county.Client, api.BodyOf(searchmod.UnmaskRequest{
 		Store:  "logs",
 		Events: []string{id},
-		Why:    "incident 7",
+		Reason: "incident 7",
 	}))
 	if err != nil || len(clear.Events) != 1 || clear.Events[0]["event.original"] != line {
 		t.Errorf("with one: %+v, %v", clear, err)

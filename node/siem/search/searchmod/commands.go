@@ -142,12 +142,12 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 
 func runQuery(ctx context.Context, e command.Env, args []string) error {
 	f := newQueryFlags(e)
-	const want = "a query; '*' matches all"
-	if err := f.ParseArgs(args, 0, -1, want); err != nil {
+	const wantedArgs = "a query; '*' matches all"
+	if err := f.ParseArgs(args, 0, -1, wantedArgs); err != nil {
 		return err
 	}
 	if len(f.Args) == 0 && *f.saved == "" {
-		return command.Usagef("want %s", want)
+		return command.Usagef("want %s", wantedArgs)
 	}
 	request, zone, err := f.request()
 	if err != nil {
@@ -178,25 +178,25 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 	}
 	progress := e.Progress()
 	progress.Show("asking %s, answer by %s …", request.Scope, request.Deadline)
-	r, err := c.Query(ctx, request)
+	result, err := c.Query(ctx, request)
 	progress.Done()
 	if err == nil && *f.decrypt {
-		err = unmask(ctx, c, &request, &r)
+		err = unmask(ctx, c, &request, &result)
 	}
 	if err != nil {
 		return err
 	}
 	if *f.JSON {
-		err = command.PrintJSON(e.Stdout, r)
-	} else if err = showAnswer(e, &request, &r, zone); err == nil {
-		err = showSites(e, &request, &r)
+		err = command.PrintJSON(e.Stdout, result)
+	} else if err = showAnswer(e, &request, &result, zone); err == nil {
+		err = showSites(e, &request, &result)
 	}
 	// -o FORMAT prints only the rows, so report the status of the sites separately
 	if err == nil && e.Format() != "" && !request.Count {
-		err = showSites(e, &request, &r)
+		err = showSites(e, &request, &result)
 	}
 	if err == nil && *f.strict { // checked here rather than by the node, so that the results are still shown
-		err = incompleteError(&r)
+		err = incompleteError(&result)
 	}
 	return err
 }
@@ -218,29 +218,29 @@ func rowsMember(r *api.QueryRequest) string {
 
 // showAnswer prints the requested data as a table. In a table's headings, a trailing ">" aligns the column to the
 // right, and "…" allows it to be truncated.
-func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, zone *time.Location) error {
+func showAnswer(env command.Env, request *api.QueryRequest, result *api.QueryResult, zone *time.Location) error {
 	var t *terminal.Table
 	switch {
 	case request.Count:
-		_, err := fmt.Fprintln(env.Stdout, r.Matched)
+		_, err := fmt.Fprintln(env.Stdout, result.Matched)
 		return err
 	case request.Step > 0:
 		t = terminal.NewTable("from", "count>")
-		for _, s := range r.Steps {
+		for _, s := range result.Steps {
 			t.Row(s.At.In(zone).Format(time.DateTime), s.Count)
 		}
 	case request.Top != "":
 		t = terminal.NewTable(request.Top, "count>")
-		for _, v := range r.Top {
+		for _, v := range result.Top {
 			count := fmt.Sprint(v.Count)
 			if v.More > 0 { // some sites could not report their count, so show a range
 				count = fmt.Sprintf("%d–%d", v.Count, v.Count+v.More)
 			}
 			t.Row(v.Value, count)
 		}
-	case len(r.Events) > 0:
+	case len(result.Events) > 0:
 		t = terminal.NewTable("time", "site", "kind", "event…")
-		for _, e := range r.Events {
+		for _, e := range result.Events {
 			at, err := time.Parse(time.RFC3339Nano, e["@timestamp"])
 			shown := "-"
 			if err == nil {
@@ -250,7 +250,7 @@ func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, 
 		}
 	default:
 		t = terminal.NewTable(command.AlertHeader...)
-		for _, a := range r.Rows {
+		for _, a := range result.Rows {
 			t.Row(recordsmod.AlertRow(env, a)...)
 		}
 	}
@@ -275,21 +275,21 @@ func eventSummary(e api.Event) string {
 }
 
 // showSites prints how many rows matched, and each site's answer status.
-func showSites(e command.Env, request *api.QueryRequest, r *api.QueryResult) error {
-	for _, warning := range r.Warnings {
+func showSites(e command.Env, request *api.QueryRequest, result *api.QueryResult) error {
+	for _, warning := range result.Warnings {
 		e.Notef("warning: %s\n", e.Message(warning.Text))
 	}
-	e.Notef("%d matched in %s", r.Matched, r.Elapsed.Round(time.Millisecond))
-	if shown := len(r.Rows) + len(r.Events); r.Truncated && shown > 0 {
+	e.Notef("%d matched in %s", result.Matched, result.Elapsed.Round(time.Millisecond))
+	if shown := len(result.Rows) + len(result.Events); result.Truncated && shown > 0 {
 		e.Notef(", the newest %d shown", shown)
 	}
 	e.Notef("\n")
 	t := terminal.NewTable("site", "answer", "rows>", "after", "reason…")
-	for _, s := range r.Sites {
+	for _, s := range result.Sites {
 		t.Row(s.Site, command.Word(s.Status), s.Rows, s.Elapsed.Round(time.Millisecond), e.Message(s.Reason))
 	}
 	err := t.Print(e.Stderr)
-	if timedOut(r) {
+	if timedOut(result) {
 		e.Notef("%s\n", e.T(deadlineAdvice))
 	}
 	return err
@@ -316,30 +316,30 @@ func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.Quer
 const unmaskBatchSize = 100
 
 // unmask replaces this site's events in the result with their decrypted form.
-func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *api.QueryResult) error {
-	id := func(e api.Event) string { return e["fengsui.node"] + "/" + e["event.sequence"] }
+func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, result *api.QueryResult) error {
+	idOf := func(e api.Event) string { return e["fengsui.node"] + "/" + e["event.sequence"] }
 	indexByID := map[string]int{}
 	var ids []string
-	for i, e := range r.Events {
+	for i, e := range result.Events {
 		// Skip an event unless a node of the site that returned it has received it. A node's name is SITE/NODE.
 		if !strings.HasPrefix(e["fengsui.node"], e["fengsui.site"]+"/") {
 			continue
 		}
 		isEncrypted := func(value string) bool { return strings.Contains(value, "<sealed_") }
 		if slices.ContainsFunc(slices.Collect(maps.Values(e)), isEncrypted) {
-			ids = append(ids, id(e))
-			indexByID[id(e)] = i
+			ids = append(ids, idOf(e))
+			indexByID[idOf(e)] = i
 		}
 	}
 	for batch := range slices.Chunk(ids, unmaskBatchSize) {
 		unmasked, err := Unmask.Call(ctx, c,
-			api.BodyOf(UnmaskRequest{Store: request.Store, Events: batch, Why: request.Reason}))
+			api.BodyOf(UnmaskRequest{Store: request.Store, Events: batch, Reason: request.Reason}))
 		if err != nil {
 			return err
 		}
 		for _, e := range unmasked.Events {
-			if i, ok := indexByID[id(e)]; ok {
-				r.Events[i] = e
+			if i, ok := indexByID[idOf(e)]; ok {
+				result.Events[i] = e
 			}
 		}
 	}

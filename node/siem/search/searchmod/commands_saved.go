@@ -38,14 +38,14 @@ of the site who may search sees it, also in the console.
 				return err
 			}
 			s := SavedSearch{
-				Name:   name,
-				Expr:   r.Expr,
-				Store:  r.Store,
-				Scope:  r.Scope,
-				Span:   *last,
-				Top:    r.Top,
-				Step:   r.Step,
-				Shared: *shared,
+				Name:     name,
+				Expr:     r.Expr,
+				Store:    r.Store,
+				Scope:    r.Scope,
+				Span:     *last,
+				TopField: r.Top,
+				Step:     r.Step,
+				Shared:   *shared,
 			}
 			// Look only among the caller's own searches, and ask before replacing one.
 			if old, err := findSavedSearch(ctx, c, name, true /* ownOnly */); err != nil {
@@ -134,7 +134,7 @@ func searchRemoveCommand() command.Command {
 
 // findSavedSearch finds a search by name, preferring the caller's own. With ownOrNil, it considers only the caller's
 // own searches and returns nil if none matches.
-func findSavedSearch(ctx context.Context, c *api.Client, name string, ownOrNil bool) (*SavedSearch, error) {
+func findSavedSearch(ctx context.Context, c *api.Client, name string, ownOnly bool) (*SavedSearch, error) {
 	list, err := SavedSearches.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return nil, err
@@ -145,12 +145,12 @@ func findSavedSearch(ctx context.Context, c *api.Client, name string, ownOrNil b
 			continue
 		}
 		// The caller's own search always wins. Another user's is taken only if nothing has matched yet.
-		acceptOtherUser := found == nil && !ownOrNil
+		acceptOtherUser := found == nil && !ownOnly
 		if list[i].Mine || acceptOtherUser {
 			found = &list[i]
 		}
 	}
-	if found == nil && !ownOrNil {
+	if found == nil && !ownOnly {
 		return nil, api.Problemf(api.CodeNotFound, "`fengsui search list` shows them", "no search is saved as %q", name)
 	}
 	return found, nil
@@ -175,7 +175,7 @@ func (f *queryFlags) applySavedSearch(ctx context.Context, c *api.Client, r *api
 	r.Scope = s.Scope
 	// Use the saved aggregation unless the command line chooses its own kind of output.
 	if r.Top == "" && r.Step == 0 && !r.Count && *f.format == "" {
-		r.Top = s.Top
+		r.Top = s.TopField
 		r.Step = s.Step
 		if r.Top != "" && *f.limit == 0 {
 			r.Limit = 10

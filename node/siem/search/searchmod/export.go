@@ -69,7 +69,7 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 	}
 	// AuditDisclosure writes the audit entry, before anything is shown.
 	if err := m.AuditDisclosure(ctx, strings.Join(r.Events, " "),
-		fmt.Sprintf("%d events of %s in clear", len(found.Events), r.Store), r.Why); err != nil {
+		fmt.Sprintf("%d events of %s in clear", len(found.Events), r.Store), r.Reason); err != nil {
 		return out, err
 	}
 	for _, e := range found.Events {
@@ -106,14 +106,14 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 			"", "unmasked events require the permission %q, which none of your roles has", user.RightRaw)
 	}
 	r.Store = cmp.Or(r.Store, search.Alerts)
-	action := "taken as " + r.Format + ":"
+	auditAction := "taken as " + r.Format + ":"
 	if r.Unmasked {
-		if err := m.AuditDisclosure(ctx, r.Store, "events in clear, "+action+" "+m.masking.QuoteForAudit(r.Expr),
+		if err := m.AuditDisclosure(ctx, r.Store, "events in clear, "+auditAction+" "+m.masking.QuoteForAudit(r.Expr),
 			r.Reason); err != nil {
 			return nil, err
 		}
 	} else {
-		m.AuditSearch(ctx, action, &r.QueryRequest)
+		m.AuditSearch(ctx, auditAction, &r.QueryRequest)
 	}
 	if r.All {
 		r.Limit = min(exportPageRows, limits.Rows)

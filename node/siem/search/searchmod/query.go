@@ -132,8 +132,8 @@ func (m *Module) runQueryWith(
 		User:        m.ActorName(ctx),
 		RemainingMs: uint32(r.Deadline.Milliseconds()),
 		Store:       r.Store,
-		Since:       nanos(r.Since),
-		Until:       nanos(r.Until),
+		Since:       unixNanosOrZero(r.Since),
+		Until:       unixNanosOrZero(r.Until),
 		Figure:      aggregateOf(r),
 		Hidden:      hiddenFields(api.CallerOf(ctx)),
 	}
@@ -146,14 +146,14 @@ func (m *Module) runQueryWith(
 		q.Subtree = true
 	default:
 		// A site code selects that site and all below it, or with a trailing "!" that site alone.
-		code, alone := strings.CutSuffix(r.Scope, "!")
+		code, siteOnly := strings.CutSuffix(r.Scope, "!")
 		site, err := identity.ParseSite(code)
 		if err != nil {
 			return api.QueryResult{}, api.Problemf(api.CodeBadRequest, "write site, subtree, or the code of a site",
 				"scope: %v", err)
 		}
 		q.Scope = site.String()
-		q.Subtree = !alone
+		q.Subtree = !siteOnly
 	}
 	if r.After != "" {
 		after, err := parseRowCursor(r.After)
@@ -184,7 +184,7 @@ func (m *Module) runQueryWith(
 	return resultOf(answer, q), nil
 }
 
-func nanos(t time.Time) int64 {
+func unixNanosOrZero(t time.Time) int64 {
 	if t.IsZero() {
 		return 0
 	}
@@ -197,7 +197,7 @@ func aggregateOf(r api.QueryRequest) *wire.Figure {
 	case r.Step > 0:
 		return &wire.Figure{Step: int64(r.Step), Offset: int64(r.Offset)}
 	case r.Top != "":
-		// Each site reports ten times as many values as Top asks for, and those must fit within AggregateValuesMax.
+		// Each site reports ten times as many values as TopField asks for, and those must fit within AggregateValuesMax.
 		return &wire.Figure{Field: r.Top, Top: uint32(min(r.Limit, wire.AggregateValuesMax/10))}
 	}
 	return nil
