@@ -46,7 +46,9 @@ With --defer 24h the query stays open that long for offline sites, and their ans
 	}
 }
 
-// queryFlags holds the command-line flags of a query.
+// queryFlags holds the command-line flags of a query. deadline is how long to wait for the sites before showing a
+// partial result. deferFor (--defer) keeps the query open for that long, so that offline sites can answer later. step
+// (--each) counts the matches in each interval of that length. reason is recorded in the audit trail.
 type queryFlags struct {
 	*command.Flags
 	storeName, scope, since, until, top, zone, format *string
@@ -64,6 +66,7 @@ func newQueryFlags(e command.Env) *queryFlags {
 	f.until = f.String("until", "", "older than this")
 	f.deadline = f.Duration("deadline", 5*time.Second, "when to answer with what there is")
 	f.deferFor = f.Duration("defer", 0, "for how long sites that are away may still answer")
+	// The default limit is 100 rows, or 10 values with --top.
 	f.limit = f.Int("limit", 0, "rows at most (100), or values (10)")
 	f.count = f.Bool("count", false, "only how many match")
 	f.strict = f.Bool("strict", false, "fail unless every site answers in full")
@@ -116,7 +119,7 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 		return r, nil, command.Usagef("--until: %v", err)
 	}
 	_, utcOffset := time.Now().In(zone).Zone()
-	// shifts the time buckets of --each, so that days begin at midnight in zone
+	// Offset shifts the time buckets of --each, so that days begin at midnight in zone.
 	r.Offset = -time.Duration(utcOffset) * time.Second
 	switch {
 	case !slices.Contains([]string{"alerts", "events", "logs"}, r.Store):
@@ -191,7 +194,8 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 	} else if err = showAnswer(e, &request, &result, zone); err == nil {
 		err = showSites(e, &request, &result)
 	}
-	// -o FORMAT prints only the rows, so report the status of the sites separately
+	// The flag -o FORMAT converts the JSON output and keeps only its rows. Print the status of the sites separately in
+	// that case.
 	if err == nil && e.Format() != "" && !request.Count {
 		err = showSites(e, &request, &result)
 	}
@@ -233,7 +237,7 @@ func showAnswer(env command.Env, request *api.QueryRequest, result *api.QueryRes
 		t = terminal.NewTable(request.Top, "count>")
 		for _, v := range result.Top {
 			count := fmt.Sprint(v.Count)
-			if v.More > 0 { // some sites could not report their count, so show a range
+			if v.More > 0 { // some sites could not report their count, and More is the most that they may add
 				count = fmt.Sprintf("%d–%d", v.Count, v.Count+v.More)
 			}
 			t.Row(v.Value, count)
@@ -349,6 +353,7 @@ func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, resul
 // shortIDDigits is how many digits of a deferred query's id are shown. They are enough to identify it.
 const shortIDDigits = 8
 
+// showDeferred prints the results that a deferred query has so far, and its state. The output calls it a "question".
 func showDeferred(f *command.Flags, q DeferredQuery, zone *time.Location) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, q)
@@ -409,6 +414,7 @@ func deferredShowCommand() command.Command {
 				return err
 			}
 			var q DeferredQuery
+			// Poll calls the function once or, with --wait, until it returns no progress text.
 			if err := command.Poll(ctx, e, *wait, func() (awaited string, err error) {
 				q, err = GetDeferred.Call(ctx, c, IDInput{ID: f.Args[0]})
 				if q.State == "open" {

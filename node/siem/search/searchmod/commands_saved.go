@@ -24,11 +24,14 @@ of the site who may search sees it, also in the console.
 			f := newQueryFlags(e)
 			last := f.Duration("last", 0, "how far back to look")
 			shared := f.Bool("shared", false, "for everybody at this site")
+			// The numbers are the minimum and maximum count of positional arguments, and -1 means no maximum. The text
+			// describes the arguments in an error.
 			if err := f.ParseArgs(args, 2, -1, "a name and a query"); err != nil {
 				return err
 			}
 			name := f.Args[0]
 			f.Args = f.Args[1:]
+			// Build a query request from the remaining arguments and the flags.
 			r, _, err := f.request()
 			if err != nil {
 				return err
@@ -132,8 +135,8 @@ func searchRemoveCommand() command.Command {
 	}
 }
 
-// findSavedSearch finds a search by name, preferring the caller's own. With ownOrNil, it considers only the caller's
-// own searches and returns nil if none matches.
+// findSavedSearch finds a search by name, preferring the caller's own. If there is none, it returns an error. With
+// ownOnly, it considers only the caller's own searches, and returns nil without an error if none matches.
 func findSavedSearch(ctx context.Context, c *api.Client, name string, ownOnly bool) (*SavedSearch, error) {
 	list, err := SavedSearches.Call(ctx, c, api.NoInput{})
 	if err != nil {
@@ -173,7 +176,8 @@ func (f *queryFlags) applySavedSearch(ctx context.Context, c *api.Client, r *api
 	}
 	r.Store = s.Store
 	r.Scope = s.Scope
-	// Use the saved aggregation unless the command line chooses its own kind of output.
+	// Use the saved aggregation unless the command line chooses its own kind of output. Top names a field whose most
+	// frequent values are listed, by default ten of them. Step is the bucket width of a histogram.
 	if r.Top == "" && r.Step == 0 && !r.Count && *f.format == "" {
 		r.Top = s.TopField
 		r.Step = s.Step

@@ -78,7 +78,8 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 	return out, nil
 }
 
-// Unseal decrypts the encrypted values in an event of this site.
+// Unseal decrypts the encrypted values in an event of this site. seals is the cipher with which sensitive values were
+// encrypted.
 func (m *Module) Unseal(e api.Event, seals *privacy.Seals) api.Event {
 	// Never decrypt another site's event. If such an event contains this site's ciphertext, an attacker has copied it
 	// there to get it decrypted.
@@ -95,7 +96,8 @@ func (m *Module) Unseal(e api.Event, seals *privacy.Seals) api.Event {
 // exportPageRows is how many rows of an export are requested at once.
 const exportPageRows = 5000
 
-// ExportEvents checks an export request, and returns a function that writes the query's results as a file.
+// ExportEvents checks an export request, and returns a function that writes the query's results as a file. With r.All,
+// the file has all matching rows, which are fetched page by page. Otherwise it has only the first page.
 func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(io.Writer) error, error) {
 	limits, _ := limitsFor(api.CallerOf(ctx))
 	switch {
@@ -143,6 +145,7 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 		return m.writeAlerts(ctx, out, r, page)
 	}
 	seals := m.masking.Seals
+	// For a caller who may not see raw data, passwords and excerpts stay hidden when values are decrypted.
 	if !api.CallerOf(ctx).HasRight(user.RightRaw) {
 		seals = seals.WithoutRaw()
 	}
@@ -157,8 +160,8 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 			case r.Unmasked:
 				rows[i] = m.Unseal(e, seals)
 			case parsed.Piped:
-				// Masking relies on field names and context, which a query with pipes can change. Masking could
-				// therefore miss decrypted values, so they stay encrypted.
+				// Values are normally decrypted and then masked. Masking relies on field names and context, which a
+				// query with pipes can change. It could therefore miss decrypted values, so here they stay encrypted.
 				rows[i] = m.masking.Exports().MaskMap(e)
 			default:
 				rows[i] = m.masking.Exports().MaskMap(m.Unseal(e, seals))
@@ -178,7 +181,8 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 	}
 }
 
-// NextPage requests the next page. It retries briefly while the caller's other queries use up the concurrency limit.
+// NextPage requests the next page. While the caller's other queries use up the concurrency limit, it retries for about
+// ten seconds.
 func (m *Module) NextPage(ctx context.Context, r api.QueryRequest) (page api.QueryResult, err error) {
 	for range 50 {
 		page, err = m.runQuery(ctx, r)

@@ -20,8 +20,9 @@ import (
 	"fengsui/node/siem/search"
 )
 
-// localSearcher returns the searcher with which this node answers queries for its site. Seals encrypts values in the
-// event store, and Masking supplies the masking rules for queries from other sites.
+// localSearcher returns the searcher with which this node answers queries for its own site. The searcher's Seals field
+// holds the encryption of values in the event store. Its Masking field supplies the rules that mask personal data in
+// answers to other sites.
 func (m *Module) localSearcher() *search.Site {
 	s := &search.Site{
 		Records: m.records.Reader,
@@ -30,14 +31,14 @@ func (m *Module) localSearcher() *search.Site {
 		Seals:   m.masking.Seals,
 		Masking: m.masking.Answers,
 	}
-	// The pump moves events from the journal into the store. Its Stuck method counts the events that the store has not
-	// accepted yet. MissingLogs explains why some logs cannot be searched.
+	// The pump moves events from the on-disk journal into the event store. Its StalledCount method counts the events
+	// that the store has not accepted yet. MissingLogs explains why some logs cannot be searched.
 	if m.events.Pump != nil {
 		s.Backlog = m.events.Pump.StalledCount
 		s.MissingLogsReason = m.events.MissingLogs
 	}
-	// The alert index copies the ledger's alerts into the event store. The searcher uses it, as Mirror, to find out
-	// whether that copy is complete.
+	// The alert index copies alerts from the ledger (the site's replicated database) into the event store. The searcher
+	// asks the index, through its Mirror field, whether that copy is complete.
 	if m.events.Index != nil {
 		s.Mirror = m.events.Index
 	}
@@ -57,7 +58,8 @@ func limitsFor(c *api.Caller) (search.Limits, string) {
 	return search.InteractiveLimits(), c.Session.Account.Name
 }
 
-// Query runs a query on the tree. A search of raw logs is audited.
+// Query runs a query on this site, or on the part of the tree of sites that the request's scope selects. A search of
+// raw logs is recorded in the audit trail.
 func (m *Module) Query(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
 	if r.Store == search.Logs {
 		m.AuditSearch(ctx, "searched for", &r)
@@ -69,8 +71,8 @@ func (m *Module) Query(ctx context.Context, r api.QueryRequest) (api.QueryResult
 	return out, err
 }
 
-// runQuery runs a query without auditing it. For a site below that cannot answer, it uses this site's copies of that
-// site's alerts.
+// runQuery runs a query without auditing it. If a site below cannot answer, runQuery searches this site's copies of
+// that site's alerts instead. With r.Strict, a partial answer is an error.
 func (m *Module) runQuery(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
 	out, err := m.runQueryWith(ctx, r, func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
 		return m.tree.Hub.AskWithCopies(ctx, q, m.localSearcher())
@@ -137,9 +139,11 @@ func (m *Module) runQueryWith(
 		Figure:      aggregateOf(r),
 		Hidden:      hiddenFields(api.CallerOf(ctx)),
 	}
+	// An aggregation (which the wire format calls a Figure) or a count needs no rows.
 	if q.Figure != nil || r.Count {
 		q.Limit = 0
 	}
+	// The default scope, "" or "site", is this site alone, which q already selects.
 	switch r.Scope {
 	case "", "site":
 	case "subtree":
@@ -172,8 +176,8 @@ func (m *Module) runQueryWith(
 	}
 	q.Id = id[:]
 	answer, err := ask(ctx, q)
-	// CodeUnavailable means here that the event store is down. It is handled separately from ledger errors, because a
-	// query needs no quorum.
+	// A CodeUnavailable refusal means that the event store is down. It must not be reported as a ledger problem,
+	// because a query does not depend on the ledger's quorum.
 	if refusal := new(wire.Error); errors.As(err, &refusal) && refusal.Code == wire.CodeUnavailable {
 		return api.QueryResult{}, api.Problemf(api.CodeUnavailable,
 			"look at: fengsui node status, fengsui store verify", "%s", refusal.Text)
@@ -197,7 +201,8 @@ func aggregateOf(r api.QueryRequest) *wire.Figure {
 	case r.Step > 0:
 		return &wire.Figure{Step: int64(r.Step), Offset: int64(r.Offset)}
 	case r.Top != "":
-		// Each site reports ten times as many values as TopField asks for, and those must fit within AggregateValuesMax.
+		// To produce the top N values, each site reports ten times N candidates. N is capped so that those candidates
+		// do not exceed AggregateValuesMax.
 		return &wire.Figure{Field: r.Top, Top: uint32(min(r.Limit, wire.AggregateValuesMax/10))}
 	}
 	return nil
@@ -226,7 +231,9 @@ func parseRowCursor(s string) (*wire.Row, error) {
 	return r, nil
 }
 
-// resultOf converts the answer to query q into its API form. The answer's Figures hold the results of an aggregation.
+// resultOf converts the answer to query q into its API form. In the answer, Rows holds alerts, events or groups, and
+// Figures holds the results of an aggregation. In the API form, events and groups go to Events, and only alerts go to
+// Rows.
 func resultOf(answer *query.Answer, q *wire.Query) api.QueryResult {
 	statusNames := map[wire.Completeness]string{
 		wire.Answered: "answered",
@@ -258,8 +265,8 @@ func resultOf(answer *query.Answer, q *wire.Query) api.QueryResult {
 			out.Rows = append(out.Rows, row)
 		}
 	}
-	// The row limit for a subtree's alerts is divided among the sites, so that result has no next page. A single site's
-	// list has one.
+	// A query for the alerts of a subtree has no next page, because its row limit is divided among the sites. Queries
+	// for a single site can be paged, and so can all queries for events or logs.
 	pageable := !q.GetSubtree() || q.GetStore() == search.Events || q.GetStore() == search.Logs
 	n := len(answer.Rows)
 	isFullPage := n > 0 && n >= int(q.GetLimit())

@@ -13,16 +13,19 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// UnmaskRequest requests events of this site with their encrypted values in clear.
+// UnmaskRequest requests events of this site with their sensitive values decrypted. Searches show such values, for
+// example passwords and names, only in encrypted form.
 type UnmaskRequest struct {
 	Store string `json:"store" enum:"events,logs" doc:"which store they were found in"`
-	// Events holds the IDs of the events, each in the form fengsui.node/event.sequence.
+	// Events holds the IDs of the events. An ID is the event's field fengsui.node, a slash, and its field
+	// event.sequence.
 	Events []string `json:"events" minItems:"1" maxItems:"100" doc:"which: of each its fengsui.node, a slash and its event.sequence, such as 440106/n1/1734422400000001"`
-	// Reason is the caller's reason. It is recorded in the audit before anything is shown.
+	// Reason is the caller's justification. It is recorded in the audit trail before anything is shown.
 	Reason string `json:"why" minLength:"1" maxLength:"500" doc:"the reason in the words of whoever asks; it is in the audit before anything is shown"`
 }
 
-// Unmasked holds events with their encrypted values in clear.
+// Unmasked holds events with their sensitive values decrypted, newest first. Events that are no longer stored are
+// omitted.
 type Unmasked struct {
 	Events []api.Event `json:"events" doc:"in clear, the newest first; those that are no longer kept are missing"`
 }
@@ -31,7 +34,8 @@ type Unmasked struct {
 type ExportEventsRequest struct {
 	api.QueryRequest
 	Format string `json:"format" enum:"csv,jsonl,parquet"`
-	All    bool   `json:"all,omitempty" doc:"everything that matches; else the newest rows up to limit"`
+	// All exports every matching event. Otherwise only the newest events are exported, up to the query's limit.
+	All bool `json:"all,omitempty" doc:"everything that matches; else the newest rows up to limit"`
 	// Unmasked exports the values unmasked. It requires the permission "raw" and a reason.
 	Unmasked bool `json:"clear,omitempty" doc:"without masks: takes the right raw, and a reason"`
 	Excel    bool `json:"excel,omitempty" doc:"csv only: with a byte order mark and Beijing time, for a spreadsheet"`
@@ -56,7 +60,7 @@ const exportText = `The answer is the file. Personal data in it is masked as the
 what, and why. A site that does not answer in full ends the file early; the trailer Fengsui-End then says why, and is empty behind a whole file.
 Each warning about the query is a percent-encoded header Fengsui-Warning.`
 
-// QueryService runs queries on the tree.
+// QueryService runs queries on this site and the sites below it.
 type QueryService interface {
 	Query(ctx context.Context, r api.QueryRequest) (api.QueryResult, error)
 	// Unmask returns events of this site in clear. The caller and the reason are audited before it returns.
@@ -65,11 +69,8 @@ type QueryService interface {
 	ExportEvents(ctx context.Context, r ExportEventsRequest) (func(io.Writer) error, error)
 }
 
-// QueryRoutes declares the routes of queries, exports and saved searches. The module in deferred serves the deferred
-// queries, which stay open for sites that are offline.
-//
-// Unmasking and exporting may need a second person's approval. If an operation sets RequesterRepeats, the requester
-// repeats the call after the approval to get the response.
+// QueryRoutes declares the routes of queries, exports, saved searches and deferred queries. A deferred query stays
+// open, so that sites that are offline can answer later. The argument deferred serves those queries.
 func QueryRoutes(router *api.Router, deferred *Module, queries QueryService, saved SavedService) {
 	const tag = "search"
 	api.Handle(router, tag, api.Operation{
@@ -89,9 +90,11 @@ func QueryRoutes(router *api.Router, deferred *Module, queries QueryService, sav
 		return queries.Unmask(ctx, in.Body)
 	})
 	exportOp := api.Operation{
-		Method:           "POST",
-		Path:             api.RouteEventExport,
-		ID:               "export-events",
+		Method: "POST",
+		Path:   api.RouteEventExport,
+		ID:     "export-events",
+		// An export may need a second person's approval. RequesterRepeats means that the requester then repeats the
+		// call to get the file.
 		Approval:         user.ApproveRaw,
 		RequesterRepeats: true,
 		Need:             user.RightAlerts,
@@ -99,6 +102,7 @@ func QueryRoutes(router *api.Router, deferred *Module, queries QueryService, sav
 		Summary:          "Events, logs or alerts as a file: CSV, JSON lines or Parquet",
 		Description:      exportText,
 	}
+	// The response is a streamed file rather than JSON, so this route is registered with the Huma framework directly.
 	huma.Register(router.Huma, exportOp.Describe(tag),
 		func(_ context.Context, in *api.Body[ExportEventsRequest]) (*huma.StreamResponse, error) {
 			return &huma.StreamResponse{Body: func(ctx huma.Context) {
@@ -142,9 +146,10 @@ type DeferRequest struct {
 // DeferredQuery is a deferred query with its results so far.
 type DeferredQuery struct {
 	Request api.QueryRequest `json:"request"`
-	Asked   time.Time        `json:"asked"`
-	Until   time.Time        `json:"until"`
-	State   string           `json:"state" enum:"open,answered,expired"`
+	// Asked is when the query was started. Until is the deadline for answers.
+	Asked time.Time `json:"asked"`
+	Until time.Time `json:"until"`
+	State string    `json:"state" enum:"open,answered,expired"`
 	// Missing lists the sites that have not answered yet.
 	Missing []string `json:"missing,omitempty" doc:"sites"`
 	// Result.ID is the ID of the deferred query. In a list of queries, Result has no rows.
@@ -175,18 +180,23 @@ func deferredRoutes(router *api.Router, deferred *Module, tag string) {
 
 // SavedSearch is a stored search. It is private to its owner, or shared with the site.
 type SavedSearch struct {
-	// ID is generated by the site.
-	ID       string        `json:"id,omitempty" doc:"32 hex digits; the site draws it"`
-	Name     string        `json:"name" minLength:"1" maxLength:"100"`
-	Expr     string        `json:"expr" maxLength:"16384" doc:"LogsQL"`
-	Store    string        `json:"store,omitempty" enum:",alerts,events,logs"`
-	Scope    string        `json:"scope,omitempty" maxLength:"64" doc:"site, subtree, or the code of a site"`
-	Span     time.Duration `json:"span_ns,omitempty" minimum:"0" doc:"how far back from the moment it is run; 0: all there is"`
-	TopField string        `json:"top,omitempty" maxLength:"128" doc:"show the most frequent values of this field"`
-	Step     time.Duration `json:"step_ns,omitempty" minimum:"0" doc:"show how many there are in each step of time"`
-	Shared   bool          `json:"shared,omitempty" doc:"everybody of the site who may search sees it; only its owner changes it"`
-	Mine     bool          `json:"mine,omitempty" readOnly:"true"`
-	Changed  time.Time     `json:"changed,omitzero" readOnly:"true"`
+	// ID consists of 32 hex digits, and is generated by the site.
+	ID    string `json:"id,omitempty" doc:"32 hex digits; the site draws it"`
+	Name  string `json:"name" minLength:"1" maxLength:"100"`
+	Expr  string `json:"expr" maxLength:"16384" doc:"LogsQL"`
+	Store string `json:"store,omitempty" enum:",alerts,events,logs"`
+	Scope string `json:"scope,omitempty" maxLength:"64" doc:"site, subtree, or the code of a site"`
+	// Span is how far back the search looks, counted from the time when it is run. Zero means no limit.
+	Span time.Duration `json:"span_ns,omitempty" minimum:"0" doc:"how far back from the moment it is run; 0: all there is"`
+	// TopField, if set, makes the search show the most frequent values of that field.
+	TopField string `json:"top,omitempty" maxLength:"128" doc:"show the most frequent values of this field"`
+	// Step, if set, makes the search show the number of matches in each interval of that length.
+	Step time.Duration `json:"step_ns,omitempty" minimum:"0" doc:"show how many there are in each step of time"`
+	// Shared makes the search visible to all users of the site who may search. Only its owner can change it.
+	Shared bool `json:"shared,omitempty" doc:"everybody of the site who may search sees it; only its owner changes it"`
+	// Mine is set if the caller owns the search.
+	Mine    bool      `json:"mine,omitempty" readOnly:"true"`
+	Changed time.Time `json:"changed,omitzero" readOnly:"true"`
 }
 
 // SavedService stores searches on behalf of the caller.
