@@ -37,10 +37,10 @@ type alertSink struct {
 	replayName string // name of a capture that is replayed with its own times; otherwise ""
 	batching   bool   // a file is read at full speed
 
-	raised  atomic.Uint64
-	emitted atomic.Uint64
-	folding atomic.Int64 // open aggregation windows; atomic because a replay may hold mu for long
-	total   *totals
+	raised      atomic.Uint64
+	emitted     atomic.Uint64
+	openWindows atomic.Int64 // open aggregation windows; atomic because a replay may hold mu for long
+	total       *totals
 
 	mu    sync.Mutex // guards the fields below, which the workers of one source share
 	fold  *alert.Fold
@@ -50,7 +50,7 @@ type alertSink struct {
 
 // totals counts over all sources and replays since the start: the alerts raised, the records emitted after aggregation,
 // and the alerts that bypassed aggregation for lack of capacity.
-type totals struct{ raised, emitted, unfolded atomic.Uint64 }
+type totals struct{ raised, emitted, unaggregated atomic.Uint64 }
 
 func newAlertSink(ctx context.Context, s *Sensor, job *ingest.Job) *alertSink {
 	sink := &alertSink{
@@ -91,9 +91,9 @@ func (s *alertSink) addAlert(a raisedAlert) {
 	bypassedBefore := s.fold.Passed
 	s.fold.Add(a.Alert)
 	if s.fold.Passed > bypassedBefore {
-		s.total.unfolded.Add(1)
+		s.total.unaggregated.Add(1)
 	}
-	s.folding.Store(int64(s.fold.Len()))
+	s.openWindows.Store(int64(s.fold.Len()))
 }
 
 // advance closes expired aggregation windows while no alerts arrive.
@@ -101,7 +101,7 @@ func (s *alertSink) advance(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.fold.Advance(now)
-	s.folding.Store(int64(s.fold.Len()))
+	s.openWindows.Store(int64(s.fold.Len()))
 }
 
 // flush closes every aggregation window. It is called when the source has ended.
@@ -109,7 +109,7 @@ func (s *alertSink) flush() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.fold.Flush()
-	s.folding.Store(0)
+	s.openWindows.Store(0)
 	s.flushBatch()
 	if s.timer != nil {
 		s.timer.Stop()
@@ -123,10 +123,10 @@ func (s *alertSink) emit(a *alert.Alert) {
 	// Add the asset, unit and zone that this site knows for the alert's addresses.
 	a = s.addressInfo.Label(a)
 	if s.replayName != "" {
-		marked := *a
-		marked.Metadata = map[string][]string{api.LabelReplay: {s.replayName}}
-		maps.Copy(marked.Metadata, a.Metadata)
-		a = &marked
+		labelled := *a
+		labelled.Metadata = map[string][]string{api.LabelReplay: {s.replayName}}
+		maps.Copy(labelled.Metadata, a.Metadata)
+		a = &labelled
 	}
 	class, r, err := alertcodec.AlertRecord(a, s.site, s.node, now)
 	if err != nil {

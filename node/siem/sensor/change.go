@@ -9,8 +9,8 @@ import (
 
 // runState holds the context and wait group with which sources are started while Run is running.
 type runState struct {
-	ctx context.Context
-	all *sync.WaitGroup
+	ctx         context.Context
+	supervisors *sync.WaitGroup
 }
 
 // openTimeout is how long Add waits for a source to open or to fail.
@@ -62,7 +62,7 @@ func (s *Sensor) start(src *supervisedSource) bool {
 	ended := make(chan struct{})
 	src.cancel = cancel
 	src.ended = ended
-	s.running.all.Go(func() {
+	s.running.supervisors.Go(func() {
 		defer close(ended)
 		defer cancel()
 		s.supervise(ctx, src)

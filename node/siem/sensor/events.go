@@ -39,36 +39,36 @@ type page struct {
 // observer is the event sink of one worker. It copies events to a page, and its own goroutine writes full pages, so
 // that the worker never waits for a disk.
 type observer struct {
-	store     Events
-	evaluator Evaluator // sees stored events, on the writer's goroutine; may be nil
-	source    string    // name of the packet source
-	blocking  bool      // wait for a free page; set for files, since live traffic cannot wait
-	arrived   int64     // when the open page was begun; 0 for live traffic
-	replayed  bool      // events are stored under the arrival time, with their own time as a field
-	enrich    func(e *event.Event)
+	store       Events
+	evaluator   Evaluator // sees stored events, on the writer's goroutine; may be nil
+	sourceName  string    // name of the packet source
+	blocking    bool      // wait for a free page; set for files, since live traffic cannot wait
+	arrivalTime int64     // when the open page was begun; 0 for live traffic
+	replayed    bool      // events are stored under the arrival time, with their own time as a field
+	enrich      func(e *event.Event)
 
-	open *page
-	lost map[string]uint64
-	free chan *page
-	full chan *page
-	due  atomic.Bool // the open page has exceeded pageAgeMax
-	done chan struct{}
+	openPage  *page
+	lost      map[string]uint64
+	freePages chan *page
+	fullPages chan *page
+	flushDue  atomic.Bool // the open page has exceeded pageAgeMax
+	done      chan struct{}
 }
 
 // newObserver returns an observer and starts its writer. close stops the writer.
 func newObserver(store Events, evaluator Evaluator, source string, fromFile bool) *observer {
 	o := &observer{
-		store:     store,
-		evaluator: evaluator,
-		source:    source,
-		blocking:  fromFile,
-		lost:      map[string]uint64{},
-		free:      make(chan *page, pagesPerWorker),
-		full:      make(chan *page, pagesPerWorker),
-		done:      make(chan struct{}),
+		store:      store,
+		evaluator:  evaluator,
+		sourceName: source,
+		blocking:   fromFile,
+		lost:       map[string]uint64{},
+		freePages:  make(chan *page, pagesPerWorker),
+		fullPages:  make(chan *page, pagesPerWorker),
+		done:       make(chan struct{}),
 	}
 	for range pagesPerWorker {
-		o.free <- &page{lost: map[string]uint64{}}
+		o.freePages <- &page{lost: map[string]uint64{}}
 	}
 	go o.runWriter() // close waits for it
 	return o
@@ -76,21 +76,21 @@ func newObserver(store Events, evaluator Evaluator, source string, fromFile bool
 
 // Event implements pipeline.Sink.
 func (o *observer) Event(e *event.Event) {
-	if o.open == nil && !o.acquirePage() {
+	if o.openPage == nil && !o.acquirePage() {
 		o.lost[e.Kind]++
 		return
 	}
 	// Set the arrival time and the name of the source. A replayed event also keeps its own time in a field.
-	e.Ingest = o.arrived
-	e.Str(event.Collector, o.source)
+	e.Ingest = o.arrivalTime
+	e.Str(event.Collector, o.sourceName)
 	if o.replayed {
 		e.At(event.TimeClaimed, e.When())
 	}
 	if o.enrich != nil {
 		o.enrich(e)
 	}
-	o.open.events.Add(e)
-	if o.open.events.Len() >= pageEventsMax || o.open.events.Size() >= pageBytesMax {
+	o.openPage.events.Add(e)
+	if o.openPage.events.Len() >= pageEventsMax || o.openPage.events.Size() >= pageBytesMax {
 		o.handOffPage()
 	}
 }
@@ -98,34 +98,34 @@ func (o *observer) Event(e *event.Event) {
 // acquirePage takes a free page, and attaches the counts of events that were lost for lack of one.
 func (o *observer) acquirePage() bool {
 	select {
-	case o.open = <-o.free:
+	case o.openPage = <-o.freePages:
 	default:
 		if !o.blocking {
 			return false
 		}
-		o.open = <-o.free
+		o.openPage = <-o.freePages
 	}
-	o.open.lost, o.lost = o.lost, o.open.lost
+	o.openPage.lost, o.lost = o.lost, o.openPage.lost
 	// Only the observer of a file blocks, and only its events need an arrival time.
 	if o.blocking {
-		o.arrived = time.Now().UnixNano()
+		o.arrivalTime = time.Now().UnixNano()
 	}
 	return true
 }
 
 // tick hands off the open page if the writer has marked it as due. The worker calls it between two frames.
 func (o *observer) tick() {
-	if o.due.Load() {
-		o.due.Store(false)
+	if o.flushDue.Load() {
+		o.flushDue.Store(false)
 		o.handOffPage()
 	}
 }
 
 // handOffPage passes the open page to the writer. It never blocks, because full has capacity for all pages.
 func (o *observer) handOffPage() {
-	if o.open != nil {
-		o.full <- o.open
-		o.open = nil
+	if o.openPage != nil {
+		o.fullPages <- o.openPage
+		o.openPage = nil
 	}
 }
 
@@ -135,14 +135,14 @@ func (o *observer) runWriter() {
 	defer age.Stop()
 	for {
 		select {
-		case p, more := <-o.full:
+		case p, more := <-o.fullPages:
 			if !more {
 				return
 			}
 			o.writePage(p)
-			o.free <- p
+			o.freePages <- p
 		case <-age.C:
-			o.due.Store(true)
+			o.flushDue.Store(true)
 		}
 	}
 }
@@ -162,7 +162,7 @@ func (o *observer) writePage(p *page) {
 // close passes on the remaining events, and returns when they have been written.
 func (o *observer) close() {
 	o.handOffPage()
-	close(o.full)
+	close(o.fullPages)
 	<-o.done
 	o.writePage(&page{lost: o.lost})
 }

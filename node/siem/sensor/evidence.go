@@ -26,31 +26,31 @@ type pendingEvidence struct {
 // attach stores the packets of alert a, and puts the name of their file into the alert's metadata. previous is the
 // earlier alert that a repeats, or nil. A repeat reuses the file of previous, unless previous has no file or is less
 // severe.
-func (e *pendingEvidence) attach(a, previous *alert.Alert) {
-	name := ""
+func (e *pendingEvidence) attach(current, previous *alert.Alert) {
+	fileName := ""
 	previousHasFile := previous != nil && len(previous.Metadata[api.LabelEvidence]) > 0
 	switch {
-	case previousHasFile && previous.Level() <= a.Level(): // a lower level is more severe
-		name = previous.Metadata[api.LabelEvidence][0]
+	case previousHasFile && previous.Level() <= current.Level(): // a lower level is more severe
+		fileName = previous.Metadata[api.LabelEvidence][0]
 		if e.draft != nil {
 			e.draft.Discard()
 		}
 	case e.draft != nil:
-		name = e.draft.Keep()
+		fileName = e.draft.Keep()
 	default:
 		// Cut starts a new file from the packets in the recorder's ring buffer.
-		name = e.rec.Cut(e.request(a))
+		fileName = e.rec.Cut(e.request(current))
 	}
-	delete(a.Metadata, api.LabelEvidence) // the rule itself may have a label of that name
-	if name != "" {
-		a.Metadata[api.LabelEvidence] = []string{name}
+	delete(current.Metadata, api.LabelEvidence) // the rule itself may have a label of that name
+	if fileName != "" {
+		current.Metadata[api.LabelEvidence] = []string{fileName}
 	}
 }
 
 // request describes an alert to the recorder. The recorder uses Level, Kind (the rule), Source and Group to divide its
 // disk space among alerts.
 func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
-	q := evidence.Request{
+	req := evidence.Request{
 		ID:      a.ID,
 		Rule:    ruleHash(a),
 		FlowID:  e.flowID,
@@ -66,12 +66,12 @@ func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
 		sender = a.Dst
 	}
 	if sender.IsValid() {
-		q.Source = sender.Addr().String()
+		req.Source = sender.Addr().String()
 	}
 	if e.sink.groupOf != nil {
-		q.Group = e.sink.groupOf(e.sink.groupFields(a))
+		req.Group = e.sink.groupOf(e.sink.groupFields(a))
 	}
-	return q
+	return req
 }
 
 // groupFields returns the fields of an alert's record that determine its group.

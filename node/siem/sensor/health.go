@@ -46,20 +46,20 @@ func (l Loss) since(earlier Loss) Loss {
 type healthTracker struct {
 	// sampleMu serializes sampling, and is locked before the other mutexes. Without it, older counters could be
 	// recorded after newer ones, and the decrease would look like a restart of the source.
-	sampleMu sync.Mutex
-	mu       sync.Mutex
-	sampled  time.Time
-	sources  map[string]*sourceHealth
+	sampleMu  sync.Mutex
+	mu        sync.Mutex
+	sampledAt time.Time
+	sources   map[string]*sourceHealth
 }
 
 type sourceHealth struct {
 	Health
-	ended        pipeline.Stats // of workers that have ended
-	packets, tcp uint64
-	samples      [][]pipeline.Fault // the oldest first
+	endedWorkerStats pipeline.Stats // of workers that have ended
+	packets, tcp     uint64
+	faultSamples     [][]pipeline.Fault // the oldest first
 
-	loss   Loss
-	losses []Loss // one for each step, the oldest first
+	latestLoss  Loss
+	lossSamples []Loss // one for each step, the oldest first
 }
 
 // entry returns the entry of a source, creating it if needed. The caller holds mu.
@@ -79,7 +79,7 @@ func (t *healthTracker) addEndedWorker(w *worker) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	entry := t.entry(w.source, time.Now())
-	entry.ended = pipeline.Sum(entry.ended, w.pipe.Stats())
+	entry.endedWorkerStats = pipeline.Sum(entry.endedWorkerStats, w.pipe.Stats())
 }
 
 // Health returns the health of each configured source, by name.
@@ -88,7 +88,7 @@ func (s *Sensor) Health() map[string]Health { return s.sampleHealth(time.Now()) 
 // watchHealth is called every second.
 func (s *Sensor) watchHealth(now time.Time) {
 	s.health.mu.Lock()
-	due := now.Sub(s.health.sampled).Abs() >= healthStep
+	due := now.Sub(s.health.sampledAt).Abs() >= healthStep
 	s.health.mu.Unlock()
 	if due {
 		s.sampleHealth(now)
@@ -104,12 +104,12 @@ func (s *Sensor) sampleHealth(now time.Time) map[string]Health {
 	defer s.workersMu.Unlock()
 	tracker.mu.Lock()
 	defer tracker.mu.Unlock()
-	due := now.Sub(tracker.sampled).Abs() >= healthStep
+	due := now.Sub(tracker.sampledAt).Abs() >= healthStep
 	out := map[string]Health{}
 	current := map[string]*sourceHealth{}
 	for _, src := range sources {
 		entry := tracker.entry(src.Name, now)
-		stats := []pipeline.Stats{entry.ended}
+		stats := []pipeline.Stats{entry.endedWorkerStats}
 		for w := range s.workers {
 			if w.source == src.Name {
 				stats = append(stats, w.pipe.Stats())
@@ -125,14 +125,14 @@ func (s *Sensor) sampleHealth(now time.Time) map[string]Health {
 	// This drops the entries of replays and removed sources.
 	tracker.sources = current
 	if due { // only a periodic sample restarts the interval
-		tracker.sampled = now
+		tracker.sampledAt = now
 	}
 	return out
 }
 
 // update records a source's packet counts and fault totals, and computes the recent faults as the difference from the
 // oldest sample. If sample is true, total is also kept as a sample.
-func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeline.Fault, sample bool) {
+func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeline.Fault, keepSample bool) {
 	if packets != h.packets {
 		h.packets = packets
 		h.LastPacket = now
@@ -141,42 +141,42 @@ func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeli
 		h.tcp = tcp
 		h.LastTCP = now
 	}
-	if sample {
-		h.samples = append(h.samples[max(0, len(h.samples)-healthSamples):], total)
+	if keepSample {
+		h.faultSamples = append(h.faultSamples[max(0, len(h.faultSamples)-healthSamples):], total)
 	}
 	h.Total = total
 	h.Recent = slices.Clone(total)
-	if len(h.samples) <= healthSamples {
+	if len(h.faultSamples) <= healthSamples {
 		return
 	}
 	// Each fault counts Count occurrences out of Of observations. Subtract the oldest sample from both.
-	for i, then := range h.samples[0] {
+	for i, oldest := range h.faultSamples[0] {
 		f := &h.Recent[i]
-		f.Count = f.Count - min(f.Count, then.Count)
-		f.Of = f.Of - min(f.Of, then.Of)
+		f.Count = f.Count - min(f.Count, oldest.Count)
+		f.Of = f.Of - min(f.Of, oldest.Of)
 	}
 }
 
 // updateLoss updates the loss statistics from the source's counters since it was added. If sample is true, total is
 // also kept as a sample, and the oldest one is dropped if the history is full.
-func (h *sourceHealth) updateLoss(total Loss, sample bool) {
-	total.DropSteps = h.loss.DropSteps
+func (h *sourceHealth) updateLoss(total Loss, keepSample bool) {
+	total.DropSteps = h.latestLoss.DropSteps
 	// The source's counters restart when its settings change. The history then starts again from one zero sample.
-	restarted := total.Read < h.loss.Read || total.Dropped < h.loss.Dropped || total.Evictions < h.loss.Evictions
-	if len(h.losses) == 0 || restarted {
-		h.losses = []Loss{{}}
+	restarted := total.Read < h.latestLoss.Read || total.Dropped < h.latestLoss.Dropped || total.Evictions < h.latestLoss.Evictions
+	if len(h.lossSamples) == 0 || restarted {
+		h.lossSamples = []Loss{{}}
 		total.DropSteps = 0
 	}
-	if sample {
-		if total.Dropped > h.losses[len(h.losses)-1].Dropped {
+	if keepSample {
+		if total.Dropped > h.lossSamples[len(h.lossSamples)-1].Dropped {
 			total.DropSteps++
 		}
-		h.losses = append(h.losses[max(0, len(h.losses)-healthSamples):], total)
+		h.lossSamples = append(h.lossSamples[max(0, len(h.lossSamples)-healthSamples):], total)
 	}
-	h.loss = total
-	minuteAgo := max(0, len(h.losses)-1-minuteSamples)
-	h.LastMinute = total.since(h.losses[minuteAgo])
-	h.LastTenMinutes = total.since(h.losses[0])
+	h.latestLoss = total
+	minuteAgo := max(0, len(h.lossSamples)-1-minuteSamples)
+	h.LastMinute = total.since(h.lossSamples[minuteAgo])
+	h.LastTenMinutes = total.since(h.lossSamples[0])
 }
 
 // Pipeline returns the sensor's pipeline configuration.

@@ -15,22 +15,22 @@ import (
 
 const (
 	packetsKept = 20  // per source; a worker adds at most this many per second
-	headBytes   = 160 // of a frame: enough for its headers
+	prefixBytes = 160 // of a frame: enough for its headers
 )
 
 // lastPackets holds the first bytes of some of a source's newest frames, to show that the source works.
 type lastPackets struct {
 	mu   sync.Mutex
-	ring [packetsKept]frameHead
+	ring [packetsKept]framePrefix
 	next int
 }
 
-// frameHead is the start of a frame. size is the number of bytes kept in data, and length the frame's original length.
-type frameHead struct {
-	at           time.Time
-	link         packet.LinkType
-	size, length int
-	data         [headBytes]byte
+// framePrefix is the start of a frame. size is the number of bytes kept in data, and length the frame's original length.
+type framePrefix struct {
+	at                        time.Time
+	link                      packet.LinkType
+	keptBytes, originalLength int
+	data                      [prefixBytes]byte
 }
 
 // offer records a frame without blocking. It skips the frame if another worker or a reader holds the lock.
@@ -41,8 +41,8 @@ func (l *lastPackets) offer(f *source.Frame) {
 	h := &l.ring[l.next]
 	h.at = f.Time
 	h.link = f.Link
-	h.length = f.OrigLen
-	h.size = copy(h.data[:], f.Data)
+	h.originalLength = f.OrigLen
+	h.keptBytes = copy(h.data[:], f.Data)
 	l.next = (l.next + 1) % packetsKept
 	l.mu.Unlock()
 }
@@ -55,20 +55,20 @@ type samplingSource struct {
 
 // Run implements source.Source. It samples the first packetsKept frames of each second.
 func (s samplingSource) Run(ctx context.Context, emit func(*source.Frame) error) error {
-	second := int64(0)
-	left := packetsKept
+	currentSecond := int64(0)
+	samplesLeft := packetsKept
 	opened := false
 	return s.Source.Run(ctx, func(f *source.Frame) error {
-		if now := f.Time.Unix(); now != second {
-			second, left = now, packetsKept
+		if now := f.Time.Unix(); now != currentSecond {
+			currentSecond, samplesLeft = now, packetsKept
 			if !opened {
 				opened = true
 				s.owner.reportOpened(nil)
 			}
 		}
-		if left > 0 && len(f.Data) > 0 {
-			left--
-			s.owner.last.offer(f)
+		if samplesLeft > 0 && len(f.Data) > 0 {
+			samplesLeft--
+			s.owner.lastFrames.offer(f)
 		}
 		return emit(f)
 	})
@@ -81,26 +81,26 @@ func (s *Sensor) Last(name string) ([]api.LastPacket, bool) {
 	if src == nil {
 		return nil, false
 	}
-	src.last.mu.Lock()
-	heads := slices.Concat(src.last.ring[src.last.next:], src.last.ring[:src.last.next])
-	src.last.mu.Unlock()
+	src.lastFrames.mu.Lock()
+	oldestFirst := slices.Concat(src.lastFrames.ring[src.lastFrames.next:], src.lastFrames.ring[:src.lastFrames.next])
+	src.lastFrames.mu.Unlock()
 	out := []api.LastPacket{}
-	for _, h := range slices.Backward(heads) {
-		if h.size > 0 {
+	for _, h := range slices.Backward(oldestFirst) {
+		if h.keptBytes > 0 {
 			out = append(out, h.toLastPacket())
 		}
 	}
 	return out, true
 }
 
-func (h *frameHead) toLastPacket() api.LastPacket {
+func (f *framePrefix) toLastPacket() api.LastPacket {
 	var p packet.Packet
 	// Rebuild the frame at its original length, up to a limit. The bytes that were not kept are zero.
 	const maxFrameBytes = 1 << 18
-	frame := make([]byte, max(h.size, min(h.length, maxFrameBytes)))
-	copy(frame, h.data[:h.size])
-	p.Decode(h.at, frame, len(frame), h.link)
-	out := api.LastPacket{Time: h.at, Length: h.length, Protocol: "other"}
+	frame := make([]byte, max(f.keptBytes, min(f.originalLength, maxFrameBytes)))
+	copy(frame, f.data[:f.keptBytes])
+	p.Decode(f.at, frame, len(frame), f.link)
+	out := api.LastPacket{Time: f.at, Length: f.originalLength, Protocol: "other"}
 	if p.VLANs > 0 {
 		out.VLAN = p.VLAN[p.VLANs-1]
 	}

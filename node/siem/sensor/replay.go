@@ -20,7 +20,7 @@ import (
 const (
 	maxConcurrentReplays = 8
 	maxRetainedReplays   = 256
-	repeatMax            = 1_000_000
+	maxRepeats           = 1_000_000
 )
 
 // replay is one job that runs a capture file through the node's detection.
@@ -31,35 +31,35 @@ type replay struct {
 	cancel  context.CancelFunc
 	done    chan struct{} // closed when the job has ended and its records are no longer pending
 
-	job *ingest.Job
+	queuedAlerts *ingest.Job
 
 	mu sync.Mutex
 	// src, worker and sink are released when the job ends, because a worker holds memory for flows and evidence.
-	src    source.Source
-	worker *worker
-	sink   *alertSink
-	final  api.Replay // their final counters
-	state  string
-	err    error
-	ended  time.Time
+	src           source.Source
+	worker        *worker
+	sink          *alertSink
+	finalCounters api.Replay // their final counters
+	state         string
+	err           error
+	ended         time.Time
 }
 
 // Start begins a replay, which continues after the call returns.
-func (s *Sensor) Start(ctx context.Context, r api.ReplayRequest) (api.Replay, error) {
-	if r.Repeat == 0 {
-		r.Repeat = 1
+func (s *Sensor) Start(ctx context.Context, req api.ReplayRequest) (api.Replay, error) {
+	if req.Repeat == 0 {
+		req.Repeat = 1
 	}
-	if r.Repeat > repeatMax {
-		return api.Replay{}, api.Problemf(api.CodeBadRequest, "", "repeat is %d, at most %d", r.Repeat, repeatMax)
+	if req.Repeat > maxRepeats {
+		return api.Replay{}, api.Problemf(api.CodeBadRequest, "", "repeat is %d, at most %d", req.Repeat, maxRepeats)
 	}
-	if err := checkReadable(r.Path); err != nil {
+	if err := checkReadable(req.Path); err != nil {
 		return api.Replay{}, err
 	}
-	src, err := s.cfg.OpenFile(Source{Path: r.Path, Speed: r.Speed, Repeat: r.Repeat}, r.Rebase)
+	src, err := s.cfg.OpenFile(Source{Path: req.Path, Speed: req.Speed, Repeat: req.Repeat}, req.Rebase)
 	if err != nil {
 		return api.Replay{}, api.Problemf(api.CodeRefused, "", "%v", err)
 	}
-	j, err := s.startReplay(ctx, r, src)
+	j, err := s.startReplay(ctx, req, src)
 	if err != nil {
 		return api.Replay{}, err
 	}
@@ -67,7 +67,7 @@ func (s *Sensor) Start(ctx context.Context, r api.ReplayRequest) (api.Replay, er
 }
 
 // startReplay starts a job for an opened capture.
-func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src source.Source) (*replay, error) {
+func (s *Sensor) startReplay(ctx context.Context, req api.ReplayRequest, src source.Source) (*replay, error) {
 	select { // a node reports ready once its services are started, which may be before Run begins
 	case <-s.started:
 	case <-ctx.Done():
@@ -78,7 +78,7 @@ func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src sourc
 		return nil, api.Problemf(api.CodeUnavailable, "", "the node is not ready to read captures")
 	}
 	running := 0
-	for _, j := range s.jobs {
+	for _, j := range s.replays {
 		if st := j.status(); st.State == "running" {
 			running++
 		}
@@ -89,29 +89,29 @@ func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src sourc
 	s.lastReplayNumber++
 	ctx, cancel := context.WithCancel(s.runCtx)
 	j := &replay{
-		id:      "r" + strconv.FormatUint(s.lastReplayNumber, 10),
-		path:    r.Path,
-		started: time.Now(),
-		cancel:  cancel,
-		done:    make(chan struct{}),
-		src:     src,
-		job:     &ingest.Job{},
-		state:   "running",
+		id:           "r" + strconv.FormatUint(s.lastReplayNumber, 10),
+		path:         req.Path,
+		started:      time.Now(),
+		cancel:       cancel,
+		done:         make(chan struct{}),
+		src:          src,
+		queuedAlerts: &ingest.Job{},
+		state:        "running",
 	}
-	j.sink = newAlertSink(ctx, s, j.job)
+	j.sink = newAlertSink(ctx, s, j.queuedAlerts)
 	// Speed 0 means as fast as possible, in which case alerts are sent in batches.
-	j.sink.batching = r.Speed <= 0
+	j.sink.batching = req.Speed <= 0
 	// By default, the alerts are labelled as replayed and listed under the current time. Rebase instead shifts the
 	// packet times to the present, and OwnTime lists the alerts under the capture's own times.
-	if !r.Rebase && !r.OwnTime {
-		j.sink.replayName = filepath.Base(r.Path)
+	if !req.Rebase && !req.OwnTime {
+		j.sink.replayName = filepath.Base(req.Path)
 	}
 	j.worker = s.newWorker("replay "+j.id, j.sink)
-	s.jobs = append([]*replay{j}, s.jobs...)
-	for _, old := range s.jobs[min(len(s.jobs), maxRetainedReplays):] {
-		s.droppedJobPackets += old.status().Packets
+	s.replays = append([]*replay{j}, s.replays...)
+	for _, old := range s.replays[min(len(s.replays), maxRetainedReplays):] {
+		s.forgottenReplayPackets += old.status().Packets
 	}
-	s.jobs = s.jobs[:min(len(s.jobs), maxRetainedReplays)]
+	s.replays = s.replays[:min(len(s.replays), maxRetainedReplays)]
 	s.replaysRunning.Go(func() { s.runReplay(ctx, j) })
 	return j, nil
 }
@@ -134,10 +134,10 @@ func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 	defer r.cancel()
 	// Only this goroutine changes these fields, so it reads them without the lock.
 	src := &timingSource{Source: r.src}
-	work := r.worker
-	out := r.sink
-	err := s.processFrames(ctx, src, work, out)
-	out.flush()
+	replayWorker := r.worker
+	sink := r.sink
+	err := s.processFrames(ctx, src, replayWorker, sink)
+	sink.flush()
 	state := "done"
 	switch {
 	case ctx.Err() != nil:
@@ -146,21 +146,21 @@ func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 		state = "failed"
 	}
 	// The job counts as running until the ledger has its alerts. A node that is stopping does not wait for that.
-	if waitErr := r.job.Wait(ctx); waitErr != nil && state == "done" {
+	if waitErr := r.queuedAlerts.Wait(ctx); waitErr != nil && state == "done" {
 		state = "cancelled"
 	}
 	var hints []api.BlindSpot
-	if stats := work.pipe.Stats(); s.cfg.DescribeFaults != nil {
+	if stats := replayWorker.pipe.Stats(); s.cfg.DescribeFaults != nil {
 		hints = s.cfg.DescribeFaults(s.cfg.Pipeline.Faults(&stats))
 	}
 	r.mu.Lock()
 	r.state = state
 	r.err = err
 	r.ended = time.Now()
-	r.final = r.counters()
-	r.final.First = src.first
-	r.final.Last = src.last
-	r.final.Hints = hints
+	r.finalCounters = r.counters()
+	r.finalCounters.First = src.first
+	r.finalCounters.Last = src.last
+	r.finalCounters.Hints = hints
 	r.src = nil
 	r.worker = nil
 	r.sink = nil
@@ -174,7 +174,7 @@ func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 func (r *replay) status() api.Replay {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	st := r.final
+	st := r.finalCounters
 	if r.worker != nil {
 		st = r.counters()
 	}
@@ -183,7 +183,7 @@ func (r *replay) status() api.Replay {
 	st.State = r.state
 	st.Started = r.started
 	st.Ended = r.ended
-	_, st.Committed = r.job.Counts()
+	_, st.Committed = r.queuedAlerts.Counts()
 	if r.err != nil {
 		st.Error = r.err.Error()
 	}
@@ -207,7 +207,7 @@ func (r *replay) counters() api.Replay {
 func (s *Sensor) findReplay(id string) (*replay, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, j := range s.jobs {
+	for _, j := range s.replays {
 		if j.id == id {
 			return j, nil
 		}
@@ -242,8 +242,8 @@ func (s *Sensor) Replay(_ context.Context, id string) (api.Replay, error) {
 func (s *Sensor) Replays(context.Context) ([]api.Replay, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	list := make([]api.Replay, 0, len(s.jobs))
-	for _, j := range s.jobs {
+	list := make([]api.Replay, 0, len(s.replays))
+	for _, j := range s.replays {
 		list = append(list, j.status())
 	}
 	return list, nil
@@ -254,11 +254,11 @@ func (s *Sensor) Replays(context.Context) ([]api.Replay, error) {
 func (s *Sensor) ReplayTotals() []api.CaptureStatus {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.jobs) == 0 {
+	if len(s.replays) == 0 {
 		return nil
 	}
-	all := api.CaptureStatus{Name: "replays", Kind: "pcap", State: "done", Packets: s.droppedJobPackets}
-	for _, j := range s.jobs {
+	all := api.CaptureStatus{Name: "replays", Kind: "pcap", State: "done", Packets: s.forgottenReplayPackets}
+	for _, j := range s.replays {
 		st := j.status()
 		all.Packets += st.Packets
 		if st.State == "running" {

@@ -106,21 +106,21 @@ type Sensor struct {
 	sources   []*supervisedSource // replaced, never modified
 	running   *runState           // nil while no source may start
 
-	sample  recent.Sample
-	started chan struct{} // closed by Run
-	health  healthTracker
+	recentTraffic recent.Sample
+	started       chan struct{} // closed by Run
+	health        healthTracker
 
 	workersMu sync.Mutex
 	workers   map[*worker]bool   // running workers
 	shed      pipeline.ShedStats // load shed by workers that have ended
 	evicted   uint64             // flows evicted by workers that have ended
 
-	mu                sync.Mutex
-	runCtx            context.Context // of Run; nil before it and after it has ended
-	replaysRunning    sync.WaitGroup  // counts the replays in progress
-	jobs              []*replay       // running and recent replays, newest first
-	lastReplayNumber  uint64
-	droppedJobPackets uint64 // packets of replays that are no longer in jobs
+	mu                     sync.Mutex
+	runCtx                 context.Context // of Run; nil before it and after it has ended
+	replaysRunning         sync.WaitGroup  // counts the replays in progress
+	replays                []*replay       // running and recent replays, newest first
+	lastReplayNumber       uint64
+	forgottenReplayPackets uint64 // packets of replays that are no longer in jobs
 }
 
 // New returns a Sensor. Nothing runs before Run.
@@ -150,19 +150,19 @@ func (s *Sensor) Run(ctx context.Context) error {
 	s.runCtx = ctx
 	s.mu.Unlock()
 	close(s.started)
-	var sources, background sync.WaitGroup
+	var sourceTasks, backgroundTasks sync.WaitGroup
 	backgroundCtx, stopBackground := context.WithCancel(context.WithoutCancel(ctx)) // it outlives the workers
 	defer stopBackground()
 	for _, run := range s.cfg.Background {
-		background.Go(func() {
+		backgroundTasks.Go(func() {
 			if err := run(backgroundCtx); err != nil && backgroundCtx.Err() == nil {
 				s.cfg.Logger.Error("a sensor background task has stopped", "error", err)
 			}
 		})
 	}
-	s.setRunning(&runState{ctx: ctx, all: &sources})
+	s.setRunning(&runState{ctx: ctx, supervisors: &sourceTasks})
 	if s.cfg.Governor != nil {
-		sources.Go(func() {
+		sourceTasks.Go(func() {
 			if err := s.cfg.Governor.Run(ctx); err != nil {
 				s.cfg.Logger.Error("the governor has ended", "error", err)
 			}
@@ -180,13 +180,13 @@ func (s *Sensor) Run(ctx context.Context) error {
 	}
 	tick.Stop()
 	s.setRunning(nil)
-	sources.Wait()
+	sourceTasks.Wait()
 	s.mu.Lock()
 	s.runCtx = nil // no more replays can start
 	s.mu.Unlock()
 	s.replaysRunning.Wait()
 	stopBackground()
-	background.Wait()
+	backgroundTasks.Wait()
 	if s.cfg.Evidence != nil { // every worker has ended, so closing writes all their evidence
 		if err := s.cfg.Evidence.Close(); err != nil {
 			s.cfg.Logger.Error("evidence is missing on disk", "error", err)
@@ -199,13 +199,13 @@ func (s *Sensor) Run(ctx context.Context) error {
 // like all others. It returns nil if events are not evaluated.
 func (s *Sensor) NewEvaluator() Evaluator { return s.newEvaluator(s.eventAlerts) }
 
-func (s *Sensor) newEvaluator(out *alertSink) Evaluator {
+func (s *Sensor) newEvaluator(sink *alertSink) Evaluator {
 	if s.cfg.NewEvaluator == nil {
 		return nil
 	}
 	return s.cfg.NewEvaluator(func(a *alert.Alert) {
 		a.ID = s.cfg.Intake.NewID()
-		out.raise(a)
+		sink.raise(a)
 	})
 }
 
@@ -221,8 +221,8 @@ func (s *Sensor) Flush() { s.eventAlerts.flush() }
 // supervisedSource is a configured source and its state.
 type supervisedSource struct {
 	Source
-	last      lastPackets
-	firstOpen chan error // result of the first attempt to open it
+	lastFrames lastPackets
+	firstOpen  chan error // result of the first attempt to open it
 
 	cancel context.CancelFunc // cancel and ended are guarded by sourcesMu; nil before the start
 	ended  chan struct{}
@@ -232,12 +232,12 @@ type supervisedSource struct {
 	err           error
 	readers       []source.Source // the readers that are open; an interface may have several
 	endedCounters source.Counters // counters of the readers that have ended
-	out           *alertSink
+	sink          *alertSink
 }
 
 // setState changes the source's state, error, alert sink and readers. It adds the counters of the previous readers to
 // endedCounters. A source that is not running has neither a sink nor readers.
-func (s *supervisedSource) setState(state string, err error, out *alertSink, readers []source.Source) {
+func (s *supervisedSource) setState(state string, err error, sink *alertSink, readers []source.Source) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, r := range s.readers {
@@ -245,7 +245,7 @@ func (s *supervisedSource) setState(state string, err error, out *alertSink, rea
 	}
 	s.state = state
 	s.err = err
-	s.out = out
+	s.sink = sink
 	s.readers = readers
 }
 
@@ -297,11 +297,11 @@ func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) er
 	var job *ingest.Job
 	if supervised.Path != "" {
 		// A file that is played at a set speed has its packet times shifted to the present.
-		src, err := s.cfg.OpenFile(supervised.Source, supervised.Speed > 0)
+		reader, err := s.cfg.OpenFile(supervised.Source, supervised.Speed > 0)
 		if err != nil {
 			return err
 		}
-		readers = []source.Source{src}
+		readers = []source.Source{reader}
 		job = &ingest.Job{}
 	} else {
 		var err error
@@ -312,20 +312,20 @@ func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) er
 			return err
 		}
 	}
-	out := newAlertSink(ctx, s, job)
+	sink := newAlertSink(ctx, s, job)
 	// A file that is read at full speed keeps its own packet times, and its alerts are sent in batches.
 	if supervised.Path != "" && supervised.Speed <= 0 {
-		out.replayName = supervised.Name
-		out.batching = true
+		sink.replayName = supervised.Name
+		sink.batching = true
 	}
-	supervised.setState("running", nil, out, readers)
-	defer out.flush()
+	supervised.setState("running", nil, sink, readers)
+	defer sink.flush()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	errs := make(chan error, len(readers))
-	for _, src := range readers {
+	for _, reader := range readers {
 		go func() { // waited for below
-			err := s.processFrames(ctx, samplingSource{src, supervised}, s.newWorker(supervised.Name, out), out)
+			err := s.processFrames(ctx, samplingSource{reader, supervised}, s.newWorker(supervised.Name, sink), sink)
 			cancel() // the workers of an interface share its traffic, so they end together
 			errs <- err
 		}()
@@ -353,7 +353,7 @@ func (s *Sensor) onInterfaceChange(src *supervisedSource, cause error) {
 }
 
 // processFrames feeds frames from src to w until the source or ctx ends, and then ends all flows.
-func (s *Sensor) processFrames(ctx context.Context, src source.Source, w *worker, out *alertSink) (err error) {
+func (s *Sensor) processFrames(ctx context.Context, reader source.Source, w *worker, sink *alertSink) (err error) {
 	defer func() {
 		// A packet that causes a panic must stop only its source, not the node. The panic is logged.
 		if r := recover(); r != nil {
@@ -362,11 +362,11 @@ func (s *Sensor) processFrames(ctx context.Context, src source.Source, w *worker
 		}
 		s.retire(w)
 	}()
-	err = src.Run(ctx, func(f *source.Frame) error {
+	err = reader.Run(ctx, func(f *source.Frame) error {
 		w.frame(f)
 		// An empty frame carries no packet and only advances the time.
 		if len(f.Data) == 0 && f.OrigLen == 0 {
-			out.advance(f.Time)
+			sink.advance(f.Time)
 		}
 		return nil
 	})

@@ -202,7 +202,7 @@ func TestReplaysCountSeparatelyAndWaitForTheLedger(t *testing.T) {
 			t.Errorf("%+v", got)
 		}
 	}
-	for _, j := range b.sensor.jobs {
+	for _, j := range b.sensor.replays {
 		if j.worker != nil || j.sink != nil {
 			t.Errorf("replay %s has ended and keeps the memory of its worker", j.id)
 		}

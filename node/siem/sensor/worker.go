@@ -24,7 +24,7 @@ type worker struct {
 	pipe      *pipeline.Pipeline
 	tap       *recent.Tap
 	annotator *annotator
-	rec       *evidence.Recorder // nil: no evidence is kept
+	recorder  *evidence.Recorder // nil: no evidence is kept
 	observer  *observer          // nil: no events are kept
 }
 
@@ -32,14 +32,14 @@ type worker struct {
 // has ended.
 func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	// The tap contributes this worker's frames to the sample that Recent returns.
-	w := &worker{tap: s.sample.NewTap()}
+	w := &worker{tap: s.recentTraffic.NewTap()}
 	var inspectors []pipeline.Inspector
 	if s.recording.Load() {
-		w.rec = s.cfg.Evidence.NewRecorder()
+		w.recorder = s.cfg.Evidence.NewRecorder()
 		// The recorder comes first, so that a frame is assigned to its flow before an alert requests it.
-		inspectors = append(inspectors, w.rec)
+		inspectors = append(inspectors, w.recorder)
 	}
-	an := &annotator{zones: s.cfg.Zones, rec: w.rec, newID: s.cfg.Intake.NewID, out: out, raise: out.addAlert}
+	an := &annotator{zones: s.cfg.Zones, recorder: w.recorder, newID: s.cfg.Intake.NewID, sink: out, raise: out.addAlert}
 	an.detector = s.cfg.Inspector(an.onAlert)
 	w.annotator = an
 	cfg := s.cfg.Pipeline
@@ -64,8 +64,8 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 }
 
 func (w *worker) frame(f *source.Frame) {
-	if w.rec != nil {
-		w.rec.Frame(f)
+	if w.recorder != nil {
+		w.recorder.Frame(f)
 	}
 	w.tap.Frame(f)
 	w.pipe.Frame(f)
@@ -83,8 +83,8 @@ func (s *Sensor) retire(w *worker) {
 	if w.observer != nil {
 		w.observer.close()
 	}
-	if w.rec != nil {
-		s.cfg.Evidence.Release(w.rec)
+	if w.recorder != nil {
+		s.cfg.Evidence.Release(w.recorder)
 	}
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
@@ -99,7 +99,7 @@ func (s *Sensor) retire(w *worker) {
 		shed.Level = 0
 		shed.Budget.Most = 0
 		shed.Budget.Held = [budget.Uses]int64{}
-		s.shed = addShed(s.shed, shed)
+		s.shed = sumShedStats(s.shed, shed)
 	}
 }
 
@@ -121,15 +121,15 @@ func (s *Sensor) Flows() (open int64, evicted uint64) {
 func (s *Sensor) AggregationUsage() (largest int64, bypassed uint64) {
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
-	largest = s.eventAlerts.folding.Load()
+	largest = s.eventAlerts.openWindows.Load()
 	for w := range s.workers {
-		largest = max(largest, w.annotator.out.folding.Load())
+		largest = max(largest, w.annotator.sink.openWindows.Load())
 	}
-	return largest, s.total.unfolded.Load()
+	return largest, s.total.unaggregated.Load()
 }
 
 // Recent returns a sample of the latest traffic.
-func (s *Sensor) Recent() recent.Traffic { return s.sample.Traffic() }
+func (s *Sensor) Recent() recent.Traffic { return s.recentTraffic.Traffic() }
 
 // IsReading reports whether packets are being read.
 func (s *Sensor) IsReading() bool {
@@ -144,7 +144,7 @@ func (s *Sensor) Load() (governor.Status, pipeline.ShedStats) {
 	s.workersMu.Lock()
 	shed := s.shed
 	for w := range s.workers {
-		shed = addShed(shed, w.pipe.Stats().Shed)
+		shed = sumShedStats(shed, w.pipe.Stats().Shed)
 	}
 	s.workersMu.Unlock()
 	if s.cfg.Governor == nil {
@@ -153,7 +153,7 @@ func (s *Sensor) Load() (governor.Status, pipeline.ShedStats) {
 	return s.cfg.Governor.Status(), shed
 }
 
-func addShed(a, b pipeline.ShedStats) pipeline.ShedStats {
+func sumShedStats(a, b pipeline.ShedStats) pipeline.ShedStats {
 	a.Level = max(a.Level, b.Level)
 	// Cuts counts the flow directions whose payload was no longer matched.
 	a.Cuts += b.Cuts
@@ -179,9 +179,9 @@ func (s *Sensor) Evidence() (evidence.Stats, bool) {
 type annotator struct {
 	detector pipeline.Inspector
 	zones    *zone.Table
-	rec      *evidence.Recorder
+	recorder *evidence.Recorder
 	newID    func() journal.ID // generates the id of the alert's record, which also names its evidence
-	out      *alertSink
+	sink     *alertSink
 	raise    func(raisedAlert)
 
 	flow   *flow.Flow // the flow of the current call
@@ -237,7 +237,7 @@ func (an *annotator) onAlert(a *alert.Alert) {
 			a.Client = alert.SideDestination
 		}
 	}
-	if an.zones.Empty() && an.rec == nil {
+	if an.zones.Empty() && an.recorder == nil {
 		an.forwardOrHold(raisedAlert{Alert: a})
 		return
 	}
@@ -251,11 +251,11 @@ func (an *annotator) onAlert(a *alert.Alert) {
 		an.zones.Path(a.Src.Addr(), a.Dst.Addr(), vlan, vni).Label(metadata)
 	}
 	a.Metadata = metadata
-	if an.rec == nil {
+	if an.recorder == nil {
 		an.forwardOrHold(raisedAlert{Alert: a})
 		return
 	}
-	pending := &pendingEvidence{rec: an.rec, sink: an.out, flowID: a.FlowID}
+	pending := &pendingEvidence{rec: an.recorder, sink: an.sink, flowID: a.FlowID}
 	// The current flow is only a fallback, because a delayed alert may be raised during another flow's packet.
 	if pending.flowID == 0 && an.flow != nil {
 		pending.flowID = an.flow.ID

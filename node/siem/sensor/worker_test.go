@@ -88,10 +88,10 @@ func single(cfg Config, alerts *[]*alert.Alert) (*worker, *seer, *Sensor) {
 	// The outlet folds and encodes; here the alerts themselves are wanted.
 	g := &annotator{
 		zones:    cfg.Zones,
-		rec:      w.rec,
+		recorder: w.recorder,
 		detector: j,
 		newID:    journal.NewIDs(journal.Process{1}).Next,
-		out:      &alertSink{},
+		sink:     &alertSink{},
 	}
 	g.raise = func(a raisedAlert) {
 		if a.packets != nil {
@@ -101,8 +101,8 @@ func single(cfg Config, alerts *[]*alert.Alert) (*worker, *seer, *Sensor) {
 	}
 	j.emit = g.onAlert
 	list := []pipeline.Inspector{g}
-	if w.rec != nil {
-		list = []pipeline.Inspector{w.rec, g}
+	if w.recorder != nil {
+		list = []pipeline.Inspector{w.recorder, g}
 	}
 	pcfg := cfg.Pipeline
 	if cfg.Governor != nil {
