@@ -22,12 +22,13 @@ const (
 	batchRecordsMax = 1024
 )
 
-// alertSink receives the alerts of one source or replay, aggregates (folds) repeats, and passes them to the intake.
+// alertSink receives the alerts of one capture source or replay, aggregates repeats, and passes the results to the
+// intake. An alert.Fold does the aggregation: it collects the repeats of an alert within a time window, and calls emit.
 type alertSink struct {
 	site        identity.Site
 	node        string
 	intake      *ingest.Intake
-	job         *ingest.Job // nil for live traffic
+	job         *ingest.Job // tracks the records until they are committed; nil for live traffic
 	ctx         context.Context
 	log         *slog.Logger
 	addressInfo alertcodec.Known
@@ -83,6 +84,7 @@ func (s *alertSink) addAlert(a raisedAlert) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if a.packets != nil {
+		// Store the alert's packets. A repeat of an earlier alert may reuse the file of that alert.
 		a.packets.attach(a.Alert, s.fold.Previous(a.Alert))
 	}
 	s.raised.Add(1)
@@ -142,8 +144,10 @@ func (s *alertSink) emit(a *alert.Alert) {
 	s.enqueue(ingest.Record{Class: class, Record: r})
 }
 
-// enqueue passes a record to the intake at once. In batching mode this starts a timer, and records that arrive while
-// the timer runs are added to the batch. The caller holds mu.
+// enqueue passes a record to the intake. The caller holds mu.
+//
+// In batching mode, only the first record is passed at once, and it starts a timer. Records that arrive while the timer
+// runs are collected in the batch. The timer keeps restarting until it finds the batch empty.
 func (s *alertSink) enqueue(r ingest.Record) {
 	if s.timer != nil {
 		s.batch = append(s.batch, r)
@@ -178,11 +182,12 @@ func (s *alertSink) flushBatch() {
 	s.batch = s.batch[:0]
 }
 
+// put hands one record to the intake. With a job, it waits until the intake has space.
 func (s *alertSink) put(r ingest.Record) {
 	if s.job != nil && s.intake.Put(s.ctx, r, s.job) == nil {
 		return
 	}
-	// The source is live, or the job is being cancelled. Alerts found during shutdown are still kept if there is
-	// capacity.
+	// The source is live, or the job is being cancelled. Offer does not wait, and drops the record if the intake is
+	// full. Alerts found during shutdown are thus still kept if there is space.
 	s.intake.Offer(r)
 }

@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// runState holds the context and wait group with which sources are started while Run is running.
+// runState holds the context and wait group with which sources are started while Run is running. A source supplies
+// packets, and is either a network interface or a capture file.
 type runState struct {
 	ctx         context.Context
 	supervisors *sync.WaitGroup
@@ -20,7 +21,8 @@ func newSupervisedSource(source Source) *supervisedSource {
 	return &supervisedSource{Source: source, state: "starting", firstOpen: make(chan error, 1)}
 }
 
-// reportOpened reports the result of the first attempt to open the source.
+// reportOpened passes the result of an attempt to open the source to Add, which waits for the first one. It never
+// blocks, and drops the result if an earlier one is still unread.
 func (s *supervisedSource) reportOpened(err error) {
 	select {
 	case s.firstOpen <- err:
@@ -28,7 +30,8 @@ func (s *supervisedSource) reportOpened(err error) {
 	}
 }
 
-// currentSources returns the current sources. The slice is never modified.
+// currentSources returns the current sources. The slice is replaced rather than modified, so the caller needs no lock
+// to read it.
 func (s *Sensor) currentSources() []*supervisedSource {
 	s.sourcesMu.Lock()
 	defer s.sourcesMu.Unlock()
@@ -81,8 +84,11 @@ func (s *Sensor) stop(src *supervisedSource) {
 	}
 }
 
-// Add adds a source. While the sensor is running, it returns the error if the source cannot be opened; an interface is
-// kept and retried. Add, Remove and KeepEvidence must not be called concurrently.
+// Add adds a source. If the sensor is running, Add also starts the source and returns the result of the first attempt
+// to open it, or nil if that takes longer than openTimeout. A network interface that fails to open stays in the list,
+// and is tried again in the background.
+//
+// Add, Remove and KeepEvidence must not be called concurrently.
 func (s *Sensor) Add(ctx context.Context, source Source) error {
 	src := newSupervisedSource(source)
 	s.sourcesMu.Lock()
@@ -118,6 +124,7 @@ func (s *Sensor) Remove(source Source) {
 // KeepEvidence sets whether the packets behind alerts are stored. Interfaces are reopened to apply the change. Files
 // that are being read keep their setting.
 func (s *Sensor) KeepEvidence(on bool) {
+	// Packets cannot be stored without an evidence store.
 	on = on && s.cfg.Evidence != nil
 	if s.recording.Swap(on) == on {
 		return

@@ -18,7 +18,8 @@ const (
 
 // Events stores the events that workers observe.
 type Events interface {
-	// Offer stores a batch, or counts its events as lost. It never blocks for lack of space.
+	// Offer stores a batch, or counts its events as lost. It reports whether the batch was stored. It never blocks for
+	// lack of space.
 	Offer(b *event.Batch) bool
 	// CountDropped counts events that were lost before they could be offered.
 	CountDropped(kind string, n uint64)
@@ -43,8 +44,8 @@ type observer struct {
 	evaluator   Evaluator // sees stored events, on the writer's goroutine; may be nil
 	sourceName  string    // name of the packet source
 	blocking    bool      // wait for a free page; set for files, since live traffic cannot wait
-	arrivalTime int64     // when the open page was begun; 0 for live traffic
-	replayed    bool      // events are stored under the arrival time, with their own time as a field
+	arrivalTime int64     // the Unix time in nanoseconds at which the open page was acquired; 0 for live traffic, which needs no arrival time
+	replayed    bool      // replayed is set for a replayed capture file. Each event then gets its own time as the field TimeClaimed, which makes the store file the event under its arrival time.
 	enrich      func(e *event.Event)
 
 	openPage  *page
@@ -105,6 +106,7 @@ func (o *observer) acquirePage() bool {
 		}
 		o.openPage = <-o.freePages
 	}
+	// Move the counts to the page. The page's own map is empty, and takes the future counts.
 	o.openPage.lost, o.lost = o.lost, o.openPage.lost
 	// Only the observer of a file blocks, and only its events need an arrival time.
 	if o.blocking {
@@ -121,7 +123,7 @@ func (o *observer) tick() {
 	}
 }
 
-// handOffPage passes the open page to the writer. It never blocks, because full has capacity for all pages.
+// handOffPage passes the open page to the writer. It never blocks, because fullPages has capacity for all pages.
 func (o *observer) handOffPage() {
 	if o.openPage != nil {
 		o.fullPages <- o.openPage
@@ -164,5 +166,6 @@ func (o *observer) close() {
 	o.handOffPage()
 	close(o.fullPages)
 	<-o.done
+	// Report the last losses, which no page has carried.
 	o.writePage(&page{lost: o.lost})
 }

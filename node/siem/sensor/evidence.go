@@ -23,9 +23,9 @@ type pendingEvidence struct {
 	draft *evidence.Draft
 }
 
-// attach stores the packets of alert a, and puts the name of their file into the alert's metadata. previous is the
-// earlier alert that a repeats, or nil. A repeat reuses the file of previous, unless previous has no file or is less
-// severe.
+// attach stores the packets of the current alert, and puts the name of their file into the alert's metadata. If the
+// alert is a repeat, previous is the earlier alert; otherwise it is nil. A repeat reuses the file of previous, unless
+// previous has no file or is less severe.
 func (e *pendingEvidence) attach(current, previous *alert.Alert) {
 	fileName := ""
 	previousHasFile := previous != nil && len(previous.Metadata[api.LabelEvidence]) > 0
@@ -56,7 +56,8 @@ func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
 		FlowID:  e.flowID,
 		Time:    a.Time,
 		Comment: captureComment(a),
-		// Write the file early for a user who may be waiting, unless a capture file is being read at full speed.
+		// Early makes the recorder also write the file one second after the alert, for a user who may be waiting. This
+		// is skipped while a capture file is being read at full speed (batching).
 		Early: !e.sink.batching,
 		Level: evidence.Level(a.Level()),
 		Kind:  fmt.Sprintf("%s %d:%d %s", a.Detector, a.GID, a.SID, a.Rule),
@@ -104,7 +105,7 @@ func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
 func ruleHash(a *alert.Alert) uint64 {
 	h := fnv.New64a()
 	_, _ = fmt.Fprint(h, a.Detector, a.GID, a.SID, a.Rule, a.Indicator) // writing to a hash never fails
-	// The low bit is set so that the hash is never 0.
+	// The low bit is set because the recorder never shares a file among alerts whose hash is 0.
 	return h.Sum64() | 1
 }
 

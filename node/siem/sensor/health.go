@@ -20,8 +20,9 @@ const (
 type Health struct {
 	Since               time.Time // when monitoring began
 	LastPacket, LastTCP time.Time // zero: none yet
-	Total               []pipeline.Fault
-	Recent              []pipeline.Fault // of the last ten minutes
+	// Total counts each kind of fault since monitoring began.
+	Total  []pipeline.Fault
+	Recent []pipeline.Fault // of the last ten minutes
 
 	LastMinute, LastTenMinutes Loss
 }
@@ -130,8 +131,8 @@ func (s *Sensor) sampleHealth(now time.Time) map[string]Health {
 	return out
 }
 
-// update records a source's packet counts and fault totals, and computes the recent faults as the difference from the
-// oldest sample. If sample is true, total is also kept as a sample.
+// update records a source's packet counts and fault totals, and computes the recent faults. If keepSample is true,
+// total is also kept as a sample. The history holds up to healthSamples+1 samples, which span ten minutes.
 func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeline.Fault, keepSample bool) {
 	if packets != h.packets {
 		h.packets = packets
@@ -146,10 +147,12 @@ func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeli
 	}
 	h.Total = total
 	h.Recent = slices.Clone(total)
+	// Until the history is full, all faults are recent.
 	if len(h.faultSamples) <= healthSamples {
 		return
 	}
-	// Each fault counts Count occurrences out of Of observations. Subtract the oldest sample from both.
+	// Each fault records Count occurrences among Of observations. Subtract the oldest sample from both numbers. Every
+	// sample lists the faults in the same order.
 	for i, oldest := range h.faultSamples[0] {
 		f := &h.Recent[i]
 		f.Count = f.Count - min(f.Count, oldest.Count)
@@ -157,8 +160,9 @@ func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeli
 	}
 }
 
-// updateLoss updates the loss statistics from the source's counters since it was added. If sample is true, total is
-// also kept as a sample, and the oldest one is dropped if the history is full.
+// updateLoss updates the loss statistics. total holds the source's counters since it was added, except for DropSteps,
+// which is counted here. If keepSample is true, total is also kept as a sample, and the oldest sample is dropped if the
+// history is full.
 func (h *sourceHealth) updateLoss(total Loss, keepSample bool) {
 	total.DropSteps = h.latestLoss.DropSteps
 	// The source's counters restart when its settings change. The history then starts again from one zero sample.

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	packetsKept = 20  // per source; a worker adds at most this many per second
-	prefixBytes = 160 // of a frame: enough for its headers
+	packetsKept = 20  // per capture source; a worker adds at most this many per second
+	prefixBytes = 160 // bytes kept of each frame; enough for its headers
 )
 
 // lastPackets holds the first bytes of some of a source's newest frames, to show that the source works.
@@ -25,7 +25,8 @@ type lastPackets struct {
 	next int
 }
 
-// framePrefix is the start of a frame. size is the number of bytes kept in data, and length the frame's original length.
+// framePrefix is the start of a frame. keptBytes is the number of valid bytes in data; it is 0 in an unused slot of the
+// ring.
 type framePrefix struct {
 	at                        time.Time
 	link                      packet.LinkType
@@ -47,7 +48,8 @@ func (l *lastPackets) offer(f *source.Frame) {
 	l.mu.Unlock()
 }
 
-// samplingSource wraps a source to report when it has opened, and to copy some of its frames to its owner.
+// samplingSource wraps a capture source. It tells its owner when the source has opened, and copies some of the frames
+// to the owner's lastPackets.
 type samplingSource struct {
 	source.Source
 	owner *supervisedSource
@@ -61,11 +63,13 @@ func (s samplingSource) Run(ctx context.Context, emit func(*source.Frame) error)
 	return s.Source.Run(ctx, func(f *source.Frame) error {
 		if now := f.Time.Unix(); now != currentSecond {
 			currentSecond, samplesLeft = now, packetsKept
+			// The first frame shows that the source has opened without an error.
 			if !opened {
 				opened = true
 				s.owner.reportOpened(nil)
 			}
 		}
+		// A frame without data only advances the clock, and is not sampled.
 		if samplesLeft > 0 && len(f.Data) > 0 {
 			samplesLeft--
 			s.owner.lastFrames.offer(f)

@@ -23,13 +23,14 @@ const (
 	maxRepeats           = 1_000_000
 )
 
-// replay is one job that runs a capture file through the node's detection.
+// replay is one job that runs a capture file through the node's detection. Its alerts are queued for the ledger, the
+// site's replicated database. queuedAlerts tracks whether they have been committed there.
 type replay struct {
 	id      string
 	path    string
 	started time.Time
 	cancel  context.CancelFunc
-	done    chan struct{} // closed when the job has ended and its records are no longer pending
+	done    chan struct{} // closed when the job has ended and no longer waits for its alerts to be committed
 
 	queuedAlerts *ingest.Job
 
@@ -38,7 +39,7 @@ type replay struct {
 	src           source.Source
 	worker        *worker
 	sink          *alertSink
-	finalCounters api.Replay // their final counters
+	finalCounters api.Replay // the counters of src, worker and sink at the time of their release
 	state         string
 	err           error
 	ended         time.Time
@@ -101,12 +102,14 @@ func (s *Sensor) startReplay(ctx context.Context, req api.ReplayRequest, src sou
 	j.sink = newAlertSink(ctx, s, j.queuedAlerts)
 	// Speed 0 means as fast as possible, in which case alerts are sent in batches.
 	j.sink.batching = req.Speed <= 0
-	// By default, the alerts are labelled as replayed and listed under the current time. Rebase instead shifts the
-	// packet times to the present, and OwnTime lists the alerts under the capture's own times.
+	// Setting replayName labels the alerts as replayed, and lists them under the current time. That is the default, but
+	// two options turn it off. Rebase shifts the packet times to the present. OwnTime lists the alerts under the
+	// capture's own times.
 	if !req.Rebase && !req.OwnTime {
 		j.sink.replayName = filepath.Base(req.Path)
 	}
 	j.worker = s.newWorker("replay "+j.id, j.sink)
+	// Keep only the newest jobs. The packets of the dropped jobs still count in ReplayTotals.
 	s.replays = append([]*replay{j}, s.replays...)
 	for _, old := range s.replays[min(len(s.replays), maxRetainedReplays):] {
 		s.forgottenReplayPackets += old.status().Packets
@@ -132,7 +135,8 @@ func checkReadable(path string) error {
 
 func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 	defer r.cancel()
-	// Only this goroutine changes these fields, so it reads them without the lock.
+	// Only this goroutine changes r.src, r.worker and r.sink, so it reads them without the lock. timingSource records
+	// the times of the first and the last packet.
 	src := &timingSource{Source: r.src}
 	replayWorker := r.worker
 	sink := r.sink
@@ -149,6 +153,7 @@ func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 	if waitErr := r.queuedAlerts.Wait(ctx); waitErr != nil && state == "done" {
 		state = "cancelled"
 	}
+	// Tell the user about faults of the capture that may have hidden attacks, such as one-sided sessions.
 	var hints []api.BlindSpot
 	if stats := replayWorker.pipe.Stats(); s.cfg.DescribeFaults != nil {
 		hints = s.cfg.DescribeFaults(s.cfg.Pipeline.Faults(&stats))
@@ -190,8 +195,8 @@ func (r *replay) status() api.Replay {
 	return st
 }
 
-// counters returns the counters of the job's source, worker and sink. The caller holds mu, and they must not have been
-// released.
+// counters returns the counters of the job's source, worker and sink. Raised counts the alerts before aggregation, and
+// Alerts counts them after it. The caller must hold mu, and the job must not have released its worker yet.
 func (r *replay) counters() api.Replay {
 	c := r.src.Counters()
 	return api.Replay{
@@ -215,7 +220,8 @@ func (s *Sensor) findReplay(id string) (*replay, error) {
 	return nil, api.Problemf(api.CodeNotFound, "", "no replay %q", id)
 }
 
-// Wait returns the job once it has ended and its alerts are no longer pending, or ctx's error.
+// Wait blocks until a job has ended and no longer waits for its alerts to be committed. It returns the job's status,
+// together with ctx's error if ctx ends first.
 func (s *Sensor) Wait(ctx context.Context, id string) (api.Replay, error) {
 	j, err := s.findReplay(id)
 	if err != nil {

@@ -61,8 +61,8 @@ type Config struct {
 	Sources           []Source
 	// Inspector creates the detector of one pipeline. The detector calls emit from the pipeline's goroutine.
 	Inspector func(emit func(*alert.Alert)) pipeline.Inspector
-	// DescribeFaults turns the faults found in a replayed capture into hints for the user. If it is nil, the faults are
-	// not reported.
+	// DescribeFaults turns the faults found in a replayed capture, such as sessions whose start is missing, into hints
+	// for the user. If it is nil, the faults are not reported.
 	DescribeFaults func([]pipeline.Fault) []api.BlindSpot
 	// NewEvaluator creates the detector for events. If it is nil, events are not evaluated.
 	NewEvaluator func(emit func(*alert.Alert)) Evaluator
@@ -95,12 +95,16 @@ type Config struct {
 }
 
 // Sensor runs detection on the configured capture sources, and on replays: capture files that a user submits.
+//
+// Each Source is opened as one or more readers (source.Source). Each reader feeds a worker, which is a packet pipeline
+// with its detector. The workers of a source pass their alerts to one alertSink, which aggregates repeats and hands the
+// alerts to the intake.
 type Sensor struct {
 	cfg         Config
 	total       totals
 	eventAlerts *alertSink // for alerts from events that other components collect
 
-	recording atomic.Bool // new workers keep evidence
+	recording atomic.Bool // whether new workers keep evidence
 
 	sourcesMu sync.Mutex
 	sources   []*supervisedSource // replaced, never modified
@@ -120,7 +124,7 @@ type Sensor struct {
 	replaysRunning         sync.WaitGroup  // counts the replays in progress
 	replays                []*replay       // running and recent replays, newest first
 	lastReplayNumber       uint64
-	forgottenReplayPackets uint64 // packets of replays that are no longer in jobs
+	forgottenReplayPackets uint64 // packets of replays that are no longer in the list
 }
 
 // New returns a Sensor. Nothing runs before Run.
@@ -221,6 +225,7 @@ func (s *Sensor) Flush() { s.eventAlerts.flush() }
 // supervisedSource is a configured source and its state.
 type supervisedSource struct {
 	Source
+	// lastFrames holds the start of a few recent frames, to show the user that the source works.
 	lastFrames lastPackets
 	firstOpen  chan error // result of the first attempt to open it
 
@@ -266,6 +271,7 @@ func (s *Sensor) supervise(ctx context.Context, src *supervisedSource) {
 	for {
 		began := time.Now()
 		err := s.runSource(ctx, src)
+		// If the source could not be opened, pass the error to the caller that waits on firstOpen.
 		src.reportOpened(err)
 		switch {
 		case ctx.Err() != nil:
@@ -280,6 +286,7 @@ func (s *Sensor) supervise(ctx context.Context, src *supervisedSource) {
 			s.cfg.Logger.Error("capture file cannot be read", "source", src.Name, "error", err)
 			return
 		}
+		// An interface that has worked for a while starts again with the shortest delay.
 		if time.Since(began) > time.Minute {
 			retry.Reset()
 		}
@@ -292,8 +299,10 @@ func (s *Sensor) supervise(ctx context.Context, src *supervisedSource) {
 	}
 }
 
+// runSource opens a source and runs one worker for each of its readers. It returns when all of them have ended.
 func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) error {
 	var readers []source.Source
+	// job tracks the outcome of a file's alerts in the intake. It stays nil for live traffic.
 	var job *ingest.Job
 	if supervised.Path != "" {
 		// A file that is played at a set speed has its packet times shifted to the present.
@@ -352,7 +361,7 @@ func (s *Sensor) onInterfaceChange(src *supervisedSource, cause error) {
 	s.cfg.Logger.Info("the interface is captured again", "source", src.Name)
 }
 
-// processFrames feeds frames from src to w until the source or ctx ends, and then ends all flows.
+// processFrames feeds frames from reader to w until the reader or ctx ends, and then ends all flows.
 func (s *Sensor) processFrames(ctx context.Context, reader source.Source, w *worker, sink *alertSink) (err error) {
 	defer func() {
 		// A packet that causes a panic must stop only its source, not the node. The panic is logged.

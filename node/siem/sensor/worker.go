@@ -16,8 +16,9 @@ import (
 	"fengsui/node/siem/sensor/governor"
 )
 
-// worker is one pipeline with its helpers: the evidence recorder in front of it, and the annotator between the pipeline
-// and its detector.
+// worker inspects the packets of one capture source or replay. It consists of a pipeline and its helpers. The recorder
+// sees each frame before the pipeline does, and keeps packets as evidence for alerts. The annotator sits between the
+// pipeline and its detector. The observer turns the pipeline's output into events.
 type worker struct {
 	source string
 
@@ -43,12 +44,14 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	an.detector = s.cfg.Inspector(an.onAlert)
 	w.annotator = an
 	cfg := s.cfg.Pipeline
+	// The governor watches the process's resource usage. Under overload it makes the pipeline shed traffic, that is,
+	// leave some of it uninspected.
 	if s.cfg.Governor != nil {
 		cfg.Load = s.cfg.Governor
 	}
 	var sink pipeline.Sink
 	if s.cfg.Events != nil {
-		// Live traffic has no ingest job.
+		// Only a replay has a job, which tracks its alerts until they are committed.
 		fromFile := out.job != nil
 		w.observer = newObserver(s.cfg.Events, s.newEvaluator(out), name, fromFile)
 		w.observer.enrich = s.cfg.Enrich
@@ -77,7 +80,8 @@ func (w *worker) frame(f *source.Frame) {
 
 // retire unregisters a worker that has ended, and keeps its counters.
 func (s *Sensor) retire(w *worker) {
-	// Forward all alerts that the annotator still holds while it waits for a server's response.
+	// The annotator holds some alerts while it waits for a server's response. No response can arrive now, so forward
+	// them all.
 	w.annotator.release(func(*alert.Alert) bool { return true })
 	w.tap.Flush()
 	if w.observer != nil {
@@ -94,8 +98,8 @@ func (s *Sensor) retire(w *worker) {
 		s.health.addEndedWorker(w)
 		s.evicted += w.pipe.Stats().Flows.Evicted
 		shed := w.pipe.Stats().Shed
-		// Keep only the cumulative counters of shed traffic. The load level, the memory limit (Most) and the memory in
-		// use (Held) no longer apply.
+		// Keep only the cumulative counters of shed traffic. Clear the values that describe the present: the load
+		// level, the memory limit (Most) and the memory in use (Held).
 		shed.Level = 0
 		shed.Budget.Most = 0
 		shed.Budget.Held = [budget.Uses]int64{}
@@ -116,8 +120,9 @@ func (s *Sensor) Flows() (open int64, evicted uint64) {
 	return open, evicted
 }
 
-// AggregationUsage returns the largest number of alert aggregation windows that any one source has open. It also
-// returns how many alerts bypassed aggregation for lack of capacity since the start.
+// AggregationUsage returns the largest number of aggregation windows that any one source has open. Such a window merges
+// repeats of an alert, which is also called folding. AggregationUsage also returns how many alerts have bypassed
+// aggregation for lack of capacity since the start.
 func (s *Sensor) AggregationUsage() (largest int64, bypassed uint64) {
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
@@ -155,7 +160,7 @@ func (s *Sensor) Load() (governor.Status, pipeline.ShedStats) {
 
 func sumShedStats(a, b pipeline.ShedStats) pipeline.ShedStats {
 	a.Level = max(a.Level, b.Level)
-	// Cuts counts the flow directions whose payload was no longer matched.
+	// Cuts counts the flow directions in which payload inspection was stopped to save work.
 	a.Cuts += b.Cuts
 	a.CutBytes += b.CutBytes
 	a.Flows += b.Flows
