@@ -76,7 +76,7 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	}
 	// A blind spot is a reason why the node may miss attacks, or fail to tell anyone about them. Mere notes are not
 	// reported. impaired lists the blind spots in which a capture source misses packets, which count as degraded.
-	impaired := m.sensor.Hooks.Impaired()
+	impaired := m.sensor.Hooks.CaptureBlindSpots()
 	for _, s := range m.BlindSpots(ctx) {
 		switch {
 		case s.Severity == api.SeverityNote:

@@ -88,9 +88,9 @@ func New(
 	m.tree.Hooks.Role = m.role
 	m.tree.Hooks.Vitals = func() api.Vitals { return m.Service.Vitals() }
 	m.tree.Hooks.NodeHealth = m.nodeHealth
-	m.sensor.Hooks.Hints = m.replayHints
+	m.sensor.Hooks.ReplayBlindSpots = m.replayHints
 	m.collector.Hooks.CanNotify = m.dispatch.CanNotify
-	m.sensor.Hooks.Impaired = func() []api.BlindSpot { return blindspot.OfCapture(m.captureFacts()) }
+	m.sensor.Hooks.CaptureBlindSpots = func() []api.BlindSpot { return blindspot.OfCapture(m.captureFacts()) }
 	return m
 }
 

@@ -47,35 +47,35 @@ output; default: SHA256.kept in the current directory). The audit log records wh
 // writeEvidence downloads the evidence that args name to a file. It adds extension to a name that has none.
 func writeEvidence(ctx context.Context, e command.Env, args []string, argDescription, extension string) error {
 	f := command.NewFlags(e).ForNode()
-	var r EvidenceRequest
-	f.StringVar(&r.Why, "why", "", "the reason, for the audit")
+	var request EvidenceRequest
+	f.StringVar(&request.Why, "why", "", "the reason, for the audit")
 	f.Alias("reason", "why")
-	to := f.String("out", "", "file to write")
+	outPath := f.String("out", "", "file to write")
 	if err := f.ParseArgs(args, 1, 1, argDescription); err != nil {
 		return err
 	}
-	r.Name = f.Args[0]
-	if !strings.Contains(r.Name, ".") {
-		r.Name += extension
+	request.Name = f.Args[0]
+	if !strings.Contains(request.Name, ".") {
+		request.Name += extension
 	}
 	c, err := f.Client()
 	if err != nil {
 		return err
 	}
-	if *to == "-" {
-		return Evidence(ctx, c, r, e.Stdout)
+	if *outPath == "-" {
+		return Evidence(ctx, c, request, e.Stdout)
 	}
-	if *to == "" {
-		*to = r.Name
+	if *outPath == "" {
+		*outPath = request.Name
 		if extension == "" {
 			// An extracted file gets an extension that no program opens by default.
-			*to += ".kept"
+			*outPath += ".kept"
 		}
 	}
-	out := &command.LazyFile{Path: *to}
-	err = errors.Join(Evidence(ctx, c, r, out), out.Close())
+	out := &command.LazyFile{Path: *outPath}
+	err = errors.Join(Evidence(ctx, c, request, out), out.Close())
 	if out.File != nil {
-		e.Notef("%d bytes in %s\n", out.Size, terminal.Clean(*to))
+		e.Notef("%d bytes in %s\n", out.Size, terminal.Clean(*outPath))
 	}
 	return err
 }
@@ -159,33 +159,33 @@ func runCaptureReplay(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	r, err := c.StartReplay(ctx, api.ReplayRequest{Path: path, Speed: *speed, Repeat: *repeat, OwnTime: *ownTime})
+	replay, err := c.StartReplay(ctx, api.ReplayRequest{Path: path, Speed: *speed, Repeat: *repeat, OwnTime: *ownTime})
 	if err == nil && *wait {
-		r, err = awaitReplay(ctx, e, c, r.ID)
+		replay, err = awaitReplay(ctx, e, c, replay.ID)
 	}
 	if err != nil {
 		return err
 	}
 	if *f.JSON {
-		return command.PrintJSON(e.Stdout, r)
+		return command.PrintJSON(e.Stdout, replay)
 	}
 	if !*wait {
-		e.Printf("replay %s runs\n", r.ID)
+		e.Printf("replay %s runs\n", replay.ID)
 		return nil
 	}
 	e.Printf("replay %s %s: %d packets, %d flows, %d alerts, %d committed, %s\n",
-		r.ID, command.Word(r.State), r.Packets, r.Flows, r.Alerts, r.Committed,
-		r.Ended.Sub(r.Started).Round(time.Millisecond))
-	if !r.First.IsZero() {
+		replay.ID, command.Word(replay.State), replay.Packets, replay.Flows, replay.Alerts, replay.Committed,
+		replay.Ended.Sub(replay.Started).Round(time.Millisecond))
+	if !replay.First.IsZero() {
 		e.Notef("captured from %s to %s; alerts and events are listed under the time of this replay\n",
-			command.FormatTime(r.First), command.FormatTime(r.Last))
+			command.FormatTime(replay.First), command.FormatTime(replay.Last))
 	}
-	command.PrintBlindSpots(e.Stderr, r.Hints, e.Lang())
-	if r.Truncated {
-		e.Notef("%s ends inside a packet: the file is cut off; everything before was read\n", terminal.Clean(r.Path))
+	command.PrintBlindSpots(e.Stderr, replay.Hints, e.Lang())
+	if replay.Truncated {
+		e.Notef("%s ends inside a packet: the file is cut off; everything before was read\n", terminal.Clean(replay.Path))
 	}
-	if r.State != "done" {
-		return fmt.Errorf("replay %s: %s", r.State, r.Error)
+	if replay.State != "done" {
+		return fmt.Errorf("replay %s: %s", replay.State, replay.Error)
 	}
 	return nil
 }

@@ -83,7 +83,7 @@ func (m *Module) checkCapture(context.Context) (telemetry.State, string) {
 		}
 	}
 	// Impaired lists the reasons why the configured sources miss packets.
-	if blindSpots := m.Hooks.Impaired(); len(blindSpots) > 0 {
+	if blindSpots := m.Hooks.CaptureBlindSpots(); len(blindSpots) > 0 {
 		return telemetry.Degraded, blindSpots[0].Title.EN
 	}
 	return telemetry.OK, ""

@@ -50,8 +50,8 @@ type Module struct {
 // Hooks holds the dependencies that later modules provide.
 type Hooks struct {
 	// doctormod sets these.
-	Hints    func([]pipeline.Fault) []api.BlindSpot // why a replay may have missed attacks
-	Impaired func() []api.BlindSpot                 // why the configured sources miss packets
+	ReplayBlindSpots  func([]pipeline.Fault) []api.BlindSpot // why a replay may have missed attacks
+	CaptureBlindSpots func() []api.BlindSpot                 // why the configured sources miss packets
 
 	// filescanmod sets this.
 	ScanFiles func(*file.Config, *file.StoreConfig) // subscribes to stored files

@@ -109,19 +109,19 @@ func (m *Module) watchEvidence(ctx context.Context) error {
 // Failed: not stored, because of a disk error.
 //
 // Displaced: evicted although protected.
-func (m *Module) logLosses(previous, st evidence.Stats) {
-	if st.NoRoom > previous.NoRoom {
-		m.Log.Warn(noSpaceMessage, "alerts", st.NoRoom-previous.NoRoom, "bytes_max", st.BytesMax,
-			"files_max", st.FilesMax)
+func (m *Module) logLosses(previous, current evidence.Stats) {
+	if current.NoRoom > previous.NoRoom {
+		m.Log.Warn(noSpaceMessage, "alerts", current.NoRoom-previous.NoRoom, "bytes_max", current.BytesMax,
+			"files_max", current.FilesMax)
 	}
-	if countNotStored(st) > countNotStored(previous) {
+	if countNotStored(current) > countNotStored(previous) {
 		m.Log.Warn("the packets of some alerts were not kept",
-			"too_many", st.Refused-previous.Refused, "disk_slow", st.Lost-previous.Lost,
-			"disk_errors", st.Failed-previous.Failed, "error", st.Error)
+			"too_many", current.Refused-previous.Refused, "disk_slow", current.Lost-previous.Lost,
+			"disk_errors", current.Failed-previous.Failed, "error", current.Error)
 	}
-	if st.Displaced > previous.Displaced {
+	if current.Displaced > previous.Displaced {
 		m.Log.Warn("evidence of open alert groups or incidents was deleted: it exceeded evidence.bytes or evidence.files",
-			"files", st.Displaced-previous.Displaced, "bytes_max", st.BytesMax, "files_max", st.FilesMax)
+			"files", current.Displaced-previous.Displaced, "bytes_max", current.BytesMax, "files_max", current.FilesMax)
 	}
 }
 

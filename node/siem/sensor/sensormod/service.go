@@ -71,14 +71,14 @@ func (m *Module) openSensor() error {
 	if err != nil {
 		return err
 	}
-	g := m.Config.Governor
+	governorConfig := m.Config.Governor
 	// Leave the garbage collector alone if the operator has set a memory limit or GOGC.
-	if g.Memory == 0 && os.Getenv("GOGC") == "" {
+	if governorConfig.Memory == 0 && os.Getenv("GOGC") == "" {
 		tuneGC()
 	}
 	// The governor keeps the node within its limits on CPU, memory and bandwidth.
 	m.Governor = governor.New(governor.Config{
-		Limits: governor.Limits{CPU: g.CPU, Memory: g.Memory, Link: g.Link, UploadPercent: g.Upward},
+		Limits: governor.Limits{CPU: governorConfig.CPU, Memory: governorConfig.Memory, Link: governorConfig.Link, UploadPercent: governorConfig.Upward},
 		Logger: m.Log.With("part", "governor"),
 		Alarm:  m.raiseOverloadAlert,
 	})
@@ -104,7 +104,7 @@ func (m *Module) openSensor() error {
 			evaluator.Cover = m.masking.MaskAlert
 			return evaluator
 		},
-		DescribeFaults: m.Hooks.Hints,
+		DescribeFaults: m.Hooks.ReplayBlindSpots,
 		OpenFile:       openFile,
 		OpenInterface:  openInterface(m.Config.Limits.Workers),
 		Events:         m.events.Journal,
@@ -137,15 +137,15 @@ func (m *Module) trafficMemory() *budget.Budget {
 }
 
 // mirrorRepairs converts the mirror settings to the pipeline's workarounds for the defects of mirrored traffic.
-func mirrorRepairs(m config.Mirror) pipeline.Repairs {
-	r := pipeline.Repairs{Offload: m.ChecksumAuto, ZeroLength: m.ZeroLength}
-	r.SynAckFirst = m.SynAckFirst
-	r.OneSided = m.AsyncOneside
-	r.Midstream = m.Midstream
+func mirrorRepairs(mirror config.Mirror) pipeline.Repairs {
+	r := pipeline.Repairs{Offload: mirror.ChecksumAuto, ZeroLength: mirror.ZeroLength}
+	r.SynAckFirst = mirror.SynAckFirst
+	r.OneSided = mirror.AsyncOneside
+	r.Midstream = mirror.Midstream
 	switch {
-	case m.VLANAuto:
+	case mirror.VLANAuto:
 		r.VLAN = flow.VLANAuto
-	case !m.VLANTracking:
+	case !mirror.VLANTracking:
 		r.VLAN = flow.VLANIgnore
 	}
 	return r
