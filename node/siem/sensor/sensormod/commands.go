@@ -44,7 +44,9 @@ output; default: SHA256.kept in the current directory). The audit log records wh
 	}
 }
 
-// writeEvidence downloads the evidence that args name to a file. It adds extension to a name that has none.
+// writeEvidence downloads the evidence that args name, and writes it to a file or, with "--out -", to standard output.
+// argDescription describes the argument in a usage error. extension is added to a name that has none. It is ".pcapng"
+// for packets, and empty for a file that was extracted from traffic.
 func writeEvidence(ctx context.Context, e command.Env, args []string, argDescription, extension string) error {
 	f := command.NewFlags(e).ForNode()
 	var request EvidenceRequest
@@ -72,6 +74,7 @@ func writeEvidence(ctx context.Context, e command.Env, args []string, argDescrip
 			*outPath += ".kept"
 		}
 	}
+	// A LazyFile is created only at the first write, so out.File stays nil if nothing was downloaded.
 	out := &command.LazyFile{Path: *outPath}
 	err = errors.Join(Evidence(ctx, c, request, out), out.Close())
 	if out.File != nil {
@@ -180,6 +183,7 @@ func runCaptureReplay(ctx context.Context, e command.Env, args []string) error {
 		e.Notef("captured from %s to %s; alerts and events are listed under the time of this replay\n",
 			command.FormatTime(replay.First), command.FormatTime(replay.Last))
 	}
+	// Hints lists the blind spots: conditions that may have hidden attacks from detection.
 	command.PrintBlindSpots(e.Stderr, replay.Hints, e.Lang())
 	if replay.Truncated {
 		e.Notef("%s ends inside a packet: the file is cut off; everything before was read\n", terminal.Clean(replay.Path))

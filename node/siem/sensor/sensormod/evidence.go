@@ -46,15 +46,16 @@ func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadClos
 	return found, nil
 }
 
-// openPackets opens a packet file by its name, or by the ID of an alert that refers to it, since an aggregated alert
-// has no file of its own. It also returns the file's name.
+// openPackets opens a file of packets, and also returns the file's name. name is either a file name or an alert's ID.
+// An ID is accepted because an alert that aggregates repeats has no file of its own, and refers to the file of an
+// earlier alert.
 func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, string, error) {
 	found, err := m.Evidence.Open(name)
 	if !errors.Is(err, fs.ErrNotExist) {
 		return found, name, err
 	}
-	// There is no file of that name. If the store does not know why, treat the name as an alert's ID, and try the file
-	// that the alert refers to.
+	// There is no file of that name. The store's error gives a cause if the store has dropped or deleted such a file.
+	// If the cause is unknown, the name may be an alert's ID, so look up that alert.
 	id, _, _ := strings.Cut(name, ".")
 	var a *api.PlacedAlert
 	missing := &evidence.MissingError{}
@@ -65,6 +66,7 @@ func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, s
 			return nil, "", api.LedgerProblem(err)
 		}
 	}
+	// Try the file that the alert refers to.
 	if a != nil && len(a.Metadata[api.LabelEvidence]) > 0 {
 		name = a.Metadata[api.LabelEvidence][0]
 		found, err = m.Evidence.Open(name)
@@ -120,8 +122,8 @@ func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 	}
 }
 
-// explainMissingPackets infers from the alert why its packets are missing. a is nil if the ledger has no alert with
-// that ID.
+// explainMissingPackets infers from the alert a why its packets are missing. a is nil if no alert with that ID is
+// stored.
 func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api.Problem {
 	// The label LabelEvidence names the file of the alert's packets.
 	hasEvidenceName := a != nil && len(a.Metadata[api.LabelEvidence]) > 0
@@ -135,12 +137,12 @@ func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api
 		return api.Problemf(api.CodeNotFound, "fetch them with `fengsui triage evidence ID`",
 			"alert %s was raised on %s/%s, and its packets stay there", id, a.Origin, a.Sensor)
 	case hasEvidenceName:
-		// The store evicts files separately for each alert level (1 to 4), and removedUpTo is the time up to which it
-		// has evicted those of this alert's level.
+		// Decide whether the file was evicted. The store evicts files separately for each alert level (1 to 4).
+		// removedUpTo is the time up to which it has evicted the files of this alert's level.
 		//
-		// A file is older than the alerts that refer to it. It is created shortly before its first alert is recorded,
-		// for which the comparison allows a minute. The alert that counts the repeats follows one aggregation window
-		// (FoldWindow) later.
+		// The file's own time is unknown, so estimate it from the alert's. The file is created up to a minute before
+		// its first alert is recorded. An alert that aggregates repeats of the first one is recorded up to FoldWindow
+		// after that.
 		removedUpTo := m.Evidence.Stats().Levels[min(max(a.Level, 1), 4)-1].RemovedUpTo
 		if !a.Detected.After(removedUpTo.Add(m.Config.FoldWindow + time.Minute)) {
 			return api.Problemf(api.CodeNotFound, hintFull,

@@ -22,15 +22,18 @@ func (m *Module) LoadStatus() api.LoadStatus {
 		ShedFlows:         shed.Flows,
 		ShedFlowBytes:     shed.FlowBytes,
 		TrafficMemory:     shed.Budget.Total(),
-		// Budget describes the memory for buffered traffic. Most is its limit. Times counts how often a flow had to
-		// release memory, and Bytes is the total that was released.
+		// shed.Budget has the statistics of the memory for buffered traffic. Total (above) is the memory in use, and
+		// Most is its limit. Times counts how often a flow had to release memory, and Bytes is the total that was
+		// released.
 		TrafficMemoryMax: shed.Budget.Most,
 		Evictions:        shed.Budget.Times,
 		EvictedBytes:     shed.Budget.Bytes,
 	}
 }
 
-// registerLoadMetrics registers the metrics of load and load shedding.
+// registerLoadMetrics registers the metrics of load and load shedding. At load level 0 all traffic is inspected, and
+// higher levels shed some of it. In the help texts, "upward" means to the parent site, and a flow that is "let go" is
+// no longer inspected.
 func (m *Module) registerLoadMetrics() {
 	addMetric := func(kind telemetry.Kind, name, help string, read func(api.LoadStatus) float64) {
 		m.AddFamily(telemetry.Family{
@@ -68,6 +71,7 @@ func (m *Module) registerLoadMetrics() {
 		})
 }
 
+// checkCapture is the health check of the packet sources.
 func (m *Module) checkCapture(context.Context) (telemetry.State, string) {
 	sources := m.Service.Sources()
 	for _, s := range sources {
@@ -75,14 +79,14 @@ func (m *Module) checkCapture(context.Context) (telemetry.State, string) {
 			return telemetry.Failing, s.Name + ": " + s.Error
 		}
 	}
-	// Report Degraded, not Failing: the rest of the node works, and a load balancer must not remove it because of a
-	// pulled cable.
+	// A source is waiting, as after a pulled cable. Report Degraded, not Failing: the rest of the node works, and a
+	// load balancer must not remove it for that reason.
 	for _, s := range sources {
 		if s.State == "waiting" {
 			return telemetry.Degraded, s.Name + ": " + s.Error
 		}
 	}
-	// Impaired lists the reasons why the configured sources miss packets.
+	// A blind spot is a reason why the configured sources miss packets.
 	if blindSpots := m.Hooks.CaptureBlindSpots(); len(blindSpots) > 0 {
 		return telemetry.Degraded, blindSpots[0].Title.EN
 	}

@@ -47,19 +47,22 @@ type Module struct {
 	Hooks Hooks
 }
 
-// Hooks holds the dependencies that later modules provide.
+// Hooks holds functions that other modules set. Those modules depend on this one, so they cannot be passed to New.
 type Hooks struct {
-	// doctormod sets these.
-	ReplayBlindSpots  func([]pipeline.Fault) []api.BlindSpot // why a replay may have missed attacks
-	CaptureBlindSpots func() []api.BlindSpot                 // why the configured sources miss packets
+	// doctormod sets these two. A blind spot is a reason why attacks may go unseen.
+	ReplayBlindSpots  func([]pipeline.Fault) []api.BlindSpot // explains why a replay may have missed attacks
+	CaptureBlindSpots func() []api.BlindSpot                 // explains why the configured sources miss packets
 
 	// filescanmod sets this.
-	ScanFiles func(*file.Config, *file.StoreConfig) // subscribes to stored files
+	ScanFiles func(*file.Config, *file.StoreConfig) // subscribes the file scanner to the files that are stored
 
-	// triagemod sets these. They protect evidence from deletion and explain why it is missing.
+	// triagemod sets the rest. Triage collects related alerts into groups, and the state of a group affects how long
+	// its evidence is kept. GroupOf returns the ID of an alert's group. ClosedGroups returns the closed groups, each
+	// with the time up to which it is resolved. IncidentGroups returns the groups that belong to incidents, whose
+	// packets are deleted last. AlertByID looks up an alert, to explain why its evidence is missing.
 	GroupOf        func(*api.Alert) string
 	ClosedGroups   func() (map[string]time.Time, error)
-	IncidentGroups func(context.Context) ([]string, error) // on behalf of casesmod
+	IncidentGroups func(context.Context) ([]string, error) // set on behalf of casesmod
 	AlertByID      func(context.Context, journal.ID) (*api.PlacedAlert, error)
 }
 
@@ -101,8 +104,12 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openSensor(); err != nil {
 		return err
 	}
-	// Services start in ascending Order and stop in reverse. Why gives the reason for the Order, and Budget is the
-	// timeout for stopping. The "repeats" service emits the counts of repeated alerts that are still being aggregated.
+	// Services start in ascending Order and stop in reverse. Budget is the timeout for stopping, and Why describes the
+	// situation when the service stops, which is the reason for its Order.
+	//
+	// "capture" stops early, so that its flows end and their last alerts are raised. "repeats" stops late, and emits
+	// the counts of repeated alerts that are still being aggregated. By then no more alerts are raised, but the alert
+	// intake still accepts the counts.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name:   "repeats",
@@ -119,6 +126,8 @@ func (m *Module) open(h *module.Host) error {
 			Why:    "no new packets: flows end and their alerts come out",
 		},
 	)
+	// This service lowers the CPU priority of the event store while packets are being read. It needs only the store to
+	// be running.
 	if m.events.Store != nil {
 		m.Lifecycle.Add(lifecycle.Service{
 			Name:   "priority of the store",

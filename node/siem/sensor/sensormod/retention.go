@@ -22,7 +22,8 @@ const EvidenceDir = "evidence"
 const (
 	reviewInterval   = time.Minute     // how often incidents are looked up and losses are logged
 	decisionsTimeout = 3 * time.Second // how long the evidence writer waits for triage and cases
-	// how long a loss keeps the health check degraded; longer than monitoring waits before it reports such a check
+	// lossWarningDuration is how long the health check stays degraded after evidence was lost. Monitoring reports a
+	// degraded check only after a delay, so this must be longer than that delay.
 	lossWarningDuration = 20 * time.Minute
 )
 
@@ -42,24 +43,27 @@ func (m *Module) openEvidence() (err error) {
 		FilesMax: cfg.Files,
 		BytesMax: cfg.Bytes,
 		Hooks:    &evidence.Hooks{Decisions: m.decisions, ExpiryNow: m.Clock.Now},
+		// RingBytes is each worker's memory for recent packets. Before and After are the times around an alert for
+		// which packets are kept.
 		Limits: evidence.Limits{
 			RingBytes: int(cfg.RingBytes),
 			Before:    cfg.Before,
 			After:     cfg.After,
-			// CutBytes limits the size of one alert's packets.
+			// CutBytes, the setting evidence.cut, limits the size of one alert's packets.
 			Bytes: int(cfg.CutBytes),
 		},
 	})
 	return err
 }
 
-// defaultEvidenceBytes is a twentieth of the volume, from 1 to 4 GiB, and never more than a tenth.
+// defaultEvidenceBytes returns the default size limit of the evidence store on a volume of the given size. It is a
+// twentieth of the volume, raised to 1 GiB if it is less. It never exceeds 4 GiB, or a tenth of the volume.
 func defaultEvidenceBytes(volume uint64) int64 {
 	return int64(min(max(volume/20, 1<<30), volume/10, 4<<30))
 }
 
-// decisions returns the closed alert groups and the groups that belong to incidents. The store uses them to decide
-// which evidence to delete first.
+// decisions returns the alert groups that analysts have closed, and the groups that belong to incidents. The store uses
+// them to choose which evidence to delete first.
 func (m *Module) decisions() (d evidence.Decisions, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), decisionsTimeout)
 	defer cancel()
@@ -219,6 +223,8 @@ func (m *Module) registerEvidenceMetrics() {
 		Read: func(emit func(float64, ...string)) {
 			if st := m.EvidenceStatus(); st != nil {
 				for _, l := range st.Levels {
+					// The reach is the time for which a level's evidence is complete. It begins at the newest file that
+					// was removed or, if none was removed, at the oldest file.
 					if since := cmp.Or(l.RemovedUpTo, l.Oldest); !since.IsZero() {
 						emit(time.Since(since).Seconds(), l.Level)
 					}

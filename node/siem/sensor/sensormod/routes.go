@@ -18,9 +18,9 @@ type EvidenceService interface {
 	Open(ctx context.Context, r EvidenceRequest) (io.ReadCloser, error)
 }
 
-// ReplayService runs capture files.
+// ReplayService runs replay jobs. A replay passes the packets of a capture file through the node's detection.
 type ReplayService interface {
-	Start(ctx context.Context, r api.ReplayRequest) (api.Replay, error) // does not wait
+	Start(ctx context.Context, r api.ReplayRequest) (api.Replay, error) // does not wait for the job to end
 	Wait(ctx context.Context, id string) (api.Replay, error)
 	Replay(ctx context.Context, id string) (api.Replay, error)
 	Replays(ctx context.Context) ([]api.Replay, error)
@@ -65,7 +65,8 @@ func EvidenceRoutes(r *api.Router, evidence EvidenceService) {
 		})
 }
 
-// ReplayRoutes declares the routes that replay captures.
+// ReplayRoutes declares the routes that start, list, show and cancel replays. replayUploaded replays a capture that the
+// client uploads, rather than a file on the node.
 func ReplayRoutes(
 	router *api.Router,
 	replayUploaded func(ctx context.Context, name string, capture io.Reader) (api.Replay, error),
@@ -137,7 +138,8 @@ func ReplayRoutes(
 	})
 }
 
-// upwardRoutes declares the route that sets the bandwidth limit for uploads to the parent site.
+// upwardRoutes declares the route that limits how much bandwidth records may use on the link to the parent site.
+// api.UplinkLimit holds that limit, and setUpward applies it.
 func upwardRoutes(r *api.Router, setUpward func(context.Context, api.UplinkLimit) (api.UplinkLimit, error)) {
 	api.Handle(r, "node", api.Operation{
 		Method:  "PUT",

@@ -57,14 +57,15 @@ func (m *Module) SetUpward(_ context.Context, u api.UplinkLimit) (api.UplinkLimi
 // tuneGC sets the garbage collector's pace, once per process. Garbage may accumulate up to 60% of the live heap. A
 // higher percentage would save 4% of the CPU in the packet benchmark, but let the heap grow by hundreds of MB.
 //
-// A busy node may accumulate 48 MiB of garbage even if that is more than 60%. With a small heap, it would otherwise
+// On a busy node, at least 48 MiB of garbage may accumulate. Without that minimum, a busy node with a small heap would
 // collect ten times a second.
 var tuneGC = sync.OnceFunc(gctune.Adaptive{
 	Quiet: gctune.Pace{Percent: 60},
 	Busy:  gctune.Pace{Percent: 60, Bytes: 48 << 20},
 }.Install)
 
-// openSensor connects capture sources and replays to detection and to the ledger's intake.
+// openSensor creates the sensor, which passes the packets of capture sources and replays to detection. The resulting
+// alerts go to the intake, which commits them to the ledger.
 func (m *Module) openSensor() error {
 	log := m.Log.With("part", "capture")
 	files, tasks, err := m.openFiles()
@@ -76,16 +77,18 @@ func (m *Module) openSensor() error {
 	if governorConfig.Memory == 0 && os.Getenv("GOGC") == "" {
 		tuneGC()
 	}
-	// The governor keeps the node within its limits on CPU, memory and bandwidth.
+	// The governor keeps the node within its limits on CPU, memory and bandwidth. Link is the bandwidth of the link to
+	// the parent site, and Upward is the percentage of it that uploads may use.
 	m.Governor = governor.New(governor.Config{
 		Limits: governor.Limits{CPU: governorConfig.CPU, Memory: governorConfig.Memory, Link: governorConfig.Link, UploadPercent: governorConfig.Upward},
 		Logger: m.Log.With("part", "governor"),
 		Alarm:  m.raiseOverloadAlert,
 	})
 	cfg := sensor.Config{
-		Site:              m.Site,
-		Node:              m.Config.Node,
-		Intake:            m.Intake,
+		Site:   m.Site,
+		Node:   m.Config.Node,
+		Intake: m.Intake,
+		// The settings call the aggregation of repeated alerts folding.
 		AggregationWindow: m.Config.FoldWindow,
 		AggregatesMax:     m.Limits.Value(limits.FoldedAlerts),
 		Logger:            log,
@@ -186,7 +189,7 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 		BytesMax: c.StoreBytes,
 		FilesMax: c.StoreFiles,
 	}
-	// The setting files.judge enables the analysis of extracted files.
+	// c.Judge is the setting that enables the analysis of extracted files.
 	if c.Judge && m.Hooks.ScanFiles != nil {
 		m.Hooks.ScanFiles(out, &storeConfig)
 	}
