@@ -29,7 +29,7 @@ func (m *Manager) PutSource(ctx context.Context, c api.CollectorChange) (api.Col
 	if len(c.Files) > 0 {
 		return api.CollectorItem{}, api.Problemf(api.CodeBadRequest, "", "a capture source takes no files")
 	}
-	err = m.change(ctx, func(current *state, s *stored) (string, error) {
+	err = m.change(ctx, func(current *state, toSave *stored) (string, error) {
 		if err := checkName(current.sources, kindSource, c.Name, source.Name, sourcesMax); err != nil {
 			return "", err
 		}
@@ -39,7 +39,7 @@ func (m *Manager) PutSource(ctx context.Context, c api.CollectorChange) (api.Col
 		if err := checkConflict(others, sourceItem(api.OriginAPI, source)); err != nil {
 			return "", api.Problemf(api.CodeConflict, "", "%v", err)
 		}
-		s.Sources = upsertEntry(s.Sources, c.Name, entry{Name: source.Name, Settings: values})
+		toSave.Sources = upsertEntry(toSave.Sources, c.Name, entry{Name: source.Name, Settings: values})
 		// The returned label names the source that must open successfully for the change to be kept.
 		return kindSource + " " + source.Name, nil
 	})
@@ -63,7 +63,7 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 	if err != nil {
 		return api.CollectorItem{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
-	err = m.change(ctx, func(current *state, s *stored) (string, error) {
+	err = m.change(ctx, func(current *state, toSave *stored) (string, error) {
 		if err := checkName(current.inputs, kindInput, c.Name, in.Name, inputsMax); err != nil {
 			return "", err
 		}
@@ -100,7 +100,7 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 				return "", err
 			}
 		}
-		s.Inputs = upsertEntry(s.Inputs, c.Name, entry{Name: in.Name, Settings: values, Confined: isRemoteChange})
+		toSave.Inputs = upsertEntry(toSave.Inputs, c.Name, entry{Name: in.Name, Settings: values, Confined: isRemoteChange})
 		return kindInput + " " + in.Name, nil
 	})
 	return findAPIItem(m.Settings().Inputs, in.Name), err
@@ -138,23 +138,23 @@ func checkChangeable(list []item, kind, name string) error {
 
 // checkName returns an error if an item called name cannot replace the one called old or, if old is empty, cannot be
 // added.
-func checkName(list []item, kind, old, name string, maxItems int) error {
-	if old != "" {
-		if err := checkChangeable(list, kind, old); err != nil {
+func checkName(list []item, kind, oldName, newName string, maxItems int) error {
+	if oldName != "" {
+		if err := checkChangeable(list, kind, oldName); err != nil {
 			return err
 		}
 	}
-	isPathElement := !strings.Contains(name, "/") && strings.Trim(name, ".") != "" && name == strings.TrimSpace(name)
+	isPathElement := !strings.Contains(newName, "/") && strings.Trim(newName, ".") != "" && newName == strings.TrimSpace(newName)
 	// this name is taken by the source that stands for all replays of capture files
-	isReserved := kind == kindSource && name == "replays"
+	isReserved := kind == kindSource && newName == "replays"
 	switch {
 	case !isPathElement || isReserved:
 		return api.Problemf(api.CodeBadRequest,
-			"", "name: %q cannot be used; choose one without slashes, and without spaces at its ends", name)
-	case name != old && slices.ContainsFunc(list, func(it item) bool { return it.name == name }):
+			"", "name: %q cannot be used; choose one without slashes, and without spaces at its ends", newName)
+	case newName != oldName && slices.ContainsFunc(list, func(it item) bool { return it.name == newName }):
 		return api.Problemf(api.CodeConflict, "give this one another name, or change that one",
-			"there is already the %s %s", kind, name)
-	case old == "" && len(list) >= maxItems:
+			"there is already the %s %s", kind, newName)
+	case oldName == "" && len(list) >= maxItems:
 		return api.Problemf(api.CodeRefused, "remove one first", "a node has at most %d %ss", maxItems, kind)
 	}
 	return nil
@@ -162,16 +162,16 @@ func checkName(list []item, kind, old, name string, maxItems int) error {
 
 // RemoveSource stops and removes a capture source.
 func (m *Manager) RemoveSource(ctx context.Context, name string) error {
-	return m.change(ctx, func(current *state, s *stored) (string, error) {
-		s.Sources = slices.DeleteFunc(slices.Clone(s.Sources), func(e entry) bool { return e.Name == name })
+	return m.change(ctx, func(current *state, toSave *stored) (string, error) {
+		toSave.Sources = slices.DeleteFunc(slices.Clone(toSave.Sources), func(e entry) bool { return e.Name == name })
 		return "", checkChangeable(current.sources, kindSource, name)
 	})
 }
 
 // RemoveInput stops and removes a log input.
 func (m *Manager) RemoveInput(ctx context.Context, name string) error {
-	return m.change(ctx, func(current *state, s *stored) (string, error) {
-		s.Inputs = slices.DeleteFunc(slices.Clone(s.Inputs), func(e entry) bool { return e.Name == name })
+	return m.change(ctx, func(current *state, toSave *stored) (string, error) {
+		toSave.Inputs = slices.DeleteFunc(slices.Clone(toSave.Inputs), func(e entry) bool { return e.Name == name })
 		return "", checkChangeable(current.inputs, kindInput, name)
 	})
 }

@@ -20,14 +20,14 @@ import (
 type confinable interface{ Confine(tail.Scope) }
 
 // remoteScope returns the paths that an input created over the network may read.
-func remoteScope(file *config.Config) tail.Scope {
-	c := file.Console
+func remoteScope(cfg *config.Config) tail.Scope {
+	console := cfg.Console
 	secret := []string{
-		file.Data, file.Path, file.PassphraseFile, c.Key,
-		c.Certificate, c.PassphraseFile, c.TLCP.SigningKey, c.TLCP.EncryptionKey,
+		cfg.Data, cfg.Path, cfg.PassphraseFile, console.Key,
+		console.Certificate, console.PassphraseFile, console.TLCP.SigningKey, console.TLCP.EncryptionKey,
 	}
 	return tail.Scope{
-		Within: c.LogDirectories,
+		Within: console.LogDirectories,
 		Except: slices.DeleteFunc(secret, func(path string) bool { return path == "" }),
 	}
 }
@@ -39,22 +39,22 @@ func remoteTypes() []string {
 }
 
 // checkRemoteInput refuses an input that would let a console user read files that only the node's operator may read.
-func checkRemoteInput(current *state, c api.CollectorChange, in config.Input) error {
+func checkRemoteInput(current *state, change api.CollectorChange, in config.Input) error {
 	const operatorHint = "the node's operator can do that: fengsui input add"
 	if !slices.Contains(remoteTypes(), in.Type) {
 		return api.Problemf(api.CodeNotAllowed, operatorHint,
 			"an input of type %s connects to other machines, and cannot be set from the console", in.Type)
 	}
 	var previousFiles map[string]string
-	for _, it := range current.inputs {
-		if it.origin == api.OriginAPI && it.name == c.Name && it.input.Type == in.Type {
-			previousFiles = it.input.Files()
+	for _, existing := range current.inputs {
+		if existing.origin == api.OriginAPI && existing.name == change.Name && existing.input.Type == in.Type {
+			previousFiles = existing.input.Files()
 		}
 	}
 	for key, path := range in.Files() {
 		// A setting may refer to a file only if the request carries the file's text, or the input already used that
 		// path.
-		if _, sent := c.Files[key]; path != "" && !sent && path != previousFiles[key] {
+		if _, sent := change.Files[key]; path != "" && !sent && path != previousFiles[key] {
 			return api.Problemf(api.CodeNotAllowed,
 				"send its text under files; to name a file, ask the node's operator",
 				"%s cannot name a file of the machine from the console", key)
@@ -103,11 +103,11 @@ func existingPrefix(pattern string) string {
 // checkReadable detects mistakes that would let a file input run without reading anything. A file that does not exist
 // yet is not an error. confined means that the input is created over the network, so files outside remoteScope are
 // ignored.
-func checkReadable(file *config.Config, in config.Input, confined bool) error {
+func checkReadable(cfg *config.Config, in config.Input, confined bool) error {
 	if _, local := in.Run.(confinable); !local {
 		return nil
 	}
-	scope := remoteScope(file)
+	scope := remoteScope(cfg)
 	for _, pattern := range localPatterns(in) {
 		dir := filepath.Dir(pattern)
 		for strings.ContainsAny(dir, wildcards) {
@@ -122,7 +122,7 @@ func checkReadable(file *config.Config, in config.Input, confined bool) error {
 		}
 		names, _ := filepath.Glob(pattern) // the pattern is already validated
 		// One readable file is enough. Report an error only if none of the eligible files can be opened.
-		var refused error
+		var openErr error
 		for _, name := range names {
 			if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
 				continue
@@ -130,13 +130,13 @@ func checkReadable(file *config.Config, in config.Input, confined bool) error {
 			if confined && !scope.Allows(name) {
 				continue
 			}
-			refused = checkCanOpen(name)
-			if refused == nil {
+			openErr = checkCanOpen(name)
+			if openErr == nil {
 				break
 			}
 		}
-		if refused != nil {
-			return refused
+		if openErr != nil {
+			return openErr
 		}
 	}
 	return nil

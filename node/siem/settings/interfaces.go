@@ -17,7 +17,7 @@ func (m *Manager) Interfaces() ([]api.NetworkInterface, error) {
 		return nil, fmt.Errorf("list the network interfaces: %w", err)
 	}
 	counts := receivedPackets()
-	running := m.current.Load().running()
+	running := m.current.Load().enabledItems()
 	out := []api.NetworkInterface{}
 	for _, i := range list {
 		iface := api.NetworkInterface{

@@ -55,8 +55,8 @@ func Open(file *config.Config, log *slog.Logger) (*Manager, error) {
 // Attach passes all sources and inputs to the hooks. The components behind the hooks must not be running yet, and must
 // have been created with the values of HomeNet and Evidence. Attach fails only if an input in the configuration file is
 // invalid. An invalid stored source or input is logged and not used.
-func (m *Manager) Attach(hooks Hooks) error {
-	m.hooks = hooks
+func (m *Manager) Attach(newHooks Hooks) error {
+	m.hooks = newHooks
 	previous := m.current.Load()
 	if err := m.checkInputs(previous.file); err != nil {
 		return err
@@ -115,8 +115,8 @@ func (m *Manager) Reload(ctx context.Context, file *config.Config) (failed []str
 // and may share a port.
 func (m *Manager) apply(ctx context.Context, next *state, exclusiveLabel string) map[string]error {
 	previous := m.current.Swap(next)
-	before := previous.running()
-	after := next.running()
+	before := previous.enabledItems()
+	after := next.enabledItems()
 	for _, it := range before {
 		if slices.ContainsFunc(after, it.sameConfig) {
 			continue // the item is unchanged and keeps running
@@ -190,8 +190,8 @@ func (m *Manager) change(ctx context.Context, edit func(previous *state, s *stor
 // HomeNet returns the value of HOME_NET that is in force.
 func (m *Manager) HomeNet() string { return m.current.Load().homeNet() }
 
-// Evidence reports whether the packets behind alerts are to be stored.
-func (m *Manager) Evidence() bool { return m.current.Load().evidence().Keep }
+// KeepsEvidence reports whether the packets behind alerts are to be stored.
+func (m *Manager) KeepsEvidence() bool { return m.current.Load().evidence().Keep }
 
 // Settings returns the current settings, with the state of each source and input.
 func (m *Manager) Settings() api.Settings {
@@ -207,28 +207,28 @@ func (m *Manager) Settings() api.Settings {
 	sources := m.hooks.Sources()
 	inputs := m.hooks.Inputs()
 	for _, it := range current.sources {
-		c := it.toAPI()
+		entry := it.toAPI()
 		if i := slices.IndexFunc(sources, func(s api.CaptureStatus) bool {
 			return s.Name == it.name
 		}); i >= 0 && it.disabledErr == nil {
-			c.State = sources[i].State
-			c.Error = sources[i].Error
-			c.Count = sources[i].Packets
+			entry.State = sources[i].State
+			entry.Error = sources[i].Error
+			entry.Count = sources[i].Packets
 			sources = slices.Delete(sources, i, i+1) // the file may give two sources one name
 		}
-		out.Sources = append(out.Sources, c)
+		out.Sources = append(out.Sources, entry)
 	}
 	for _, it := range current.inputs {
-		c := it.toAPI()
+		entry := it.toAPI()
 		if i := slices.IndexFunc(inputs, func(s api.InputStatus) bool {
 			return s.Name == it.name
 		}); i >= 0 && it.disabledErr == nil {
-			c.State = inputs[i].State
-			c.Error = inputs[i].Error
-			c.Count = inputs[i].Lines
-			c.Listens = inputs[i].Listens
+			entry.State = inputs[i].State
+			entry.Error = inputs[i].Error
+			entry.Count = inputs[i].Lines
+			entry.Listens = inputs[i].Listens
 		}
-		out.Inputs = append(out.Inputs, c)
+		out.Inputs = append(out.Inputs, entry)
 	}
 	return out
 }
@@ -282,7 +282,7 @@ const (
 // alerts notify anyone.
 func (m *Manager) Setup(hasAccounts, hasNotifications bool) api.Setup {
 	current := m.current.Load()
-	used := func(it item) bool { return it.disabledErr == nil }
+	enabled := func(it item) bool { return it.disabledErr == nil }
 	out := api.Setup{Complete: true}
 	for _, step := range []struct {
 		id   string
@@ -290,20 +290,20 @@ func (m *Manager) Setup(hasAccounts, hasNotifications bool) api.Setup {
 	}{
 		{stepAccount, hasAccounts},
 		{stepHome, current.homeNetworks().Origin != api.OriginDefault},
-		{stepInterface, slices.ContainsFunc(current.sources, used)},
-		{stepInputs, slices.ContainsFunc(current.inputs, used)},
+		{stepInterface, slices.ContainsFunc(current.sources, enabled)},
+		{stepInputs, slices.ContainsFunc(current.inputs, enabled)},
 		{stepEvidence, current.evidence().Origin != api.OriginDefault},
 		{stepNotification, hasNotifications},
 	} {
-		state := "done"
+		stepState := "done"
 		if !step.done {
-			state = "skipped"
+			stepState = "skipped"
 			if !slices.Contains(current.stored.Skipped, step.id) {
-				state = "open"
+				stepState = "open"
 				out.Complete = false
 			}
 		}
-		out.Steps = append(out.Steps, api.SetupStep{ID: step.id, State: state})
+		out.Steps = append(out.Steps, api.SetupStep{ID: step.id, State: stepState})
 	}
 	return out
 }

@@ -52,7 +52,7 @@ func (it item) toAPI() api.CollectorItem {
 	return c
 }
 
-func (s *state) running() []item {
+func (s *state) enabledItems() []item {
 	return slices.DeleteFunc(slices.Concat(s.sources, s.inputs), func(it item) bool { return it.disabledErr != nil })
 }
 

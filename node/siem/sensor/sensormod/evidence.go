@@ -153,7 +153,7 @@ func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api
 			"the packets of %s are not on the disk, and were not evicted: evidence storage had no space, their write failed or was interrupted, or the file was removed",
 			id)
 	// This node stores no packets, and the alert is either unknown or was raised by this node.
-	case !m.settings.Manager.Evidence() && (a == nil || raisedHere):
+	case !m.settings.Manager.KeepsEvidence() && (a == nil || raisedHere):
 		return api.Problemf(api.CodeNotFound, "to keep them from now on: fengsui capture evidence on",
 			"this node keeps no packets")
 	case a != nil:

@@ -123,7 +123,7 @@ func (m *Module) openSensor() error {
 	}
 	cfg.Background = append(cfg.Background, m.watchEvidence)
 	cfg.GroupOf = m.Hooks.GroupOf
-	cfg.Evidence, cfg.EvidenceOff = m.Evidence, !m.settings.Manager.Evidence()
+	cfg.Evidence, cfg.EvidenceOff = m.Evidence, !m.settings.Manager.KeepsEvidence()
 	m.Service, err = sensor.New(cfg)
 	return err
 }
