@@ -11,7 +11,11 @@ import (
 	"fengsui/node/config"
 )
 
-// Limits on the stored settings.
+// These limit the settings that are made through the API.
+//
+// An item is a capture source or a log input. Its origin is either the configuration file or the API. Only items from
+// the API can be changed here, and each is stored as an entry in settings.json. Manager.change performs every change.
+// It passes its callback the current state, and a copy of the stored settings to edit.
 const (
 	sourcesMax   = 32
 	inputsMax    = 64
@@ -40,7 +44,8 @@ func (m *Manager) PutSource(ctx context.Context, c api.CollectorChange) (api.Col
 			return "", api.Problemf(api.CodeConflict, "", "%v", err)
 		}
 		toSave.Sources = upsertEntry(toSave.Sources, c.Name, entry{Name: source.Name, Settings: values})
-		// The returned label names the source that must open successfully for the change to be kept.
+		// The callback returns a label that names the source. The change is rolled back unless that source opens
+		// successfully.
 		return kindSource + " " + source.Name, nil
 	})
 	return findAPIItem(m.Settings().Sources, source.Name), err
@@ -55,8 +60,8 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 				key,
 				fileBytesMax>>10)
 		}
-		// The request carries this file's text instead of a path. The file is stored only after validation, so use a
-		// placeholder for its path until then.
+		// The request carries this file's text instead of a path. The file is stored only after validation. Until then,
+		// filesDir, the directory for uploaded files, serves as a placeholder for its path.
 		values[key] = filesDir
 	}
 	in, err := config.ParseInput(values, m.dir)
@@ -81,6 +86,7 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 			}
 		}
 		isRemoteChange := !c.Operator
+		// current.file is the configuration file, which lists the directories that a confined input may read.
 		if err := checkReadable(current.file, in, isRemoteChange); err != nil {
 			return "", api.Problemf(api.CodeRefused, "", "input %s: %v", in.Name, err)
 		}
@@ -95,6 +101,7 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 			if _, ok := in.Files()[key]; !ok {
 				return "", api.Problemf(api.CodeBadRequest, "", "%s does not name a file", key)
 			}
+			// Store the uploaded text without its byte order mark, and replace the placeholder with the file's path.
 			values[key], err = storeFile(m.dir, strings.TrimPrefix(text, "\ufeff"))
 			if err != nil {
 				return "", err
@@ -136,8 +143,8 @@ func checkChangeable(list []item, kind, name string) error {
 	return api.Problemf(api.CodeNotFound, "", "this node has no %s %q", kind, name)
 }
 
-// checkName returns an error if an item called name cannot replace the one called old or, if old is empty, cannot be
-// added.
+// checkName returns an error if an item called newName cannot replace the one called oldName. If oldName is empty, it
+// checks that such an item can be added.
 func checkName(list []item, kind, oldName, newName string, maxItems int) error {
 	if oldName != "" {
 		if err := checkChangeable(list, kind, oldName); err != nil {

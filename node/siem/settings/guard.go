@@ -19,7 +19,8 @@ import (
 // confinable is an input that tails local files, and can be restricted to some paths.
 type confinable interface{ Confine(tail.Scope) }
 
-// remoteScope returns the paths that an input created over the network may read.
+// remoteScope returns the paths that an input created over the network, as from the console, may read. These are the
+// configured log directories, without the node's data, configuration and key files.
 func remoteScope(cfg *config.Config) tail.Scope {
 	console := cfg.Console
 	secret := []string{
@@ -39,12 +40,15 @@ func remoteTypes() []string {
 }
 
 // checkRemoteInput refuses an input that would let a console user read files that only the node's operator may read.
+// The operator is the person with access to the node's command line. change is the user's request, and in is the input
+// that it describes.
 func checkRemoteInput(current *state, change api.CollectorChange, in config.Input) error {
 	const operatorHint = "the node's operator can do that: fengsui input add"
 	if !slices.Contains(remoteTypes(), in.Type) {
 		return api.Problemf(api.CodeNotAllowed, operatorHint,
 			"an input of type %s connects to other machines, and cannot be set from the console", in.Type)
 	}
+	// If the request changes an input that was created through the API, find the files that the input names so far.
 	var previousFiles map[string]string
 	for _, existing := range current.inputs {
 		if existing.origin == api.OriginAPI && existing.name == change.Name && existing.input.Type == in.Type {
@@ -52,8 +56,8 @@ func checkRemoteInput(current *state, change api.CollectorChange, in config.Inpu
 		}
 	}
 	for key, path := range in.Files() {
-		// A setting may refer to a file only if the request carries the file's text, or the input already used that
-		// path.
+		// Some settings name a file. Such a setting is accepted only if the request carries the file's text, or if the
+		// input already used that path.
 		if _, sent := change.Files[key]; path != "" && !sent && path != previousFiles[key] {
 			return api.Problemf(api.CodeNotAllowed,
 				"send its text under files; to name a file, ask the node's operator",
@@ -113,6 +117,7 @@ func checkReadable(cfg *config.Config, in config.Input, confined bool) error {
 		for strings.ContainsAny(dir, wildcards) {
 			dir = filepath.Dir(dir)
 		}
+		// dir is the deepest directory of the pattern that has no wildcard.
 		if err := checkCanOpen(dir); err != nil {
 			return err
 		}
@@ -142,6 +147,8 @@ func checkReadable(cfg *config.Config, in config.Input, confined bool) error {
 	return nil
 }
 
+// checkCanOpen returns an error if path does not exist, or is a directory or regular file that the node cannot open.
+// Other types of file pass without being opened.
 func checkCanOpen(path string) error {
 	info, err := os.Stat(path)
 	if err == nil && (info.IsDir() || info.Mode().IsRegular()) { // opening a named pipe would block

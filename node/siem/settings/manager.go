@@ -30,7 +30,9 @@ type Hooks struct {
 	KeepEvidence func(keep bool)
 }
 
-// Manager holds the settings of one node.
+// Manager holds the settings of one node. They have two origins: the configuration file, and the stored settings, which
+// are made through the API. A state combines both. Its items are the sources and inputs. A stored item that is invalid
+// stays listed but does not run, and its disabledErr says why.
 type Manager struct {
 	dir     string
 	log     *slog.Logger
@@ -53,8 +55,8 @@ func Open(file *config.Config, log *slog.Logger) (*Manager, error) {
 }
 
 // Attach passes all sources and inputs to the hooks. The components behind the hooks must not be running yet, and must
-// have been created with the values of HomeNet and Evidence. Attach fails only if an input in the configuration file is
-// invalid. An invalid stored source or input is logged and not used.
+// have been created with the values of HomeNet and KeepsEvidence. Attach fails only if an input in the configuration
+// file is invalid. An invalid stored source or input is logged and not used.
 func (m *Manager) Attach(newHooks Hooks) error {
 	m.hooks = newHooks
 	previous := m.current.Load()
@@ -157,7 +159,8 @@ func (m *Manager) apply(ctx context.Context, next *state, exclusiveLabel string)
 }
 
 // change edits the stored settings, applies them and saves them. edit returns the label of the source or input that
-// must open successfully, or "".
+// must open successfully, or "" if there is none. If that item fails to open, or the settings cannot be saved, change
+// restores the original state.
 func (m *Manager) change(ctx context.Context, edit func(previous *state, s *stored) (label string, err error)) error {
 	m.changeMu.Lock()
 	defer m.changeMu.Unlock()
@@ -214,7 +217,7 @@ func (m *Manager) Settings() api.Settings {
 			entry.State = sources[i].State
 			entry.Error = sources[i].Error
 			entry.Count = sources[i].Packets
-			sources = slices.Delete(sources, i, i+1) // the file may give two sources one name
+			sources = slices.Delete(sources, i, i+1) // use each status only once, because the configuration file may give two sources the same name
 		}
 		out.Sources = append(out.Sources, entry)
 	}

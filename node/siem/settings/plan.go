@@ -26,7 +26,8 @@ const (
 )
 
 // item is a source, which captures packets, or an input, which receives logs. origin says whether it was defined in the
-// configuration file or through the API.
+// configuration file or through the API. values holds its settings as keys and values. Their parsed form is in source
+// or in input, depending on kind.
 type item struct {
 	kind, name, origin string
 	values             config.Values
@@ -43,6 +44,8 @@ func (it item) sameConfig(other item) bool {
 	return it.kind == other.kind && it.fingerprint == other.fingerprint
 }
 
+// toAPI converts the item for the API. The state of an enabled item is "starting" until the caller replaces it with the
+// live status.
 func (it item) toAPI() api.CollectorItem {
 	c := api.CollectorItem{Name: it.name, Origin: it.origin, Settings: it.values, State: "starting"}
 	if it.disabledErr != nil {
@@ -80,7 +83,8 @@ func inputItem(origin string, in config.Input) item {
 	return it
 }
 
-// buildState merges the configuration file with the stored settings.
+// buildState merges the configuration file with the stored settings. The items of the file come first, so a stored item
+// that conflicts with one of them is disabled.
 func (m *Manager) buildState(file *config.Config, s stored) *state {
 	out := &state{file: file, stored: s}
 	for _, c := range file.Capture {
@@ -113,8 +117,9 @@ func (m *Manager) storedInput(file *config.Config, e entry, earlier []item) item
 		return item{kind: kindInput, name: e.Name, origin: api.OriginAPI, values: e.Settings, disabledErr: err}
 	}
 	it := inputItem(api.OriginAPI, in)
-	// An input that was created over the network is Confined. If it reads local files, restrict it to the paths that
-	// remoteScope allows.
+	// Confined marks an input that was created over the network. If such an input reads local files (it is confinable),
+	// restrict it to the paths that the configuration file allows for remote users. Those paths join the fingerprint,
+	// so that changing them reopens the input.
 	if files, ok := in.Run.(confinable); ok && e.Confined {
 		files.Confine(remoteScope(file))
 		it.fingerprint += fmt.Sprint(remoteScope(file))
