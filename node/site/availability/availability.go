@@ -30,9 +30,9 @@ const (
 	saveInterval = time.Minute // a crash adds at most this to the downtime
 	spansMax     = 1000        // per node and month; beyond that, the shortest spans count as downtime
 	// monthsMax is how many months are kept and reported.
-	monthsMax   = 36
-	windowsMax  = 1000
-	monthLayout = "2006-01"
+	monthsMax      = 36
+	maxWindowCount = 1000
+	monthLayout    = "2006-01"
 )
 
 // Config configures a Service.
@@ -65,7 +65,7 @@ type Service struct {
 // New returns the service. Call it before the observation store starts running.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg: cfg, windows: docstore.Open[*MaintenanceWindow](cfg.Docs, "maintenance windows", windowsMax),
+		cfg: cfg, windows: docstore.Open[*MaintenanceWindow](cfg.Docs, "maintenance windows", maxWindowCount),
 		uptime: lwwstore.NewCollection[[]span](cfg.Observations, lwwstore.Options{
 			Name: "uptime",
 			TTL:  (monthsMax + 1) * 31 * 24 * time.Hour,
@@ -75,7 +75,7 @@ func New(cfg Config) *Service {
 
 // Run samples until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
-	var saved time.Time
+	var lastSave time.Time
 	for {
 		began := time.Now()
 		checkCtx, cancel := context.WithTimeout(ctx, sampleInterval)
@@ -86,9 +86,9 @@ func (s *Service) Run(ctx context.Context) error {
 		}
 		// Save a span as soon as it ends, and the open span once per saveInterval.
 		s.save(s.sample(serving))
-		if time.Since(saved) >= saveInterval && serving {
+		if time.Since(lastSave) >= saveInterval && serving {
 			s.save(s.currentSpan())
-			saved = time.Now()
+			lastSave = time.Now()
 		}
 		pause := sampleInterval
 		if !serving {
@@ -139,13 +139,13 @@ func (s *Service) currentSpan() span {
 
 // save stores a span in this node's lists for two months: the month in which the span ends, and the month before. Each
 // list gets the part of the span that lies in its month. Any parts in earlier months were stored by earlier calls.
-func (s *Service) save(up span) {
-	if up == (span{}) {
+func (s *Service) save(served span) {
+	if served == (span{}) {
 		return
 	}
-	last := monthOf(time.Unix(up.end(), 0))
-	for _, month := range []time.Time{last.AddDate(0, -1, 0), last} {
-		part := span{max(up.start(), month.Unix()), min(up.end(), month.AddDate(0, 1, 0).Unix())}
+	endMonth := monthOf(time.Unix(served.end(), 0))
+	for _, month := range []time.Time{endMonth.AddDate(0, -1, 0), endMonth} {
+		part := span{max(served.start(), month.Unix()), min(served.end(), month.AddDate(0, 1, 0).Unix())}
 		if part.length() < 0 {
 			continue
 		}
@@ -170,8 +170,8 @@ func (s *Service) save(up span) {
 
 // spans returns the periods in which any node was in service.
 func (s *Service) spans() (all []span, err error) {
-	if up := s.currentSpan(); up != (span{}) {
-		all = append(all, up)
+	if current := s.currentSpan(); current != (span{}) {
+		all = append(all, current)
 	}
 	err = s.uptime.Each(s.cfg.Site, "", func(it lwwstore.Item[[]span]) bool {
 		all = append(all, it.Value...)
@@ -208,8 +208,8 @@ type MaintenanceWindow struct {
 	Reason string    `json:"reason" minLength:"1" maxLength:"200"`
 }
 
-// windowMax is the longest maintenance window.
-const windowMax = 7 * 24 * time.Hour
+// maxWindowDuration is the longest maintenance window.
+const maxWindowDuration = 7 * 24 * time.Hour
 
 // Announce adds a maintenance window. A window cannot start in the past, so an outage cannot be declared planned
 // afterwards.
@@ -218,7 +218,7 @@ func (s *Service) Announce(ctx context.Context, w MaintenanceWindow) (Maintenanc
 	switch {
 	case w.From.Before(now.Add(-time.Minute)):
 		return w, docstore.Invalidf("maintenance must be announced before it begins")
-	case !w.To.After(w.From) || !w.To.After(now) || w.To.Sub(w.From) > windowMax:
+	case !w.To.After(w.From) || !w.To.After(now) || w.To.Sub(w.From) > maxWindowDuration:
 		return w, docstore.Invalidf("maintenance must end after it begins, and within 7 days")
 	case strings.TrimSpace(w.Reason) == "":
 		return w, docstore.Invalidf("maintenance needs a reason")

@@ -62,33 +62,33 @@ func (s *Service) Report() (AvailabilityReport, error) {
 		}
 	}
 	slices.SortFunc(r.Windows, func(a, b MaintenanceWindow) int { return a.From.Compare(b.From) })
-	up, err := s.spans()
-	if err != nil || len(up) == 0 {
+	inService, err := s.spans()
+	if err != nil || len(inService) == 0 {
 		return r, err
 	}
 	planned = union(planned)
-	down := gaps(up, now.Unix())
-	for i := len(down) - 1; i >= 0 && len(r.Outages) < outagesMax; i-- {
+	outages := gaps(inService, now.Unix())
+	for i := len(outages) - 1; i >= 0 && len(r.Outages) < outagesMax; i-- {
 		r.Outages = append(r.Outages, SiteOutage{
-			From:    time.Unix(down[i].start(), 0),
-			To:      time.Unix(down[i].end(), 0),
-			Planned: overlap(down[i], planned),
+			From:    time.Unix(outages[i].start(), 0),
+			To:      time.Unix(outages[i].end(), 0),
+			Planned: overlap(outages[i], planned),
 		})
 	}
 	// Go back month by month, as far as the first record.
-	firstRecord := up[0].start()
+	firstInService := inService[0].start()
 	for month := monthOf(now); len(r.Months) < monthsMax; month = month.AddDate(0, -1, 0) {
 		monthEnd := month.AddDate(0, 1, 0).Unix()
-		if monthEnd <= firstRecord {
+		if monthEnd <= firstInService {
 			break
 		}
-		observed := span{max(month.Unix(), firstRecord), min(monthEnd, now.Unix())}
+		observed := span{max(month.Unix(), firstInService), min(monthEnd, now.Unix())}
 		p := AvailabilityPeriod{Month: month.Format(monthLayout), Observed: max(0, observed.length())}
-		for _, d := range down {
+		for _, d := range outages {
 			downThisMonth := span{max(d.start(), observed.start()), min(d.end(), observed.end())}
 			p.Planned += overlap(downThisMonth, planned)
 		}
-		p.Unplanned = overlap(observed, down) - p.Planned
+		p.Unplanned = overlap(observed, outages) - p.Planned
 		r.Months = append(r.Months, p.withPercentages())
 		if len(r.Months) <= 12 {
 			r.Year.Observed = r.Year.Observed + p.Observed
@@ -115,18 +115,18 @@ func (p AvailabilityPeriod) withPercentages() AvailabilityPeriod {
 }
 
 // gaps returns the periods between sorted spans and after the last one, up to now.
-func gaps(up []span, now int64) (down []span) {
-	for i, s := range up {
+func gaps(inService []span, now int64) (outages []span) {
+	for i, s := range inService {
 		gapEnd := now
-		if i+1 < len(up) {
-			gapEnd = min(now, up[i+1].start())
+		if i+1 < len(inService) {
+			gapEnd = min(now, inService[i+1].start())
 		}
 		gap := span{s.end(), gapEnd}
 		if gap.length() > 0 {
-			down = append(down, gap)
+			outages = append(outages, gap)
 		}
 	}
-	return down
+	return outages
 }
 
 // overlap returns how many seconds of s lie within the spans of list.
