@@ -1,9 +1,9 @@
 // Package availability computes how much of each month a site was in service.
 //
 // A site is in service while at least one of its nodes runs and reaches a leader with a quorum. Each node records the
-// spans in which it did so, in the observation store, which the other nodes copy. Any time that no span covers is
-// downtime, so a node does not need to record its own failure. Downtime counts as planned if it falls inside a
-// maintenance window that was announced in advance.
+// spans of time in which it did so. It writes them to the observation store, a key-value store that is copied to the
+// other nodes and needs no quorum. Any time that no span covers is downtime, so a node does not need to record its own
+// failure. Downtime counts as planned if it falls inside a maintenance window that was announced in advance.
 package availability
 
 import (
@@ -84,12 +84,14 @@ func (s *Service) Run(ctx context.Context) error {
 		if ctx.Err() != nil {
 			break
 		}
-		// Save a span as soon as it ends, and the open span once per saveInterval.
+		// Save a span as soon as it ends, and the current span once per saveInterval. If no span has ended, sample
+		// returns the zero span, which save ignores.
 		s.save(s.sample(serving))
 		if time.Since(lastSave) >= saveInterval && serving {
 			s.save(s.currentSpan())
 			lastSave = time.Now()
 		}
+		// Sample more often while the node is out of service, so that its recovery is recorded promptly.
 		pause := sampleInterval
 		if !serving {
 			pause = time.Second
@@ -103,8 +105,9 @@ func (s *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// sample records whether this node is in service now. It extends the current span if the service has been continuous.
-// Otherwise it returns that span as ended and, if the node is in service, begins a new one.
+// sample records whether this node is in service now. If the service has been continuous, it extends the current span
+// and returns the zero span. Otherwise it returns the current span as ended and, if the node is in service, begins a
+// new one.
 func (s *Service) sample(serving bool) (ended span) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -208,7 +211,7 @@ type MaintenanceWindow struct {
 	Reason string    `json:"reason" minLength:"1" maxLength:"200"`
 }
 
-// maxWindowDuration is the longest maintenance window.
+// maxWindowDuration is the length of the longest maintenance window.
 const maxWindowDuration = 7 * 24 * time.Hour
 
 // Announce adds a maintenance window. A window cannot start in the past, so an outage cannot be declared planned
@@ -222,6 +225,7 @@ func (s *Service) Announce(ctx context.Context, w MaintenanceWindow) (Maintenanc
 		return w, docstore.Invalidf("maintenance must end after it begins, and within 7 days")
 	case strings.TrimSpace(w.Reason) == "":
 		return w, docstore.Invalidf("maintenance needs a reason")
+	// A start within the last minute is tolerated, and moved to the present.
 	case w.From.Before(now):
 		w.From = now
 	}

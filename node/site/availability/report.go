@@ -15,17 +15,20 @@ const outagesMax = 100
 // AvailabilityPeriod is the availability in a month, or in several.
 type AvailabilityPeriod struct {
 	Month string `json:"month,omitempty" doc:"such as 2026-12, in Beijing time"`
-	// Observed is the part of the period that lies between the first record and now.
+	// Observed is the length of the part of the period that lies between the site's first recorded time in service and
+	// now. Like Planned and Unplanned, it is in seconds.
 	Observed  int64 `json:"observed_seconds" doc:"from the first record on, and up to now"`
 	Planned   int64 `json:"planned_seconds" doc:"downtime inside maintenance windows"`
 	Unplanned int64 `json:"unplanned_seconds"`
-	// Percent counts both planned and unplanned downtime, and is rounded down to three decimals.
+	// Percent counts both planned and unplanned downtime, and is rounded down to three decimals. WithoutPlanned is
+	// computed as if the planned downtime were not part of the period. Met is set if Percent reaches Target.
 	Percent        float64 `json:"percent" doc:"all downtime counts; rounded down"`
 	WithoutPlanned float64 `json:"percent_without_planned"`
 	Met            bool    `json:"met" doc:"percent reaches the target"`
 }
 
-// SiteOutage is a time in which no node was in service.
+// SiteOutage is a time in which no node was in service. Planned is the number of its seconds that lie within
+// maintenance windows.
 type SiteOutage struct {
 	From    time.Time `json:"from"`
 	To      time.Time `json:"to"`
@@ -62,6 +65,7 @@ func (s *Service) Report() (AvailabilityReport, error) {
 		}
 	}
 	slices.SortFunc(r.Windows, func(a, b MaintenanceWindow) int { return a.From.Compare(b.From) })
+	// A span is a start and an end time in Unix seconds. These are the spans in which any node was in service.
 	inService, err := s.spans()
 	if err != nil || len(inService) == 0 {
 		return r, err
@@ -75,7 +79,7 @@ func (s *Service) Report() (AvailabilityReport, error) {
 			Planned: overlap(outages[i], planned),
 		})
 	}
-	// Go back month by month, as far as the first record.
+	// Go back month by month, as far as the month in which the site was first in service.
 	firstInService := inService[0].start()
 	for month := monthOf(now); len(r.Months) < monthsMax; month = month.AddDate(0, -1, 0) {
 		monthEnd := month.AddDate(0, 1, 0).Unix()
@@ -114,7 +118,7 @@ func (p AvailabilityPeriod) withPercentages() AvailabilityPeriod {
 	return p
 }
 
-// gaps returns the periods between sorted spans and after the last one, up to now.
+// gaps returns the periods between the sorted spans in service, and from the last span up to now.
 func gaps(inService []span, now int64) (outages []span) {
 	for i, s := range inService {
 		gapEnd := now
