@@ -32,10 +32,10 @@ type Writer struct {
 
 // Add stores the output of write as an item with the given name. An item that fails is omitted.
 func (w *Writer) Add(name string, write func(io.Writer) error) error {
-	names := []string{}
+	chunks := []string{}
 	c := &chunker{emit: func(plain []byte) error {
 		chunk, isNew, err := w.contents.store.put(plain)
-		names = append(names, chunk)
+		chunks = append(chunks, chunk)
 		if isNew {
 			w.newChunks++
 		}
@@ -48,7 +48,7 @@ func (w *Writer) Add(name string, write func(io.Writer) error) error {
 	if err != nil {
 		return fmt.Errorf("copying %s: %w", name, err)
 	}
-	w.contents.Items[name] = names
+	w.contents.Items[name] = chunks
 	return nil
 }
 
@@ -56,7 +56,7 @@ func (w *Writer) Add(name string, write func(io.Writer) error) error {
 // that data, and how many of the items' chunks were new.
 func (s *Site) writeContents(
 	ctx context.Context, dir string, manifest *Manifest,
-) (names []string, newChunks int, err error) {
+) (chunks []string, newChunks int, err error) {
 	if s.AddContents == nil {
 		return nil, 0, nil
 	}
@@ -72,22 +72,22 @@ func (s *Site) writeContents(
 	if err != nil {
 		return nil, 0, err
 	}
-	list, err := json.Marshal(w.contents)
+	encoded, err := json.Marshal(w.contents)
 	if err != nil {
 		return nil, 0, err
 	}
-	if len(list) > listBytesMax {
-		return nil, 0, fmt.Errorf("the list of the backup's files has %d MiB, at most %d", len(list)>>20,
+	if len(encoded) > listBytesMax {
+		return nil, 0, fmt.Errorf("the list of the backup's files has %d MiB, at most %d", len(encoded)>>20,
 			listBytesMax>>20)
 	}
-	manifest.ContentsChunk, _, err = w.contents.store.put(list)
+	manifest.ContentsChunk, _, err = w.contents.store.put(encoded)
 	if err != nil {
 		return nil, 0, err
 	}
-	for _, item := range w.contents.Items {
-		names = append(names, item...)
+	for _, itemChunks := range w.contents.Items {
+		chunks = append(chunks, itemChunks...)
 	}
-	return append(names, manifest.ContentsChunk), w.newChunks, nil
+	return append(chunks, manifest.ContentsChunk), w.newChunks, nil
 }
 
 // OpenContents reads the list of contents of a backup that Verify has checked. It returns nil if the backup holds only
@@ -97,9 +97,9 @@ func (c *Copy) OpenContents(sealer *gmcrypto.Sealer) (*Contents, error) {
 		return nil, nil
 	}
 	out := &Contents{store: chunkStore{c.dir, sealer}}
-	list, err := out.store.get(c.ContentsChunk)
+	encoded, err := out.store.get(c.ContentsChunk)
 	if err == nil {
-		err = json.Unmarshal(list, out)
+		err = json.Unmarshal(encoded, out)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("the list of its files: %w", err)
@@ -120,12 +120,12 @@ func (s *Site) verifyContents(c *Copy) error {
 		return err
 	}
 	tried := 0
-	for name, item := range contents.Items {
+	for name, chunks := range contents.Items {
 		tried++
-		if tried > sampleMax || len(item) == 0 {
+		if tried > sampleMax || len(chunks) == 0 {
 			continue
 		}
-		if _, err := contents.store.get(item[0]); err != nil {
+		if _, err := contents.store.get(chunks[0]); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
@@ -135,12 +135,12 @@ func (s *Site) verifyContents(c *Copy) error {
 // sweepChunks removes the chunks that no backup in the directory refers to. If any backup cannot be read, it removes
 // none.
 func sweepChunks(dir string, sealer *gmcrypto.Sealer) error {
-	names, err := listManifests(dir)
+	manifests, err := listManifests(dir)
 	if err != nil {
 		return err
 	}
 	referenced := map[string]bool{}
-	for _, name := range names {
+	for _, name := range manifests {
 		if !addReferencedChunks(referenced, filepath.Join(dir, name), sealer) {
 			return nil
 		}
@@ -170,8 +170,8 @@ func addReferencedChunks(referenced map[string]bool, manifestPath string, sealer
 		return err == nil
 	}
 	referenced[c.ContentsChunk] = true
-	for _, item := range contents.Items {
-		for _, chunk := range item {
+	for _, chunks := range contents.Items {
+		for _, chunk := range chunks {
 			referenced[chunk] = true
 		}
 	}

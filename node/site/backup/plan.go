@@ -62,9 +62,9 @@ func (m *Manager) Take(ctx context.Context, dir string) (made api.Backup, err er
 	defer m.takeMu.Unlock()
 	switch plan := m.Plan(); {
 	case dir != "":
-		made, _, err = m.take(ctx, m.Site, dir)
+		made, _, err = m.writeBackup(ctx, m.Site, dir)
 	case plan.Dir != "":
-		made, _, err = m.take(ctx, m.Site, plan.Dir)
+		made, _, err = m.writeBackup(ctx, m.Site, plan.Dir)
 	case plan.Parent != "":
 		made, err = m.sendToParent(ctx, plan.Parent)
 	default:
@@ -84,24 +84,24 @@ func (m *Manager) keyFingerprint() string {
 	return m.Site.Credentials.SiteKey().Public().Fingerprint().String()
 }
 
-// take makes a backup in dir, and also returns the names of its chunks.
-func (m *Manager) take(ctx context.Context, s Site, dir string) (api.Backup, []string, error) {
+// writeBackup makes a backup in dir, and also returns the names of its chunks.
+func (m *Manager) writeBackup(ctx context.Context, s Site, dir string) (api.Backup, []string, error) {
 	key := m.keyFingerprint()
 	s.ScratchDir = filepath.Join(m.Data, trialDir)
-	t, err := Take(ctx, s, dir)
+	result, err := Take(ctx, s, dir)
 	if err != nil {
 		return api.Backup{}, nil, err
 	}
 	return api.Backup{
-		ManifestPath:     t.ManifestPath,
-		At:               t.At,
-		Index:            t.Index,
-		StateBytes:       t.State,
-		Segments:         t.Segments,
-		Copied:           t.Copied,
+		ManifestPath:     result.ManifestPath,
+		At:               result.At,
+		Index:            result.Index,
+		StateBytes:       result.State,
+		Segments:         result.Segments,
+		Copied:           result.Copied,
 		Key:              key,
-		UnverifiedReason: t.UnverifiedReason,
-	}, t.chunks, nil
+		UnverifiedReason: result.UnverifiedReason,
+	}, result.chunks, nil
 }
 
 // sendToParent makes a backup and sends it to the parent. Segments (archive files of old ledger records) are sent
@@ -113,8 +113,8 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 	// Without a source, take only counts the segments and does not copy them.
 	site.SegmentSource = nil
 	// The earlier backups are not in dir. Name the last one, so that the new backup gets a later name.
-	site.previous = lastBackupName(History(m.Data))
-	made, chunks, err := m.take(ctx, site, dir)
+	site.previousBackupName = lastBackupName(History(m.Data))
+	made, chunks, err := m.writeBackup(ctx, site, dir)
 	if err != nil {
 		return made, err
 	}

@@ -153,7 +153,7 @@ func FuzzDepot(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, sent []byte) {
 		d := &Store{Dir: t.TempDir(), Quota: func() int64 { return 1 << 20 }}
-		_ = d.serve(session{bufio.NewReader(bytes.NewReader(sent)), io.Discard}, filepath.Join(d.Dir, "child"))
+		_ = d.receiveBackup(session{bufio.NewReader(bytes.NewReader(sent)), io.Discard}, filepath.Join(d.Dir, "child"))
 		if entries, _ := os.ReadDir(d.Dir); len(entries) != 1 {
 			t.Errorf("a child has written outside its directory: %v", entries)
 		}

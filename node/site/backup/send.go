@@ -61,7 +61,7 @@ type session struct {
 	out io.Writer
 }
 
-func newSession(ctx context.Context, conn net.Conn) (s session, end func()) {
+func newSession(ctx context.Context, conn net.Conn) (s session, closeSession func()) {
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	return session{bufio.NewReader(idleTimeoutConn{conn}), idleTimeoutConn{conn}}, func() { stop(); _ = conn.Close() }
 }
@@ -76,29 +76,29 @@ func (s session) readMessage(v any) error {
 	return json.Unmarshal(line, v)
 }
 
-func (s session) readAnswer() (a answer, err error) {
-	if err = s.readMessage(&a); err == nil && a.Refusal != "" {
-		err = errors.New(a.Refusal)
+func (s session) readAnswer() (reply answer, err error) {
+	if err = s.readMessage(&reply); err == nil && reply.Refusal != "" {
+		err = errors.New(reply.Refusal)
 	}
-	return a, err
+	return reply, err
 }
 
 // send transfers files and closes conn. It returns where the last file is stored, and how many segments were new.
-func send(ctx context.Context, conn net.Conn, paths []string) (location string, copied int, err error) {
-	s, end := newSession(ctx, conn)
-	defer end()
+func send(ctx context.Context, conn net.Conn, paths []string) (location string, newSegments int, err error) {
+	s, closeSession := newSession(ctx, conn)
+	defer closeSession()
 	for _, path := range paths {
 		var sent bool
 		location, sent, err = s.sendFile(path)
 		if err != nil {
-			return "", copied, fmt.Errorf("%s: %w", filepath.Base(path), err)
+			return "", newSegments, fmt.Errorf("%s: %w", filepath.Base(path), err)
 		}
 		// Segments and chunks are both named by their digest, so the name alone does not identify a segment.
 		if sent && segmentName.MatchString(filepath.Base(path)) && !isChunk(path) {
-			copied++
+			newSegments++
 		}
 	}
-	return location, copied, nil
+	return location, newSegments, nil
 }
 
 func (s session) sendFile(path string) (location string, sent bool, err error) {
@@ -114,21 +114,21 @@ func (s session) sendFile(path string) (location string, sent bool, err error) {
 	if err := s.writeMessage(offer{info.Name(), info.Size(), isChunk(path)}); err != nil {
 		return "", false, err
 	}
-	a, err := s.readAnswer()
-	if err != nil || a.Location != "" {
-		return a.Location, false, err
+	reply, err := s.readAnswer()
+	if err != nil || reply.Location != "" {
+		return reply.Location, false, err
 	}
 	// Hash the bytes that the parent already has, without sending them. Then hash and send the rest.
-	sum := gmcrypto.NewSM3()
-	if _, err := io.CopyN(sum, f, a.BytesStored); err != nil {
+	hash := gmcrypto.NewSM3()
+	if _, err := io.CopyN(hash, f, reply.BytesStored); err != nil {
 		return "", false, err
 	}
-	if _, err := io.Copy(io.MultiWriter(s.out, sum), f); err != nil {
+	if _, err := io.Copy(io.MultiWriter(s.out, hash), f); err != nil {
 		return "", false, err
 	}
-	if _, err := s.out.Write(sum.Sum(nil)); err != nil {
+	if _, err := s.out.Write(hash.Sum(nil)); err != nil {
 		return "", false, err
 	}
-	a, err = s.readAnswer()
-	return a.Location, true, err
+	reply, err = s.readAnswer()
+	return reply.Location, true, err
 }

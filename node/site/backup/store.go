@@ -88,23 +88,23 @@ func quotaUsage(dir string) (used int64) {
 
 // Serve receives one backup from a child, or answers one request, and closes conn.
 func (st *Store) Serve(ctx context.Context, conn net.Conn, child identity.Peer) error {
-	s, end := newSession(ctx, conn)
-	defer end()
+	s, closeSession := newSession(ctx, conn)
+	defer closeSession()
 	// A request, unlike a backup, begins with requestPrefix. An error from Peek is ignored, because the next read
 	// returns it again.
 	if start, _ := s.in.Peek(len(requestPrefix)); string(start) == requestPrefix {
 		return st.answerRequest(ctx, s, child.Site)
 	}
-	err := st.serve(s, filepath.Join(st.Dir, child.Site.String()))
+	err := st.receiveBackup(s, filepath.Join(st.Dir, child.Site.String()))
 	if err != nil {
 		_ = s.writeMessage(answer{Refusal: err.Error()}) // the connection itself may have failed
 	}
 	return err
 }
 
-// serve receives the files that a child offers, one at a time, into dir. The manifest comes last and completes the
+// receiveBackup receives the files that a child offers, one at a time, into dir. The manifest comes last and completes the
 // backup.
-func (st *Store) serve(s session, dir string) error {
+func (st *Store) receiveBackup(s session, dir string) error {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return err
 	}
@@ -125,20 +125,20 @@ func (st *Store) serve(s session, dir string) error {
 		return err
 	}
 	for {
-		var o offer
-		if err := s.readMessage(&o); err != nil {
+		var offered offer
+		if err := s.readMessage(&offered); err != nil {
 			return err
 		}
-		path := filepath.Join(dir, o.Name)
-		isSegmentOrChunk := segmentName.MatchString(o.Name)
-		validName := isSegmentOrChunk || datedName.MatchString(o.Name)
-		if o.Bytes < 0 || !validName {
-			return fmt.Errorf("%.80q %s", o.Name, unknownRequestSuffix)
+		path := filepath.Join(dir, offered.Name)
+		isSegmentOrChunk := segmentName.MatchString(offered.Name)
+		validName := isSegmentOrChunk || datedName.MatchString(offered.Name)
+		if offered.Bytes < 0 || !validName {
+			return fmt.Errorf("%.80q %s", offered.Name, unknownRequestSuffix)
 		}
-		if isSegmentOrChunk && o.Chunk {
-			path = chunkStore{dir: dir}.path(o.Name)
+		if isSegmentOrChunk && offered.Chunk {
+			path = chunkStore{dir: dir}.path(offered.Name)
 		} else if isSegmentOrChunk {
-			path = segmentPath(filepath.Join(dir, segmentsDir), o.Name)
+			path = segmentPath(filepath.Join(dir, segmentsDir), offered.Name)
 		}
 		// Touching succeeds only if the file exists, in which case it need not be sent again.
 		alreadyStored := false
@@ -146,18 +146,18 @@ func (st *Store) serve(s session, dir string) error {
 			alreadyStored = touch(path, arrival) == nil
 		}
 		if !alreadyStored {
-			size := max(o.Bytes, fileBytesMin)
+			size := max(offered.Bytes, fileBytesMin)
 			if free := st.Quota() - used; size > free {
 				const mib = 1 << 20
 				missingMiB := uint64(size-free-1)/mib + 1 // rounded up
 				return fmt.Errorf("backup.quota of %s is too small by at least %d MiB", st.Name, missingMiB)
 			}
 			used += size
-			if err := s.receive(path, o.Bytes, arrival); err != nil {
+			if err := s.receive(path, offered.Bytes, arrival); err != nil {
 				return err
 			}
 		}
-		isManifest := strings.HasSuffix(o.Name, manifestSuffix)
+		isManifest := strings.HasSuffix(offered.Name, manifestSuffix)
 		if isManifest {
 			if _, err := pruneBackups(dir); err != nil {
 				return err
@@ -213,7 +213,7 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 // pruneBackups deletes all but the most recently received backups. It keeps a segment or chunk only if the child has
 // offered it since the oldest retained backup arrived. It returns the quota that the remaining files use.
 func pruneBackups(dir string) (used int64, err error) {
-	names, err := listManifests(dir)
+	manifests, err := listManifests(dir)
 	if err != nil {
 		return 0, err
 	}
@@ -223,10 +223,10 @@ func pruneBackups(dir string) (used int64, err error) {
 		}
 		return at
 	}
-	slices.SortFunc(names, func(a, b string) int { return arrivalTime(b).Compare(arrivalTime(a)) })
+	slices.SortFunc(manifests, func(a, b string) int { return arrivalTime(b).Compare(arrivalTime(a)) })
 	retained := map[string]bool{}
 	oldestArrival := time.Time{}
-	for _, manifest := range names[:min(len(names), maxBackupsPerChild)] {
+	for _, manifest := range manifests[:min(len(manifests), maxBackupsPerChild)] {
 		retained[manifest] = true
 		retained[stateFileOf(manifest)] = true
 		oldestArrival = arrivalTime(manifest) // names is sorted newest first

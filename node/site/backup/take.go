@@ -39,7 +39,7 @@ type Site struct {
 	ScratchDir string
 	Tables     func() []fsm.Spec
 
-	previous string // name of the previous backup, if that is in another directory
+	previousBackupName string // name of the previous backup, if that is in another directory
 }
 
 // Result describes a backup that Take has written.
@@ -77,7 +77,7 @@ func Take(ctx context.Context, s Site, dir string) (*Result, error) {
 	}
 	at := time.Now().UTC().Truncate(time.Second)
 	// Backups are ordered by the time in their names, so that time must increase even if the clock was set back.
-	nameTime, err := chooseNameTime(dir, s.previous, at)
+	nameTime, err := chooseNameTime(dir, s.previousBackupName, at)
 	if err != nil {
 		return nil, err
 	}
