@@ -16,15 +16,19 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Data outside the ledger is split by content-defined chunking, and the chunks are encrypted deterministically. So a
-// change makes few new chunks, even if it shifts the data after it. A chunk is named by the SM3 digest of its file.
+// A backup stores the ledger's archive files of old records, which are called segments, as they are. Data outside the
+// ledger is split by content-defined chunking instead, and the chunks are encrypted deterministically. A change
+// therefore makes few new chunks, even if it shifts the data after it.
+//
+// Each chunk is one file, named by the SM3 digest of its encrypted content. Segments are named in the same way, so
+// chunks reuse segmentPath and segmentName.
 const (
 	chunksDir     = "chunks"
 	chunkMagic    = "fengsui chunk v1\n"
 	chunkBytesMin = 128 << 10
 	chunkBytesMax = 2 << 20
 	chunkCutBits  = 18       // on average, a chunk ends 256 KiB after chunkBytesMin
-	listBytesMax  = 64 << 20 // size limit of the chunk that lists the others
+	listBytesMax  = 64 << 20 // size limit of the special chunk that lists all other chunks of a backup
 )
 
 // chunkStore holds the chunks of a backup directory.
@@ -56,7 +60,7 @@ func (c chunkStore) get(name string) ([]byte, error) {
 		return nil, fmt.Errorf("%.80q is not a valid chunk name", name)
 	}
 	ciphertext, err := os.ReadFile(c.path(name))
-	if errors.Is(err, fs.ErrNotExist) { // a parent site that runs 0.2.0 stores chunks among the segments
+	if errors.Is(err, fs.ErrNotExist) { // a parent site that runs version 0.2.0 stores its children's chunks among the segments
 		ciphertext, err = os.ReadFile(segmentPath(filepath.Join(c.dir, segmentsDir), name))
 	}
 	if errors.Is(err, fs.ErrNotExist) {
@@ -81,7 +85,7 @@ func isChunk(path string) bool {
 	if err != nil {
 		return false
 	}
-	defer func() { _ = f.Close() }() // read-only
+	defer func() { _ = f.Close() }() // the file was only read, so the error does not matter
 	head := make([]byte, len(chunkMagic))
 	_, err = io.ReadFull(f, head)
 	return err == nil && string(head) == chunkMagic
@@ -98,8 +102,9 @@ type chunker struct {
 func (c *chunker) Write(p []byte) (int, error) {
 	from := 0
 	for i, b := range p {
-		// This is a gear hash, whose value for each byte is computed rather than read from a table. A chunk ends where
-		// the top chunkCutBits bits are zero.
+		// Update a gear hash: shift left by one bit, and add a pseudo-random value that depends on the byte. Here that
+		// value is computed rather than read from a table. A chunk ends where the top chunkCutBits bits of the hash are
+		// zero.
 		mixed := (uint64(b) + 1) * 0x9e3779b97f4a7c15
 		c.hash = c.hash<<1 + (mixed^mixed>>29)*0xbf58476d1ce4e5b9
 		size := len(c.pending) + i + 1 - from

@@ -52,8 +52,8 @@ func (w *Writer) Add(name string, write func(io.Writer) error) error {
 	return nil
 }
 
-// writeContents stores the site's data outside the ledger, and records it in the manifest. It returns all chunks of
-// that data, and how many of the items' chunks were new.
+// writeContents stores the site's data outside the ledger, and records it in the manifest. It returns the names of all
+// chunks of that data, and how many of the items' chunks were new.
 func (s *Site) writeContents(
 	ctx context.Context, dir string, manifest *Manifest,
 ) (chunks []string, newChunks int, err error) {
@@ -90,8 +90,8 @@ func (s *Site) writeContents(
 	return append(chunks, manifest.ContentsChunk), w.newChunks, nil
 }
 
-// OpenContents reads the list of contents of a backup that Verify has checked. It returns nil if the backup holds only
-// the ledger, as those written by the early release at commit e345e9c0 do.
+// OpenContents reads the Contents of the backup c, which Verify must have checked. It returns nil, without an error, if
+// the backup holds only the ledger. The early release at commit e345e9c0 wrote such backups.
 func (c *Copy) OpenContents(sealer *gmcrypto.Sealer) (*Contents, error) {
 	if c.ContentsChunk == "" {
 		return nil, nil
@@ -112,8 +112,8 @@ func (c *Contents) Open(name string) io.Reader {
 	return &chunkReader{chunkStore: c.store, names: c.Items[name]}
 }
 
-// verifyContents reads back the list and the first chunk of some items. Each chunk was already compared with its source
-// when the backup was written.
+// verifyContents reads back the backup's Contents, and the first chunk of up to sampleMax arbitrary items. A sample
+// suffices, because each chunk was compared with its source when the backup was written.
 func (s *Site) verifyContents(c *Copy) error {
 	contents, err := c.OpenContents(s.Credentials.Sealer)
 	if contents == nil {
@@ -160,6 +160,8 @@ func sweepChunks(dir string, sealer *gmcrypto.Sealer) error {
 	return err
 }
 
+// addReferencedChunks adds the names of one backup's content chunks to referenced, and reports whether the backup could
+// be read. A backup that holds only the ledger adds nothing.
 func addReferencedChunks(referenced map[string]bool, manifestPath string, sealer *gmcrypto.Sealer) (readable bool) {
 	c, err := readManifest(manifestPath)
 	if err != nil {

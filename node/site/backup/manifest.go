@@ -26,14 +26,18 @@ const (
 	segmentsDir      = "segments"
 	maxManifestBytes = 1 << 20
 	nameLayout       = "20060102T150405Z"
-	// maxRetainedBackups is how many states a directory holds; the oldest is deleted first. All backups share the
-	// segments.
+	// maxRetainedBackups is how many backups a directory holds. The oldest is deleted first. Each backup has its own
+	// manifest and state file, but all share the segments.
 	maxRetainedBackups = 7
 
 	manifestLabel gmcrypto.Label = "fengsui backup v1"
 )
 
-// Manifest describes one backup.
+// Manifest describes one backup. The "state" is a snapshot of the site's replicated ledger. Segments are the archive
+// files that the state refers to. Chunks hold the data that a node keeps outside the ledger.
+//
+// Digest is the SM3 hash of the state's file. Keys holds the site's certificates, and its secrets encrypted to the
+// recovery key.
 type Manifest struct {
 	Format        int                `json:"format"`
 	Data          int                `json:"data_format,omitempty"` // format of the state and segments; 2 if absent
@@ -49,8 +53,8 @@ type Manifest struct {
 	Keys          *enrol.Recoverable `json:"keys"`
 }
 
-// Copy is one backup in a directory. It consists of a signed manifest, a snapshot of the ledger (the "state"), and the
-// archive segments and chunks that those refer to.
+// Copy is one backup in a directory. It consists of a signed manifest, the state, and the segments and chunks that
+// those refer to. raw holds the manifest's JSON as it was signed.
 type Copy struct {
 	Manifest
 	dir       string

@@ -19,7 +19,8 @@ import (
 	"fengsui/node/infra/telemetry"
 )
 
-// Directories below the data directory.
+// Directories below the data directory. outgoingDir holds a backup while it is sent to the parent site, and trialDir
+// holds the trial restore that verifies a backup.
 const (
 	outgoingDir = "backup-outgoing"
 	trialDir    = "backup-trial"
@@ -32,7 +33,8 @@ const (
 	maxRetryDelay = time.Hour
 )
 
-// Plan is the schedule and destination of this node's automatic backups.
+// Plan is the schedule and destination of this node's automatic backups. They go to the local directory Dir if it is
+// set, and otherwise to the parent site.
 type Plan struct {
 	Every  time.Duration // 0 = never
 	Dir    string
@@ -56,7 +58,8 @@ type Manager struct {
 	lastErr atomic.Pointer[error] // error of the last scheduled backup
 }
 
-// Take makes a backup in dir or, if dir is empty, at the plan's destination.
+// Take makes a backup in dir or, if dir is empty, at the plan's destination. A backup to the plan's destination counts
+// as scheduled, even if a user asked for it.
 func (m *Manager) Take(ctx context.Context, dir string) (made api.Backup, err error) {
 	m.takeMu.Lock()
 	defer m.takeMu.Unlock()
@@ -84,7 +87,8 @@ func (m *Manager) keyFingerprint() string {
 	return m.Site.Credentials.SiteKey().Public().Fingerprint().String()
 }
 
-// writeBackup makes a backup in dir, and also returns the names of its chunks.
+// writeBackup makes a backup in dir with the package-level function Take. It also returns the names of the backup's
+// chunks, which are the files that hold the data from outside the ledger.
 func (m *Manager) writeBackup(ctx context.Context, s Site, dir string) (api.Backup, []string, error) {
 	key := m.keyFingerprint()
 	s.ScratchDir = filepath.Join(m.Data, trialDir)
@@ -110,7 +114,7 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 	dir := filepath.Join(m.Data, outgoingDir)
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	site := m.Site
-	// Without a source, take only counts the segments and does not copy them.
+	// Without a SegmentSource, writeBackup only counts the segments and does not copy them.
 	site.SegmentSource = nil
 	// The earlier backups are not in dir. Name the last one, so that the new backup gets a later name.
 	site.previousBackupName = lastBackupName(History(m.Data))
@@ -122,7 +126,8 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 	if err != nil {
 		return made, err
 	}
-	// The manifest is sent last.
+	// Send the state file, the segments, the chunks and finally the manifest. The manifest is last because its arrival
+	// marks the backup as complete.
 	paths := []string{stateFileOf(made.ManifestPath)}
 	for _, d := range segments {
 		if err := m.EnsureSegment(ctx, d); err != nil {
@@ -145,7 +150,7 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 
 // isDue reports whether a scheduled backup is due. After the site's key has changed, one is due at once, because the
 // other sites would refuse a site restored with the old key. key and keyAtStart are fingerprints of the site's key, now
-// and when this node started.
+// and when this node started. history lists the backups, newest first.
 func isDue(every time.Duration, history []api.Backup, keyAtStart, key string, uptime time.Duration) bool {
 	lastScheduled := slices.IndexFunc(history, func(b api.Backup) bool { return b.Scheduled })
 	lastKey := keyAtStart
@@ -158,6 +163,7 @@ func isDue(every time.Duration, history []api.Backup, keyAtStart, key string, up
 	case uptime < min(startupDelay, every):
 		return false
 	}
+	// Abs keeps a backup that is dated far in the future from postponing the next one until then.
 	return lastScheduled < 0 || time.Since(history[lastScheduled].At).Abs() >= every
 }
 

@@ -21,7 +21,8 @@ import (
 //
 // 1. The child sends an offer.
 //
-// 2. The parent sends an answer: either the file is already stored, or it has a number of the file's bytes.
+// 2. The parent sends an answer. If the parent already has the whole file, the answer gives its location, and the
+// exchange ends. Otherwise the answer says how many of the file's bytes the parent has.
 //
 // 3. The child sends the remaining bytes, and the SM3 of the whole file.
 //
@@ -30,7 +31,7 @@ type (
 	offer struct {
 		Name  string `json:"name"`
 		Bytes int64  `json:"bytes"`
-		Chunk bool   `json:"chunk,omitempty"` // a parent of an older release (e345e9c0) stores a chunk as a segment
+		Chunk bool   `json:"chunk,omitempty"` // the file is a chunk; a parent of an older release (e345e9c0) ignores this, and stores it as a segment
 	}
 	answer struct {
 		BytesStored int64  `json:"have,omitempty"`
@@ -61,6 +62,7 @@ type session struct {
 	out io.Writer
 }
 
+// newSession starts a session on conn. The connection is closed when ctx ends or closeSession is called.
 func newSession(ctx context.Context, conn net.Conn) (s session, closeSession func()) {
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	return session{bufio.NewReader(idleTimeoutConn{conn}), idleTimeoutConn{conn}}, func() { stop(); _ = conn.Close() }
@@ -101,6 +103,8 @@ func send(ctx context.Context, conn net.Conn, paths []string) (location string, 
 	return location, newSegments, nil
 }
 
+// sendFile transfers one file, and returns its location at the parent. sent is false if the parent already had the
+// file.
 func (s session) sendFile(path string) (location string, sent bool, err error) {
 	f, err := os.Open(path)
 	if err != nil {

@@ -22,15 +22,17 @@ import (
 )
 
 const (
+	// partSuffix marks a file that has not been received completely.
 	partSuffix         = ".part"
 	maxBackupsPerChild = 3
-	fileBytesMin       = 64 << 10 // quota charged for any file, which bounds the number of files
+	fileBytesMin       = 64 << 10 // minimum quota charged per file, which bounds the number of files
 	minFreeBytes       = 1 << 30  // space that backups leave free on a node's own disk
 )
 
 var (
-	// segmentName matches the file name of an archive segment or of a chunk (a piece of the data that is kept outside
-	// the ledger). That name is the file's digest.
+	// segmentName matches the file name of an archive segment or of a chunk, which in both cases is the file's digest.
+	// A segment holds old records of the ledger, the site's replicated state. A chunk is a piece of the data that is
+	// kept outside the ledger.
 	segmentName = regexp.MustCompile(`^[0-9a-f]{64}$`)
 	// datedName matches the file name of a backup's manifest or of its state, which is a snapshot of the ledger.
 	datedName = regexp.MustCompile(`^\d{8}T\d{6}Z\.(state|backup)$`)
@@ -86,7 +88,8 @@ func quotaUsage(dir string) (used int64) {
 	return used
 }
 
-// Serve receives one backup from a child, or answers one request, and closes conn.
+// Serve receives one backup from a child site, and closes conn. Other modules use the same connections for their own
+// requests; in that case Serve answers one request with its handler instead.
 func (st *Store) Serve(ctx context.Context, conn net.Conn, child identity.Peer) error {
 	s, closeSession := newSession(ctx, conn)
 	defer closeSession()
@@ -102,8 +105,8 @@ func (st *Store) Serve(ctx context.Context, conn net.Conn, child identity.Peer) 
 	return err
 }
 
-// receiveBackup receives the files that a child offers, one at a time, into dir. The manifest comes last and completes the
-// backup.
+// receiveBackup receives the files that a child offers, one at a time, into dir. It confirms each file with an answer
+// that gives the file's location. The manifest comes last and completes the backup.
 func (st *Store) receiveBackup(s session, dir string) error {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return err
@@ -187,6 +190,7 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 	}
 	defer func() { _ = f.Close() }() // Sync below reports write errors
 	sum := gmcrypto.NewSM3()
+	// Hash the bytes that are already there. This also moves the file offset to where writing continues.
 	resumeAt, err := io.Copy(sum, io.LimitReader(f, size))
 	if err != nil {
 		return err
@@ -217,6 +221,7 @@ func pruneBackups(dir string) (used int64, err error) {
 	if err != nil {
 		return 0, err
 	}
+	// A backup's arrival time is the modification time of its state file.
 	arrivalTime := func(manifest string) (at time.Time) {
 		if info, err := os.Stat(filepath.Join(dir, stateFileOf(manifest))); err == nil {
 			at = info.ModTime()

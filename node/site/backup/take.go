@@ -23,7 +23,8 @@ import (
 type Site struct {
 	Node, Version string
 	Credentials   *enrol.Credentials
-	// State writes a snapshot of the site's replicated ledger (the state), and returns the index of its last entry.
+	// State writes a snapshot of the site's replicated ledger, and returns the index of its last entry. In a backup,
+	// this snapshot is called the state.
 	State func(w io.Writer) (index uint64, err error)
 	// ListSegments lists the segments (archive files of older records) that the state currently refers to, newest
 	// first. If the function is nil, there are none.
@@ -42,7 +43,8 @@ type Site struct {
 	previousBackupName string // name of the previous backup, if that is in another directory
 }
 
-// Result describes a backup that Take has written.
+// Result describes a backup that Take has written. State is the size of the ledger's snapshot in bytes, and Index is
+// the index of its last entry.
 type Result struct {
 	ManifestPath     string    `json:"note"` // path of the manifest
 	At               time.Time `json:"at"`
@@ -77,10 +79,13 @@ func Take(ctx context.Context, s Site, dir string) (*Result, error) {
 	}
 	at := time.Now().UTC().Truncate(time.Second)
 	// Backups are ordered by the time in their names, so that time must increase even if the clock was set back.
+	// nameTime may therefore be later than at.
 	nameTime, err := chooseNameTime(dir, s.previousBackupName, at)
 	if err != nil {
 		return nil, err
 	}
+	// Format is the version of the manifest's format, and Data is that of the state and segments. State is the name of
+	// the state's file.
 	manifest := Manifest{
 		Format:  manifestFormat,
 		Data:    format.Current,
@@ -127,7 +132,7 @@ func Take(ctx context.Context, s Site, dir string) (*Result, error) {
 	return result, errors.Join(removeOldBackups(dir), sweepChunks(dir, s.Credentials.Sealer))
 }
 
-// checkSameSite keeps two sites from sharing a directory, where the second would delete the first one's states.
+// checkSameSite keeps two sites from sharing a directory, where the second would delete the first one's backups.
 func checkSameSite(dir string, keys *enrol.Recoverable) error {
 	names, err := listManifests(dir)
 	if err != nil || len(names) == 0 {
@@ -199,6 +204,7 @@ func (s *Site) copySegments(
 			}
 			copied++
 		}
+		// Set the segment's modification time, which tells sweepSegments that this backup needs it.
 		if err := target.TouchAt(d, nameTime); err != nil {
 			return copied, fmt.Errorf("going through the backup's segments: %w", err)
 		}
@@ -253,8 +259,8 @@ func removeOldBackups(dir string) error {
 	return nil
 }
 
-// CopySegments copies the backup's segments into a node's archive. It returns those that are damaged; all others are
-// intact.
+// CopySegments copies the segments of the stored backup c into the node's archive in the directory to. It returns the
+// segments that are damaged or missing; all others are intact.
 func (c *Copy) CopySegments(
 	ctx context.Context, to string, sealer archive.Sealer,
 ) (copied int, damaged []archive.Digest, err error) {
@@ -267,7 +273,8 @@ func (c *Copy) CopySegments(
 		return 0, nil, err
 	}
 	err = from.Files(func(f archive.File) error {
-		// A parent of an older release stores chunks, which hold data outside the ledger, among the segments.
+		// If a parent site of an older release has stored the backup, its chunks are in the same directory as the
+		// segments. They do not belong in the archive.
 		if isChunk(segmentPath(filepath.Join(c.dir, segmentsDir), f.Digest.String())) {
 			return nil
 		}
