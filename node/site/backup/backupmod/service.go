@@ -48,17 +48,17 @@ func (s segmentSource) Pieces(ctx context.Context, d archive.Digest, first, coun
 
 // Backup copies the site to a directory on this machine, or to the destination of scheduled backups.
 func (m *Module) Backup(ctx context.Context, r api.BackupRequest) (api.Backup, error) {
-	if within, err := filepath.Rel(m.Config.Data, r.To); err == nil && filepath.IsLocal(within) {
+	if relativePath, err := filepath.Rel(m.Config.Data, r.To); err == nil && filepath.IsLocal(relativePath) {
 		return api.Backup{}, api.Problemf(api.CodeBadRequest, "store backups on another disk",
 			"%s lies inside the data directory", r.To)
 	}
-	made, err := m.svc.Take(ctx, r.To)
+	result, err := m.svc.Take(ctx, r.To)
 	if err != nil {
 		// The caller can fix the likely causes, such as a missing recovery key, a directory that belongs to another
 		// site, or a full disk. The error is therefore reported as a refusal.
 		return api.Backup{}, api.Problemf(api.CodeRefused, "", "no backup was made: %v", err)
 	}
-	return made, nil
+	return result, nil
 }
 
 // childBackupsDir holds the backups of child sites.
@@ -143,8 +143,8 @@ func (m *Module) registerMetrics() {
 		},
 	})
 	m.Gauge("fengsui_backup_timestamp_seconds", "When this node last made a backup; 0 = never.", func() uint64 {
-		if made := backup.History(m.Config.Data); len(made) > 0 {
-			return uint64(made[0].At.Unix())
+		if history := backup.History(m.Config.Data); len(history) > 0 {
+			return uint64(history[0].At.Unix())
 		}
 		return 0
 	})
