@@ -19,14 +19,15 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// segments lists the archive segments (files of archived ledger records) that the site's replicated state refers to,
-// newest first.
+// segments lists the archive segments that the site's ledger refers to, newest first. The ledger is the site's
+// replicated state. Its older records are moved to files called segments.
 func (m *Module) segments() (list []archive.Digest, err error) {
 	runs, err := m.mesh.Runs()
 	// The difference is clamped to -1, 0 or 1, so that it fits an int.
 	slices.SortFunc(runs, func(a, b *journal.Run) int { return int(min(max(b.Newest-a.Newest, -1), 1)) })
 	for _, r := range runs {
-		// A run is a range of journal records. Once it is sealed, it is stored in an archive segment.
+		// A run is a contiguous range of those records. It is sealed once it has been written to a segment, and expired
+		// once that segment may be deleted.
 		if r.Sealed && !r.Expired {
 			list = append(list, r.Segment)
 		}
@@ -46,7 +47,8 @@ func (s segmentSource) Pieces(ctx context.Context, d archive.Digest, first, coun
 	return s.m.storage.Archive.Pieces(ctx, d, first, count, take)
 }
 
-// Backup copies the site to a directory on this machine, or to the destination of scheduled backups.
+// Backup makes a backup of the site in the directory r.To on this machine. If r.To is empty, it uses the destination of
+// scheduled backups.
 func (m *Module) Backup(ctx context.Context, r api.BackupRequest) (api.Backup, error) {
 	if relativePath, err := filepath.Rel(m.Config.Data, r.To); err == nil && filepath.IsLocal(relativePath) {
 		return api.Backup{}, api.Problemf(api.CodeBadRequest, "store backups on another disk",
@@ -64,6 +66,7 @@ func (m *Module) Backup(ctx context.Context, r api.BackupRequest) (api.Backup, e
 // childBackupsDir holds the backups of child sites.
 const childBackupsDir = "backups"
 
+// openBackups creates the manager, which makes this site's backups, and the store, which receives those of child sites.
 func (m *Module) openBackups() error {
 	m.svc = &backup.Manager{
 		Site: backup.Site{
@@ -96,8 +99,9 @@ func (m *Module) openBackups() error {
 		Quota: func() int64 { return m.Live.Load().Backup.Quota },
 	}
 	m.store.Handlers = map[string]backup.Handler{}
-	// The store serves the backup streams of child sites. On the leader, Hooks.Uplink makes this site's requests to its
-	// parent. A later module sets that hook, so it is looked up at each call.
+	// Replicate registers both directions of the backup streams. The store serves the streams that child sites open. On
+	// the leader, Hooks.Uplink opens streams to the parent and sends this site's requests, such as those for lost data.
+	// A later module sets that hook, so it is looked up at each call.
 	m.tree.Replicate(link.KindBackup, m.store.Serve,
 		func(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error {
 			return m.Hooks.Uplink(ctx, parent, open)
@@ -105,7 +109,8 @@ func (m *Module) openBackups() error {
 	return nil
 }
 
-// HandleRequest registers a module's handler for one kind of request from children. Call it from Open.
+// HandleRequest registers another module's handler for one kind of request from child sites. Call it from that module's
+// Open method.
 func (m *Module) HandleRequest(kind string, h backup.Handler) { m.store.Handlers[kind] = h }
 
 // contents adds to a backup the node's data outside the ledger: its configuration, observations and files, and the
@@ -119,10 +124,12 @@ func (m *Module) contents(w *backup.Writer) (any, error) {
 	}.Save(w)
 }
 
+// backupPlan returns the schedule and destination of automatic backups, from the current configuration.
 func (m *Module) backupPlan() backup.Plan {
 	c := m.Live.Load().Backup
 	plan := backup.Plan{Every: c.Every, Dir: c.Dir}
-	// Only a site of one node sends its backups to the parent.
+	// The setting backup.parent applies only to a site of one node. The parent site then stores the backups, unless a
+	// directory is configured.
 	if c.Parent && len(m.Cluster.Servers()) == 1 {
 		plan.Parent = m.Parent().GetSite()
 	}
