@@ -111,7 +111,7 @@ func printNotes(e command.Env, title string, notes []nodefiles.Note) {
 		e.Printf("%s:\n", command.Word(title))
 	}
 	for _, n := range notes {
-		e.Printf("- %s\n", terminal.Clean(e.T(n.What)+": "+e.Message(n.Text)))
+		e.Printf("- %s\n", terminal.Clean(e.T(n.Topic)+": "+e.Message(n.Text)))
 	}
 }
 

@@ -35,13 +35,13 @@ func reachableAddr(listen, advertise string) string { return cmp.Or(advertise, l
 // configure writes the configuration file of the restored node. The file gets those settings of the backup (r.Config)
 // that suit this machine. Settings that the file already has take precedence.
 func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
-	path := cmp.Or(cfg.Path, filepath.Join(r.dir, config.FileName))
+	configPath := cmp.Or(cfg.Path, filepath.Join(r.dir, config.FileName))
 	// Portable returns the settings as a list of keys and values that can be merged and written as YAML.
 	existing := cfg.Portable()
-	previousText, err := os.ReadFile(path)
+	previousText, err := os.ReadFile(configPath)
 	if err == nil {
 		// read again, so that environment variables do not end up in the file
-		existing = config.Peek(path, config.Overrides{}).Portable()
+		existing = config.Peek(configPath, config.Overrides{}).Portable()
 	}
 	// Ignore capture.external_net if the file has it only as the default for new sites. It is then not a user's choice,
 	// so it must not override the backup.
@@ -53,7 +53,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	}
 	// Save the backup's own configuration file beside the new one, for reference.
 	if _, inBackup := r.contents.Items[itemConfig]; inBackup {
-		if _, err := r.restoreItem(itemConfig, filepath.Join(r.dir, originalFile)); err != nil {
+		if _, err := r.restoreItem(itemConfig, filepath.Join(r.dir, backedUpConfigFile)); err != nil {
 			return nil, err
 		}
 	}
@@ -68,7 +68,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	// A setting with File set names a file or a directory.
 	for i, s := range existing.Keys {
 		if s.File {
-			existing.Keys[i].Value = r.quotePath(path, s.Text())
+			existing.Keys[i].Value = r.quotePath(configPath, s.Text())
 		}
 	}
 	// Drop settings from the backup, one at a time, until the configuration is valid.
@@ -80,30 +80,30 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 				Lists: lists,
 				Zones: cmp.Or(existing.Zones, r.Config.Zones),
 			}.YAML()
-		_, err := config.Parse(path, filepath.Dir(path), []byte(text))
+		_, err := config.Parse(configPath, filepath.Dir(configPath), []byte(text))
 		if err == nil {
 			break
 		}
 		var problems config.Problems
 		if !errors.As(err, &problems) || !r.dropSetting(&fromBackup, lists, problems[0]) {
-			r.AddMissing("configuration", "nothing was taken over, see %s: %v", originalFile, err)
+			r.AddMissing("configuration", "nothing was taken over, see %s: %v", backedUpConfigFile, err)
 			return cfg, nil
 		}
 	}
 	r.Settings += len(fromBackup)
 	// Keep a copy of a hand-written file, because it may have comments.
 	if len(previousText) > 0 && !bytes.HasPrefix(previousText, []byte("# Written by `fengsui node ")) {
-		if err := durable.WriteFile(filepath.Join(r.dir, previousFile), previousText, 0o600); err != nil {
+		if err := durable.WriteFile(filepath.Join(r.dir, replacedConfigFile), previousText, 0o600); err != nil {
 			return nil, err
 		}
 	}
-	if err := durable.WriteFile(path, []byte(text), 0o600); err != nil {
+	if err := durable.WriteFile(configPath, []byte(text), 0o600); err != nil {
 		return nil, err
 	}
 	// Return the caller's configuration, and not that of the new file. Only the passphrase file is taken from the new
 	// file, if cfg names none.
 	merged := *cfg
-	merged.PassphraseFile = cmp.Or(cfg.PassphraseFile, config.Peek(path, config.Overrides{}).PassphraseFile)
+	merged.PassphraseFile = cmp.Or(cfg.PassphraseFile, config.Peek(configPath, config.Overrides{}).PassphraseFile)
 	return &merged, nil
 }
 
@@ -130,8 +130,8 @@ func (r *restorer) dropSetting(
 
 // quotePath returns path in quotes. If the configuration file is in the data directory, a path inside that directory is
 // made relative, so that the directory can be moved.
-func (r *restorer) quotePath(file, path string) string {
-	configDir := filepath.Dir(file)
+func (r *restorer) quotePath(configFile, path string) string {
+	configDir := filepath.Dir(configFile)
 	within, err := filepath.Rel(configDir, path)
 	if configDir == r.dir && err == nil && filepath.IsLocal(within) {
 		path = within
@@ -152,11 +152,11 @@ func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting
 			continue
 		case s.Key == "advertise" && r.listen != settingText(r.Config.Keys, "listen"):
 			r.Changed = append(r.Changed, Note{
-				What: s.Key,
-				Text: fmt.Sprintf("was %s; left out, since listen is another", s.Text()),
+				Topic: s.Key,
+				Text:  fmt.Sprintf("was %s; left out, since listen is another", s.Text()),
 			})
 		case s.File && strings.HasPrefix(s.Key, "console."): // certificate and key files: all of them or none
-			s.Value = strconv.Quote(r.rebase(s.Text()))
+			s.Value = strconv.Quote(r.toNewDataDir(s.Text()))
 			certificates = append(certificates, s)
 			allCertificatesExist = allCertificatesExist && exists(s.Text())
 		default:
@@ -227,15 +227,15 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 	oldValue := s.Text()
 	switch {
 	case s.File:
-		path := r.rebase(oldValue)
+		path := r.toNewDataDir(oldValue)
 		// A file that the node reads, and that this machine lacks, is taken from the backup.
 		if !isOutput(s.Key) && !exists(path) {
 			path, err = r.restoreReferencedFile(oldValue, path)
 			if path == "" {
 				return oldValue + " is not on this machine, and not in the backup", err
 			}
-			if path != r.rebase(oldValue) {
-				r.Changed = append(r.Changed, Note{What: label, Text: fmt.Sprintf("%s is now %s", oldValue, path)})
+			if path != r.toNewDataDir(oldValue) {
+				r.Changed = append(r.Changed, Note{Topic: label, Text: fmt.Sprintf("%s is now %s", oldValue, path)})
 			}
 		}
 		s.Value = strconv.Quote(path)
@@ -252,14 +252,14 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 		}
 		if newHost != host { // if the hosts are equal, keep the setting: the machine has yet to be given that address
 			s.Value = strconv.Quote(net.JoinHostPort(newHost, port))
-			r.Changed = append(r.Changed, Note{What: label, Text: fmt.Sprintf("%s is now %s", oldValue, s.Text())})
+			r.Changed = append(r.Changed, Note{Topic: label, Text: fmt.Sprintf("%s is now %s", oldValue, s.Text())})
 		}
 	}
 	return "", nil
 }
 
-// rebase maps a path inside the old data directory to the new one.
-func (r *restorer) rebase(path string) string {
+// toNewDataDir maps a path inside the old data directory to the new one.
+func (r *restorer) toNewDataDir(path string) string {
 	if within, err := filepath.Rel(r.Data, path); err == nil && filepath.IsLocal(within) {
 		return filepath.Join(r.dir, within)
 	}
@@ -301,13 +301,13 @@ func hasInterface(name string) bool {
 // mayListenOn reports whether this machine may be able to listen on addr. It returns false only if addr has an IP
 // address that is certain to belong to none of the machine's interfaces.
 func mayListenOn(addr string) bool {
-	at, err := netip.ParseAddrPort(addr)
-	if err != nil || at.Addr().IsUnspecified() || at.Addr().IsLoopback() {
+	addrPort, err := netip.ParseAddrPort(addr)
+	if err != nil || addrPort.Addr().IsUnspecified() || addrPort.Addr().IsLoopback() {
 		return true
 	}
-	own, err := net.InterfaceAddrs()
-	return err != nil || slices.ContainsFunc(own, func(a net.Addr) bool {
+	interfaceAddrs, err := net.InterfaceAddrs()
+	return err != nil || slices.ContainsFunc(interfaceAddrs, func(a net.Addr) bool {
 		p, err := netip.ParsePrefix(a.String())
-		return err == nil && p.Addr() == at.Addr().WithZone("")
+		return err == nil && p.Addr() == addrPort.Addr().WithZone("")
 	})
 }

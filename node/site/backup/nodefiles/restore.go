@@ -21,8 +21,8 @@ import (
 
 // Note is a message for the operator after a restore.
 type Note struct {
-	What string `json:"what"` // a topic, or a key of the configuration
-	Text string `json:"text"`
+	Topic string `json:"what"` // a topic, or a key of the configuration
+	Text  string `json:"text"`
 }
 
 // Result lists the items that were restored and those that were not.
@@ -37,8 +37,8 @@ type Result struct {
 }
 
 // AddMissing adds a note about an item that was not restored.
-func (r *Result) AddMissing(what, format string, args ...any) {
-	r.Missing = append(r.Missing, Note{what, fmt.Sprintf(format, args...)})
+func (r *Result) AddMissing(topic, format string, args ...any) {
+	r.Missing = append(r.Missing, Note{topic, fmt.Sprintf(format, args...)})
 }
 
 type restorer struct {
@@ -78,16 +78,16 @@ func Addresses(c *backup.Copy, sealer *gmcrypto.Sealer) map[string]string {
 // file there, without overriding existing values, and returns the resulting configuration. Damage in the backup does
 // not fail the restore, and is noted in out. An error means that the data directory could not be written.
 func Restore(c *backup.Copy, sealer *gmcrypto.Sealer, cfg *config.Config, out *Result) (*config.Config, error) {
-	const lost = "vulnerabilities, found assets, host data, website baselines, intelligence files, learnt baselines and the configuration"
+	const missingData = "vulnerabilities, found assets, host data, website baselines, intelligence files, learnt baselines and the configuration"
 	r, err := openBackup(c, sealer)
 	if err != nil {
-		out.AddMissing("files", "%s: %v; an older backup may lie beside this one", lost, err)
+		out.AddMissing("files", "%s: %v; an older backup may lie beside this one", missingData, err)
 		return cfg, nil
 	} else if r == nil {
 		out.AddMissing("files",
 			"%s: release %s, which made this backup, left them out. Import reports and intelligence files (--replace) again; "+
 				"set enforce.mode, console.listen, passphrase_file, sources and inputs in %s; events need fengsui store restore",
-			lost, c.Version, config.FileName)
+			missingData, c.Version, config.FileName)
 		return cfg, nil
 	}
 	r.dir, err = filepath.Abs(cfg.Data)
@@ -100,8 +100,8 @@ func Restore(c *backup.Copy, sealer *gmcrypto.Sealer, cfg *config.Config, out *R
 		return nil, err
 	}
 	for _, item := range slices.Sorted(maps.Keys(r.contents.Items)) {
-		if within, ok := strings.CutPrefix(item, prefixData); ok && filepath.IsLocal(within) {
-			if _, err := r.restoreItem(item, filepath.Join(r.dir, within)); err != nil {
+		if relativePath, ok := strings.CutPrefix(item, prefixData); ok && filepath.IsLocal(relativePath) {
+			if _, err := r.restoreItem(item, filepath.Join(r.dir, relativePath)); err != nil {
 				return nil, err
 			}
 		}
@@ -149,12 +149,12 @@ func (r *restorer) restoreObservations(site identity.Site, sealer *gmcrypto.Seal
 		err = nil
 	}
 	// Host agents know the site by its old address, so warn if that has changed.
-	old := reachableAddr(settingText(r.Config.Keys, "listen"), settingText(r.Config.Keys, "advertise"))
-	addressChanged := old != reachableAddr(cfg.Listen, cfg.Advertise)
+	oldAddr := reachableAddr(settingText(r.Config.Keys, "listen"), settingText(r.Config.Keys, "advertise"))
+	addressChanged := oldAddr != reachableAddr(cfg.Listen, cfg.Advertise)
 	if countByCollection["hosts"] > 0 && addressChanged {
 		r.AddMissing("hosts",
 			"the agents of %d hosts look for the site at %s: give this node that address, or enrol each again (fengsui agent enrol)",
-			countByCollection["hosts"], old)
+			countByCollection["hosts"], oldAddr)
 	}
 	return errors.Join(err, store.Close())
 }

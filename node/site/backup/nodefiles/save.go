@@ -30,11 +30,11 @@ const (
 	prefixData       = "data/" // followed by a path inside the data directory
 	prefixReferenced = "file:" // followed by the absolute path of a file that the configuration refers to
 
-	observationsFile = "shelves.db"
-	settingsFile     = "settings.json"
-	referencedDir    = "config.d"
-	originalFile     = config.FileName + ".backup"
-	previousFile     = config.FileName + ".before-restore"
+	observationsFile   = "shelves.db"
+	settingsFile       = "settings.json"
+	referencedDir      = "config.d"
+	backedUpConfigFile = config.FileName + ".backup"
+	replacedConfigFile = config.FileName + ".before-restore"
 
 	referencedBytesMax = 256 << 20
 )
@@ -64,20 +64,20 @@ type Node struct {
 // does not fail the backup.
 func (n Node) Save(w *backup.Writer) (any, error) {
 	cfg := n.Config
-	data, err := filepath.Abs(cfg.Data)
+	dataDir, err := filepath.Abs(cfg.Data)
 	if err != nil {
 		return nil, err
 	}
 	info := &nodeInfo{
-		Data:          data,
+		Data:          dataDir,
 		Config:        cfg.Portable(),
 		SampleFiles:   countFiles(cfg.Files.Store),
 		EvidenceFiles: countFiles(cfg.Evidence.Dir),
 	}
 	if cfg.Evidence.Dir == "" {
-		info.EvidenceFiles = countFiles(filepath.Join(data, "evidence"))
+		info.EvidenceFiles = countFiles(filepath.Join(dataDir, "evidence"))
 	}
-	_, err = os.Stat(filepath.Join(data, format.StoreDir))
+	_, err = os.Stat(filepath.Join(dataDir, format.StoreDir))
 	info.StoredEvents = err == nil && !cfg.Store.Off && !cfg.Store.IsExternal()
 	children, _ := os.ReadDir(n.ChildBackups) // most sites keep none
 	for _, child := range children {
@@ -125,11 +125,11 @@ func isOutput(key string) bool {
 // addReferencedFiles adds the files that the configuration refers to.
 func (i *nodeInfo) addReferencedFiles(files map[string]string) {
 	// Collect the top-level settings and those of each list entry, such as an input.
-	all := slices.Clone(i.Config.Keys)
+	settings := slices.Clone(i.Config.Keys)
 	for _, list := range i.Config.Lists {
-		all = append(all, slices.Concat(list...)...)
+		settings = append(settings, slices.Concat(list...)...)
 	}
-	for _, s := range all {
+	for _, s := range settings {
 		// File is set if the setting's value is a path. The setting "pcap" names a capture file to replay, which is not
 		// backed up.
 		if !s.File || isSecret(s.Key) || isOutput(s.Key) || s.Key == "pcap" {
@@ -141,7 +141,7 @@ func (i *nodeInfo) addReferencedFiles(files map[string]string) {
 			paths = filesIn(s.Text())
 		}
 		for _, path := range paths {
-			if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() <= referencedBytesMax {
+			if stat, err := os.Stat(path); err == nil && stat.Mode().IsRegular() && stat.Size() <= referencedBytesMax {
 				files[prefixReferenced+path] = path
 			}
 		}
