@@ -33,14 +33,16 @@ func settingIndex(list []config.Setting, key string) int {
 func reachableAddr(listen, advertise string) string { return cmp.Or(advertise, listen) }
 
 // configure writes the configuration file of the restored node. The file gets those settings of the backup (r.Config)
-// that suit this machine. Settings that the file already has take precedence.
+// that suit this machine. Settings that the file already has take precedence. Each setting that is left out is reported
+// to the operator through r.AddMissing.
 func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	configPath := cmp.Or(cfg.Path, filepath.Join(r.dir, config.FileName))
 	// Portable returns the settings as a list of keys and values that can be merged and written as YAML.
 	existing := cfg.Portable()
 	previousText, err := os.ReadFile(configPath)
 	if err == nil {
-		// read again, so that environment variables do not end up in the file
+		// cfg includes settings from environment variables, which must not end up in the file. So read the existing
+		// file again, without overrides. Peek does that, and ignores invalid settings.
 		existing = config.Peek(configPath, config.Overrides{}).Portable()
 	}
 	// Ignore capture.external_net if the file has it only as the default for new sites. It is then not a user's choice,
@@ -139,8 +141,8 @@ func (r *restorer) quotePath(configFile, path string) string {
 	return strconv.Quote(path)
 }
 
-// adaptKeys returns the backup's single-valued settings that suit this machine and are not already set. It reports the
-// others in the result.
+// adaptKeys returns the backup's single-valued settings that suit this machine and are not already set. It adds a note
+// to r.Missing or r.Changed for each setting that does not suit.
 func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting, err error) {
 	var certificates []config.Setting
 	allCertificatesExist := true
@@ -155,7 +157,7 @@ func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting
 				Topic: s.Key,
 				Text:  fmt.Sprintf("was %s; left out, since listen is another", s.Text()),
 			})
-		case s.File && strings.HasPrefix(s.Key, "console."): // certificate and key files: all of them or none
+		case s.File && strings.HasPrefix(s.Key, "console."): // certificate and key files: all are restored, or none
 			s.Value = strconv.Quote(r.toNewDataDir(s.Text()))
 			certificates = append(certificates, s)
 			allCertificatesExist = allCertificatesExist && exists(s.Text())
@@ -222,7 +224,8 @@ func (r *restorer) adaptLists(existing config.Portable) (map[string][][]config.S
 	return lists, nil
 }
 
-// adaptSetting adapts a setting to this machine, or returns the reason why it cannot be used here.
+// adaptSetting adapts a setting to this machine, or returns the reason why it cannot be used here. label names the
+// setting in the notes for the operator.
 func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string, err error) {
 	oldValue := s.Text()
 	switch {
@@ -239,7 +242,8 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 			}
 		}
 		s.Value = strconv.Quote(path)
-	// This machine cannot listen on the address. If it was the old node's own host, the new node's host replaces it.
+	// This machine does not have the setting's IP address. If that was the old node's own address, it is replaced by
+	// the new node's address. Otherwise the setting is left out.
 	case (s.Key == "listen" || strings.HasSuffix(s.Key, ".listen")) && !mayListenOn(oldValue):
 		host, port, _ := net.SplitHostPort(oldValue) // cannot fail: the case condition has parsed it
 		oldHost, _, _ := net.SplitHostPort(reachableAddr(settingText(r.Config.Keys, "listen"),
@@ -250,7 +254,7 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 		if host != oldHost || !hasSpecificIP {
 			return oldValue + " is no address of this machine", nil
 		}
-		if newHost != host { // if the hosts are equal, keep the setting: the machine has yet to be given that address
+		if newHost != host { // if equal, keep the setting: the machine has yet to be given that address
 			s.Value = strconv.Quote(net.JoinHostPort(newHost, port))
 			r.Changed = append(r.Changed, Note{Topic: label, Text: fmt.Sprintf("%s is now %s", oldValue, s.Text())})
 		}
@@ -258,7 +262,8 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 	return "", nil
 }
 
-// toNewDataDir maps a path inside the old data directory to the new one.
+// toNewDataDir maps a path inside the old data directory (r.Data) to the new one (r.dir). It returns any other path
+// unchanged.
 func (r *restorer) toNewDataDir(path string) string {
 	if within, err := filepath.Rel(r.Data, path); err == nil && filepath.IsLocal(within) {
 		return filepath.Join(r.dir, within)
@@ -273,6 +278,7 @@ func (r *restorer) restoreReferencedFile(oldPath, path string) (string, error) {
 		path = filepath.Join(r.dir, referencedDir, filepath.Clean(string(filepath.Separator)+oldPath))
 	}
 	restoredPath := ""
+	// Restore every item of the backup that is oldPath itself, or a file below it.
 	for item := range r.contents.Items {
 		name, isReferenced := strings.CutPrefix(item, prefixReferenced)
 		if within, err := filepath.Rel(oldPath, name); isReferenced && err == nil && filepath.IsLocal(within) {

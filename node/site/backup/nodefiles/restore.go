@@ -21,7 +21,7 @@ import (
 
 // Note is a message for the operator after a restore.
 type Note struct {
-	Topic string `json:"what"` // a topic, or a key of the configuration
+	Topic string `json:"what"` // the subject of the note, such as "files", or a key of the configuration
 	Text  string `json:"text"`
 }
 
@@ -41,6 +41,8 @@ func (r *Result) AddMissing(topic, format string, args ...any) {
 	r.Missing = append(r.Missing, Note{topic, fmt.Sprintf(format, args...)})
 }
 
+// restorer holds the state of one restore. The embedded Result collects the outcome. The embedded nodeInfo is the
+// backup's description of the old node, including its configuration (Config).
 type restorer struct {
 	*Result
 	nodeInfo
@@ -99,6 +101,7 @@ func Restore(c *backup.Copy, sealer *gmcrypto.Sealer, cfg *config.Config, out *R
 	if err := r.restoreObservations(identity.Site(cfg.Site), sealer, cfg); err != nil {
 		return nil, err
 	}
+	// Restore the items whose name is prefixData followed by a path inside the data directory.
 	for _, item := range slices.Sorted(maps.Keys(r.contents.Items)) {
 		if relativePath, ok := strings.CutPrefix(item, prefixData); ok && filepath.IsLocal(relativePath) {
 			if _, err := r.restoreItem(item, filepath.Join(r.dir, relativePath)); err != nil {
@@ -130,7 +133,7 @@ func (r *errTrackingReader) Read(p []byte) (int, error) {
 // observations before the damage and adds a note.
 func (r *restorer) restoreObservations(site identity.Site, sealer *gmcrypto.Sealer, cfg *config.Config) error {
 	path := filepath.Join(r.dir, observationsFile)
-	if err := durable.Remove(path); err != nil { // left by an interrupted restore
+	if err := durable.Remove(path); err != nil { // an interrupted restore may have left this file
 		return err
 	}
 	store, err := lwwstore.Open(lwwstore.Config{Site: site, Path: path, Sealer: sealer})

@@ -1,6 +1,6 @@
-// Package nodefiles backs up and restores the state that a node keeps outside the ledger: the observation store, the
-// files that modules list, and the configuration with the files that it refers to. It reports exactly which items it
-// could not restore.
+// Package nodefiles backs up and restores the state that a node keeps outside the ledger, which is the site's Raft
+// state. It covers the observation store (discovered assets, vulnerabilities and similar data), the files that modules
+// list, and the configuration with the files that it refers to. It reports exactly which items it could not restore.
 //
 // It writes only inside the data directory. Passphrases and the console's keys are never backed up.
 package nodefiles
@@ -23,7 +23,11 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Names of backup items, and of files in the data directory.
+// Names of backup items, and of files in the data directory. An item is one named piece of content in a backup.
+//
+// A restore writes three of these names. referencedDir receives the files that the configuration refers to, if their
+// own path is outside the data directory. backedUpConfigFile is the configuration file from the backup.
+// replacedConfigFile is a copy of the hand-written configuration file that the restore replaces.
 const (
 	itemObservations = "observations"
 	itemConfig       = "configuration"
@@ -36,18 +40,20 @@ const (
 	backedUpConfigFile = config.FileName + ".backup"
 	replacedConfigFile = config.FileName + ".before-restore"
 
+	// referencedBytesMax is the size above which a file that the configuration refers to is not backed up.
 	referencedBytesMax = 256 << 20
 )
 
 // nodeInfo is a backup's metadata about its node. Fields may only be added.
 type nodeInfo struct {
-	Data          string          `json:"data"` // the node's data directory
-	Config        config.Portable `json:"config"`
-	StoredEvents  bool            `json:"events,omitempty"` // the node stored events itself
-	EvidenceFiles int             `json:"evidence,omitempty"`
-	SampleFiles   int             `json:"samples,omitempty"`
-	Children      []string        `json:"children,omitempty"` // the children whose backups it kept
-	ReadErrors    []string        `json:"unread,omitempty"`   // files that could not be read, each with the reason
+	Data         string          `json:"data"` // the node's data directory
+	Config       config.Portable `json:"config"`
+	StoredEvents bool            `json:"events,omitempty"` // the node stored events itself
+	// EvidenceFiles and SampleFiles count the node's packet captures of alerts, and its stored file samples.
+	EvidenceFiles int      `json:"evidence,omitempty"`
+	SampleFiles   int      `json:"samples,omitempty"`
+	Children      []string `json:"children,omitempty"` // the child sites whose backups the node kept
+	ReadErrors    []string `json:"unread,omitempty"`   // files that could not be read, each with the reason
 }
 
 // Node holds the parts of a running node that a backup needs.
@@ -79,7 +85,7 @@ func (n Node) Save(w *backup.Writer) (any, error) {
 	}
 	_, err = os.Stat(filepath.Join(dataDir, format.StoreDir))
 	info.StoredEvents = err == nil && !cfg.Store.Off && !cfg.Store.IsExternal()
-	children, _ := os.ReadDir(n.ChildBackups) // most sites keep none
+	children, _ := os.ReadDir(n.ChildBackups) // the error is ignored, because most sites keep no backups of children
 	for _, child := range children {
 		if manifests, _ := filepath.Glob(filepath.Join(n.ChildBackups, child.Name(), "*.backup")); len(manifests) > 0 {
 			info.Children = append(info.Children, child.Name())
@@ -122,7 +128,7 @@ func isOutput(key string) bool {
 	return slices.Contains([]string{"data", "files.store", "evidence.dir", "backup.dir"}, key)
 }
 
-// addReferencedFiles adds the files that the configuration refers to.
+// addReferencedFiles adds the files that the configuration refers to. files maps item names to paths.
 func (i *nodeInfo) addReferencedFiles(files map[string]string) {
 	// Collect the top-level settings and those of each list entry, such as an input.
 	settings := slices.Clone(i.Config.Keys)
@@ -148,6 +154,7 @@ func (i *nodeInfo) addReferencedFiles(files map[string]string) {
 	}
 }
 
+// addFile copies the file at path into the backup as item. A failure to open the file is only recorded in i.ReadErrors.
 func (i *nodeInfo) addFile(w *backup.Writer, item, path string) error {
 	file, err := os.Open(path)
 	if err != nil {
@@ -166,7 +173,8 @@ func (i *nodeInfo) addFile(w *backup.Writer, item, path string) error {
 	})
 }
 
-// filesIn lists the regular files at and below the roots, except those still being written.
+// filesIn lists the regular files at and below the roots. It skips files that end in ".tmp", which are still being
+// written.
 func filesIn(roots ...string) (list []string) {
 	for _, root := range roots {
 		// the callback always returns nil
@@ -180,6 +188,7 @@ func filesIn(roots ...string) (list []string) {
 	return list
 }
 
+// countFiles counts the files below dir. The index file of an evidence directory is not counted.
 func countFiles(dir string) int {
 	if dir == "" {
 		return 0
