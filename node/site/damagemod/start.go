@@ -35,10 +35,10 @@ func RestoreConfig(path string) error {
 // CheckRelease checks the program that an upgrade bundle has placed in the data directory, and the state file that
 // names this program. If either is damaged, CheckRelease discards the upgrade, so that the originally installed program
 // runs instead.
-func CheckRelease(data string) error {
-	state, err := upgrade.In(data).State()
+func CheckRelease(dataDir string) error {
+	state, err := upgrade.In(dataDir).State()
 	if errors.As(err, new(*json.SyntaxError)) {
-		return datadir.Discard(data, kindRelease, releasesFile, datadir.Unreadable)
+		return datadir.Discard(dataDir, kindRelease, releasesFile, datadir.Unreadable)
 	}
 	// Without state.Current there is no upgrade to check. Other read errors, and an upgrade that is still on trial, are
 	// left to the supervisor, the process that starts the node and rolls back failed upgrades.
@@ -46,9 +46,9 @@ func CheckRelease(data string) error {
 		return nil
 	}
 	name := "releases/" + filepath.Base(state.Current.File)
-	if problem := datadir.Verify(data, name); problem != "" {
-		return errors.Join(datadir.Discard(data, kindRelease, name, problem),
-			datadir.Discard(data, kindRelease, releasesFile, datadir.Unreadable))
+	if problem := datadir.Verify(dataDir, name); problem != "" {
+		return errors.Join(datadir.Discard(dataDir, kindRelease, name, problem),
+			datadir.Discard(dataDir, kindRelease, releasesFile, datadir.Unreadable))
 	}
 	return nil
 }
@@ -56,10 +56,10 @@ func CheckRelease(data string) error {
 // CheckFormat returns an error if the data directory was written by a newer release, or if its format file is damaged.
 // It accepts a damaged file whose spare copy declares the current format, because Inspect handles that damage later. It
 // writes nothing.
-func CheckFormat(data string) error {
-	err := format.Check(data)
+func CheckFormat(dataDir string) error {
+	err := format.Check(dataDir)
 	if err != nil && !errors.As(err, new(*format.NewerError)) {
-		spareFormat, spareErr := format.Of(filepath.Join(data, datadir.SpareDir))
+		spareFormat, spareErr := format.Of(filepath.Join(dataDir, datadir.SpareDir))
 		if spareErr == nil && spareFormat == format.Current {
 			return nil
 		}
