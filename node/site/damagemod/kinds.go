@@ -22,7 +22,12 @@ import (
 )
 
 // These are the names of the kinds of file whose loss or damage is reported. lossTexts describes the consequences of
-// losing each kind.
+// losing each kind. The less obvious kinds are:
+//
+// The ledger is the site's replicated database, and the spool holds alerts that wait to enter it. The journal holds
+// events that wait for the event store, and a manifest is the signature that proves events unchanged. A position
+// records how far a log input or a forwarder has read. Observations are discovered assets, vulnerabilities, and the
+// states of hosts and websites. Evidence is the packets kept for an alert.
 const (
 	kindKeys          = "keys"
 	kindSettings      = "settings"
@@ -60,9 +65,11 @@ func configKind() datadir.Kind {
 // Essential files are needed to start, and Harmless ones can be lost without losing data. Bulk files are checked only
 // once a minute. WrittenUnlocked files are also written while the node is stopped.
 //
-// Valid checks a file's content. DetectsDamage means that Valid notices every truncation or, for a database, that its
-// owner moves an unreadable file aside. A damaged file is moved aside, but only at the next start if it is InUse, and
-// not at all if it is KeepInPlace. MoveAside replaces the default way of moving it.
+// Valid checks a file's content. DetectsDamage means that Valid notices every truncation. For a database, it instead
+// means that the code that opens the file moves it aside if it is unreadable.
+//
+// A damaged file is normally moved aside at once. An InUse file is moved only at the next start. A KeepInPlace file is
+// not moved, so that its package can salvage it. MoveAside replaces the default way of moving a file.
 func kinds(cfg *config.Config) []datadir.Kind {
 	raft := filepath.Join(cfg.Data, format.RaftDir)
 	dropLog := func(string) (string, error) { return cluster.DropLog(raft) }
@@ -232,7 +239,8 @@ func cacheKinds() []datadir.Kind {
 	return []datadir.Kind{
 		{Name: kindCache, Patterns: globs("cases.db"), Form: datadir.Database, Harmless: true, InUse: true},
 		{Name: kindCache, Patterns: globs("blobs/*"), Form: datadir.Immutable, Bulk: true, Harmless: true},
-		// The nodes compare these files with each other, so they need no check here.
+		// These are compressed copies of the logs of the site's nodes. The nodes compare these files with each other,
+		// so they need no check here.
 		{Name: kindCache, Patterns: globs("copies/*/*"), Bulk: true, Harmless: true, KeepInPlace: true},
 		{Name: kindCache, Patterns: globs("known-addresses"), Harmless: true, Valid: isText},
 		{Name: kindCache, Patterns: globs("backups.json", clockguard.FileName), Harmless: true, Valid: json.Valid},
@@ -261,6 +269,7 @@ func isValidPosition(b []byte) bool {
 	return len(b) <= 8 || bytes.Count(b, []byte{0}) < len(b)
 }
 
+// isCompletePEM reports whether b is text with at least one PEM block, and every block that begins can be decoded.
 func isCompletePEM(b []byte) bool {
 	blocks, rest := 0, b
 	for {

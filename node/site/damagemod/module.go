@@ -1,7 +1,9 @@
 // Package damagemod watches the data directory for lost and damaged files. It defines the kinds of file that the
-// directory holds. It reports each loss with its remedy in the status and health checks, and tracks the loss until the
-// content is restored ("refilled") or the operator acknowledges the loss. start.go has the code that runs before any
-// module opens.
+// directory holds. It reports each loss with its remedy in the status and health checks. It tracks the loss until the
+// content is restored, which the API calls "refilled", or until the operator acknowledges the loss.
+//
+// The files and their losses are recorded by the host's Inventory. start.go has the code that runs before any module
+// opens.
 package damagemod
 
 import (
@@ -23,7 +25,7 @@ import (
 
 const (
 	scanInterval     = 2 * time.Second
-	scansPerBulkScan = 30 // numerous or busy files (the Bulk kinds) are checked only once in this many scans
+	scansPerBulkScan = 30 // numerous or busy files (bulk files) are checked only once in this many scans
 	reportedFilesMax = 10 // files of one kind in a health report
 )
 
@@ -33,9 +35,9 @@ type Module struct {
 	mesh    *mesh.Mesh
 	storage *storagemod.Module
 
-	// Owned by run.
-	reportedUnreadable uint64 // number of unreadable ledger state files reported so far
-	// newest change that other nodes had sent to the observation store at the last scan
+	// The remaining fields need no lock, because only the run goroutine uses them once it has started.
+	reportedUnreadable uint64 // unreadable state files of the ledger that were already reported
+	// lastPeerChange numbers the newest change that other nodes had sent to the observation store at the last scan.
 	lastPeerChange     uint64
 	segmentRequestedAt map[string]time.Time // when each archive segment was last requested
 }
@@ -57,14 +59,14 @@ func (m *Module) open(h *module.Host) error {
 		func() (n uint64) {
 			for _, l := range m.Inventory.Losses() {
 				if l.Restored.IsZero() {
-					// More counts the further files that this loss stands for.
+					// A loss stands for one listed file, and for UnlistedCount further files of the same kind.
 					n += uint64(1 + l.UnlistedCount)
 				}
 			}
 			return n
 		})
-	// Services start in ascending Order, and Why gives the reason for this position. Budget limits the wait for the
-	// service to stop.
+	// Services start in ascending Order. Why gives the reason for this Order: the scans query the ledger (the site's
+	// replicated database) and the archive, so those must be running. Budget limits the wait for the service to stop.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "inventory",
 		Order:   55,
@@ -77,7 +79,7 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) ready() error {
-	// The inventory records the files of the data directory. Take the baseline with which later scans are compared.
+	// Record the files that the data directory has now. Later scans are compared with this baseline.
 	m.Inventory.Begin()
 	m.reportUnreadableState()
 	return nil
@@ -123,7 +125,8 @@ func (m *Module) checkHealth(context.Context) (telemetry.State, string) {
 	}
 	var groups []*group
 	state := telemetry.OK
-	// Losses with the same description are grouped. Those not yet restored (refilled) come first.
+	// Losses with the same description are grouped. Refilled is the time at which a file was restored, and is zero
+	// while the file is still lost. Sorting by it therefore puts the unrestored losses first.
 	list := m.Losses()
 	slices.SortStableFunc(list, func(a, b api.FileLoss) int { return a.Refilled.Compare(b.Refilled) })
 	for _, l := range list {
@@ -137,6 +140,7 @@ func (m *Module) checkHealth(context.Context) (telemetry.State, string) {
 			i = len(groups)
 			groups = append(groups, &group{text: text})
 		}
+		// More is the number of further files of the same kind that are not listed.
 		groups[i].count += 1 + l.More
 		if len(groups[i].files) < reportedFilesMax {
 			groups[i].files = append(groups[i].files, l.File+" ("+l.Problem+")")

@@ -21,7 +21,9 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// RestoreConfig restores a destroyed configuration file that is inside a data directory.
+// RestoreConfig restores a damaged configuration file from its spare copy. A data directory keeps spare copies of its
+// essential files in the subdirectory datadir.SpareDir. RestoreConfig does nothing unless path has the standard name of
+// the configuration file in a data directory.
 func RestoreConfig(path string) error {
 	if filepath.Base(path) != config.FileName {
 		return nil
@@ -47,6 +49,7 @@ func CheckRelease(dataDir string) error {
 	}
 	name := "releases/" + filepath.Base(state.Current.File)
 	if problem := datadir.Verify(dataDir, name); problem != "" {
+		// Move aside both the damaged program and the state file, which would otherwise still name that program.
 		return errors.Join(datadir.Discard(dataDir, kindRelease, name, problem),
 			datadir.Discard(dataDir, kindRelease, releasesFile, datadir.Unreadable))
 	}
@@ -75,14 +78,13 @@ func Lock(cfg *config.Config, log *slog.Logger) (*datadir.Inventory, error) {
 	}
 	return datadir.Lock(datadir.Config{
 		Dir: cfg.Data, Kinds: kinds(cfg), Logger: log.With("part", "files"),
+		// Starts returns how often the node has started in this directory, or 0 if the counter file is unreadable.
 		Starts: func() uint64 {
 			n, _ := strconv.ParseUint(strings.TrimSpace(string(read(mesh.StartsFile))), 10, 64)
 			return n
 		},
 		// IsReplaced reports whether another program has replaced the directory's contents, which makes the spare
-		// copies obsolete. If the node key equals its spare copy, that is the case when the directory is in an earlier
-		// format. If the key differs, that is the case when the keys load, because they then belong to another node and
-		// are not just damaged.
+		// copies obsolete.
 		IsReplaced: func() bool {
 			spareKey := read(datadir.SpareDir, "node.key")
 			if !isCompletePEM(spareKey) {
@@ -124,6 +126,8 @@ func Credentials(inv *datadir.Inventory, cfg *config.Config, passphrase []byte) 
 	if err != nil && canLoadKeys(cfg, filepath.Join(cfg.Data, datadir.SpareDir)) && inv.Revert() {
 		cred, err = enrol.Load(cfg.Data, passphrase)
 	}
+	// A node that is not enrolled, or a bad passphrase, is not damage. For any other error, add the remedy to its first
+	// line.
 	if err != nil && !errors.Is(err, enrol.ErrNotEnrolled) && !errors.Is(err, gmcrypto.ErrPassphrase) {
 		reason, _, _ := strings.Cut(err.Error(), "\n")
 		return nil, fmt.Errorf("%s; if it is lost or damaged, %s", reason, lostKeysRemedy)
