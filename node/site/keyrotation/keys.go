@@ -20,12 +20,13 @@ import (
 
 // Config configures a Manager. All fields are required.
 type Config struct {
-	Credentials   *enrol.Credentials
+	Credentials *enrol.Credentials
+	// Register records the site's nodes and their shared keys in the ledger, the site's replicated store.
 	Register      *register.Server
 	NodeKeys      func() (enrol.NodeKeys, error)
 	IsLeader      func() bool
 	LeaderChanged func() <-chan struct{} // closed when the result of IsLeader may have changed
-	// Open opens a renewal stream to the parent. It is not called at the top site.
+	// Open opens a stream on which this site asks its parent for a certificate. It is not called at the top site.
 	Open func(ctx context.Context) (net.Conn, error)
 	// OnRenewed is called after the site's key, and with it this node's certificate, has changed.
 	OnRenewed func()
@@ -50,13 +51,15 @@ type Roots interface {
 	Announce(ctx context.Context, roots []*identity.Certificate) error
 }
 
-// Manager keeps the keys of one node up to date and, while that node leads, those of its site.
+// Manager keeps the keys of one node up to date and, while that node is the leader, those of its site. The nodes of a
+// site share a set of secrets that includes the site key. Each change of these secrets is a new generation. The ledger
+// holds one wrapped copy for each node, encrypted to that node's key.
 type Manager struct {
 	cfg Config
 
 	mu         sync.Mutex           // serializes changes
 	adopted    uint64               // generation number of the keys that this node adopted last
-	siteKey    *gmcrypto.PrivateKey // the site key among them, which may not be certified yet
+	siteKey    *gmcrypto.PrivateKey // the site key of that generation, which may not be certified yet
 	lastNotDue time.Time            // when this node started, or last found the root not due for renewal
 
 	lastError atomic.Pointer[string] // why the keys are not up to date; nil if they are
@@ -92,6 +95,8 @@ func (m *Manager) Run(ctx context.Context) error {
 		m.lastError.Store(nil)
 		if err != nil && ctx.Err() == nil {
 			reason := err.Error()
+			// A certificate that is expired or not yet valid may mean that this machine's clock is wrong, or else the
+			// parent's.
 			if hint := enrol.ClockHint(err, time.Now()); hint != "" {
 				reason += " (" + hint + "; else the parent's clock is)"
 			}
@@ -116,8 +121,10 @@ func (m *Manager) Run(ctx context.Context) error {
 }
 
 // step adopts the site's current keys and, on the leader, performs the first maintenance task that is due. more reports
-// whether it performed one. The keys come from the register, which records the site's nodes and their shared keys in
-// the ledger.
+// whether it performed one.
+//
+// The keys come from the register. In its record, Number is the generation of the keys, and Chain is the certificate
+// chain of the site key. Chain is empty until that key is certified.
 func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -142,8 +149,8 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	}
 	isTop, now := cred.IsTop(), time.Now()
 	switch {
-	// Left means that a node was revoked after the current keys were generated. That node knows the keys, so they must
-	// be replaced.
+	// A node has left the site: it was revoked after the current keys were generated. That node knows the keys, so they
+	// must be replaced.
 	case shared.Left:
 		m.cfg.Logger.Info("a node has left: generating new keys for the others")
 		nodeKeys, err := m.cfg.NodeKeys()
@@ -158,6 +165,7 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 		// Drawn is the time at which the keys were generated.
 		shared.Drawn = now
 		if isTop {
+			// The top site has no parent to certify the new key, so that key becomes the next root.
 			shared.Chain, err = cred.SuccessorRoots(secrets.SiteKey.Public(), now)
 			if err != nil {
 				return false, err
@@ -308,7 +316,7 @@ func (m *Manager) adopt(shared *register.Shared) error {
 	return nil
 }
 
-// errBehind means that this node leads but lacks the current keys, so another node must do the work.
+// errBehind means that this node lacks the current keys, so another node must do the work.
 var errBehind = errors.New("this node has not got the site's present keys")
 
 // errParentBehind means that the parent's node that answered has not yet adopted the certificate that another of its
