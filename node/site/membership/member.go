@@ -15,7 +15,8 @@ import (
 	"fengsui/node/api"
 )
 
-// Limits.
+// Limits of the protocol between the nodes of one site. Each stream carries one request and one reply. A frame is a
+// two-byte length followed by JSON.
 const (
 	frameBytesMax = 8 << 10
 	helloTimeout  = 5 * time.Second
@@ -113,6 +114,7 @@ func (h *Handler) join(ctx context.Context, req request, peer identity.Peer) rep
 	if _, _, err := net.SplitHostPort(req.Addr); err != nil {
 		return reply{Code: codeRefused, Text: "the address is not host:port"}
 	}
+	// Stop one second before the asking node's timeout, so that it still receives the reply.
 	ctx, cancel := context.WithTimeout(ctx, replyTimeout-time.Second)
 	defer cancel()
 	err := h.Join(ctx, peer, req.Addr)
