@@ -50,7 +50,7 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 	switch {
 	case errors.Is(err, cluster.ErrLogDamaged):
 		m.Log.Error("the ledger's log is damaged and is put aside", "error", err)
-		aside, repairErr := cluster.DropLog(m.raftDir())
+		movedTo, repairErr := cluster.DropLog(m.raftDir())
 		if repairErr != nil {
 			return nil, errors.Join(err, repairErr)
 		}
@@ -58,7 +58,7 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 			File:    format.RaftDir + "/log",
 			Kind:    KindLedger,
 			Problem: datadir.Unreadable,
-			MovedTo: aside,
+			MovedTo: movedTo,
 		})
 		// From here on, treat the log as lost.
 		err = cluster.ErrLogLost

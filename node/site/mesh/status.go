@@ -27,12 +27,12 @@ func (m *Mesh) MetaOf(node string) gossip.Meta {
 }
 
 func (m *Mesh) Status() api.ClusterStatus {
-	leader, ok := m.Cluster.Leader()
+	leader, hasLeader := m.Cluster.Leader()
 	index, term := m.State.Applied()
 	out := api.ClusterStatus{
 		Leader:   leader,
 		IsLeader: m.Cluster.IsLeader(),
-		Quorum:   ok,
+		Quorum:   hasLeader,
 		Index:    index,
 		Term:     term,
 		Nodes:    []api.NodeStatus{},
@@ -43,7 +43,7 @@ func (m *Mesh) Status() api.ClusterStatus {
 			Addr:   s.Address,
 			Voter:  s.Voter,
 			Alive:  m.Alive(s.Node),
-			Leader: ok && s.Node == leader,
+			Leader: hasLeader && s.Node == leader,
 		})
 	}
 	slices.SortFunc(out.Nodes, func(a, b api.NodeStatus) int { return cmp.Compare(a.Name, b.Name) })
