@@ -43,8 +43,8 @@ func (m *Mesh) offlineClusterConfig() cluster.Config {
 }
 
 // openRepaired opens the Raft cluster. A damaged log is moved aside. If files are damaged or missing and this is the
-// site's only node, the cluster is rebuilt from the node's own state and opened again. If the site has other nodes,
-// openRepaired returns the error, and the caller must use Mesh.refetchState.
+// site's only node, the cluster is rebuilt from the node's own state (the database that the log is applied to) and
+// opened again. If the site has other nodes, openRepaired returns the error, and the caller must use Mesh.refetchState.
 func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 	c, err := m.openCluster()
 	switch {
@@ -74,7 +74,8 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 		// The cluster has opened, or has failed for a reason other than lost files.
 		return c, err
 	}
-	// Only a node that is certain to be alone may rebuild the cluster from its own state, which Reseed does.
+	// Only a node that is certain to be alone may rebuild the cluster from its own state. Reseed does that, and its nil
+	// argument means that there is no other member.
 	if others, known := m.otherNodes(); !known || len(others) > 0 {
 		return nil, err
 	}
@@ -110,6 +111,7 @@ func (m *Mesh) refetchState(ctx context.Context) error {
 	if known && len(others) == 0 { // openRepaired could not reseed, perhaps on a full disk, so retry
 		return cluster.Reseed(m.offlineClusterConfig(), nil)
 	}
+	// Try to rejoin through each live node. forward opens a connection to that node.
 	for _, member := range m.Gossip.Members() {
 		if !member.Alive || member.Name == m.Cred.Member.Node {
 			continue

@@ -51,12 +51,13 @@ var ErrOldCopy = errors.New("this data directory is an old copy of the node's di
 // confirmDisk asks the site's other voters how often they have seen this node start, and compares that with the count
 // on disk. It keeps asking until the voters that have answered form a majority together with this node.
 func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
-	// The Raft log is being reopened after a failure. This process has run since the last check, so no other process
-	// can have used the disk.
+	// confirmDisk is called again when the Raft log is reopened after a failure. The first result still holds, because
+	// this process has been running ever since, and no other process can have used the disk.
 	if m.diskConfirmed {
 		return nil
 	}
 	ownStarts := m.starts
+	// This many other voters, together with this node, are a majority of all voters.
 	needed := (len(others) + 1) / 2
 	answered := map[string]bool{}
 	retry := task.Backoff{First: MinJoinRetryDelay, Max: time.Second}
@@ -72,6 +73,7 @@ func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
 			case err != nil:
 				m.Log.Debug("querying this node's start count from a peer", "asked", s.Node, "error", err)
 				continue
+			// site.Starts is how often the peer has seen this node start.
 			case site.Starts > ownStarts:
 				return fmt.Errorf("%w: %s has seen it start %d times, the disk counts %d: empty the directory and enrol it anew "+
 					"(fengsui node remove %s at another node, then node invite)",
@@ -103,7 +105,8 @@ func (m *Mesh) askSite(ctx context.Context, at link.Target) (membership.Site, er
 }
 
 // learnNodeKeys asks peers for the keys of the site's nodes, until one answers. It does nothing if this node was
-// enrolled without peers. A node that already knows its cluster has also requested the keys in confirmDisk.
+// enrolled without peers. If this node already belongs to a cluster, confirmDisk learns the keys as well, because it
+// also calls askSite.
 func (m *Mesh) learnNodeKeys(ctx context.Context) {
 	retry := task.Backoff{First: MinJoinRetryDelay, Max: MaxJoinRetryDelay}
 	for ctx.Err() == nil && len(m.Cred.Member.Peers) > 0 {
@@ -137,7 +140,7 @@ func (m *Mesh) joinCluster(ctx context.Context) {
 				m.Log.Info("requesting to join the site", "asked", addr, "error", err)
 			}
 		}
-		if len(m.peers()) == 0 && m.Cluster.IsLeader() { // the only node must update its own address
+		if len(m.peers()) == 0 && m.Cluster.IsLeader() { // a site's only node has no peer to ask, so it updates its own address
 			attemptCtx, cancel := context.WithTimeout(ctx, JoinTimeout)
 			if err := m.Cluster.AddVoter(attemptCtx, m.Cred.Member.Node, m.Link.Advertise()); err != nil {
 				m.Log.Debug("update own address", "error", err)

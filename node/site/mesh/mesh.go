@@ -45,13 +45,15 @@ func (m *Mesh) openComponents() error {
 	if err != nil {
 		return err
 	}
+	// The replica wraps the Raft cluster and reopens it after a failure. Open opens the cluster, and Fetch fetches the
+	// state from another node.
 	m.Cluster = replica.New(replica.Config{
 		State: m.State, Open: m.openRepaired, Fetch: m.refetchState,
 		// Final is the error after which the cluster is not reopened.
 		Logger: m.Log.With("part", "raft"), Final: ErrOldCopy, RetryFirst: m.opt.Retry,
 	})
-	// The ledger's commands pass through two wrappers. The first marks them while this node's clock is not trusted, and
-	// the second makes retried changes idempotent.
+	// The ledger's commands pass through two wrappers. The first marks each command that is proposed while this node's
+	// clock is not trusted. The second makes retried changes idempotent.
 	m.Ledger = ledger.New(m.State, clockCheckingProposer{
 		next:  idempotency.Proposer{Next: m.Cluster, PreparatoryKinds: preparatoryKinds()},
 		clock: m.Clock,
@@ -107,7 +109,8 @@ func (m *Mesh) openCluster() (*cluster.Cluster, error) {
 		FreeBytesMin: uint64(m.Config.Limits.FreeBytes),
 		Logger:       m.Log.With("part", "raft"),
 	}
-	// Divide the log's disk budget: two thirds may accumulate before a snapshot, and one third is kept after it.
+	// Divide the log's disk budget: two thirds may accumulate before a snapshot, and one third is kept after it. Each
+	// file of the log takes at most a twelfth of the budget.
 	if size := uint64(m.Config.Limits.RaftLogBytes); size != 0 {
 		cfg.SnapshotBytes = size / 3 * 2
 		cfg.TrailingBytes = size / 3
@@ -153,6 +156,7 @@ func (m *Mesh) forward(ctx context.Context, node string) (net.Conn, error) {
 
 // fetchState fetches the ledger's state from any other node of the site into the Raft directory.
 func (m *Mesh) fetchState(ctx context.Context, dir string) error {
+	// This error is returned if there is no live node to ask. Otherwise the last attempt's error replaces it.
 	err := errors.New("this node's ledger is incomplete and no other node of the site can be asked: if it has none, begin it anew from a backup (fengsui node restore)")
 	for _, g := range m.Gossip.Members() {
 		if !g.Alive || g.Name == m.Cred.Member.Node {
@@ -316,6 +320,7 @@ type Options struct {
 // of records. It may first wait for that class's backlog to shrink; see backlog.Limiter. If a batch fails after others
 // have succeeded, it returns the answers for those, without an error.
 func (m *Mesh) AppendOwn(ctx context.Context, batches [][]byte) ([]journal.Answer, error) {
+	// Decode the first batch only to learn the class of the records.
 	if len(batches) > 0 {
 		if first, err := journal.DecodeFormed(batches[0]); err == nil { // on error the ledger refuses the batch
 			m.backlog.Wait(ctx, first.Class)

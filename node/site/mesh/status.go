@@ -26,6 +26,7 @@ func (m *Mesh) MetaOf(node string) gossip.Meta {
 	return gossip.Meta{}
 }
 
+// Status returns the state of the site's Raft cluster. The site has a quorum if a leader is known.
 func (m *Mesh) Status() api.ClusterStatus {
 	leader, hasLeader := m.Cluster.Leader()
 	index, term := m.State.Applied()
@@ -78,6 +79,8 @@ func (m *Mesh) LivePeers() (list []string) {
 	return list
 }
 
+// checkHaltedStreams is the health check for halted streams. A stream is the hash chain of one site's records of one
+// class. It is halted, and accepts no more records, if its content is disputed.
 func (m *Mesh) checkHaltedStreams(context.Context) (telemetry.State, string) {
 	if list := m.Halted(); len(list) > 0 {
 		return telemetry.Degraded, strings.Join(list, ", ") +
@@ -86,6 +89,8 @@ func (m *Mesh) checkHaltedStreams(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
+// checkState is the health check of the ledger, the site's replicated state machine. It reports the first problem that
+// it finds.
 func (m *Mesh) checkState(context.Context) (telemetry.State, string) {
 	if err := m.State.Err(); err != nil {
 		return telemetry.Failing, err.Error()
@@ -98,12 +103,13 @@ func (m *Mesh) checkState(context.Context) (telemetry.State, string) {
 	if s := m.State.Stats(); s.Unreadable > 0 {
 		return telemetry.Degraded, "the ledger's state could not be read and was made anew from log and snapshots: look at the disk"
 	}
+	// Differing counts the other voters whose state differed from this node's at the last comparison.
 	if s := m.Cluster.Stats(); s.Differing > 0 {
 		return telemetry.Degraded, fmt.Sprintf("%d other nodes hold another state of the ledger, and neither side is the majority: compare what "+
 			"they show, and replace the one that is wrong (fengsui node replace)",
 			s.Differing)
 	}
-	// This counts the commands that were applied without their audit entry.
+	// Untold counts the commands that were applied without their audit entry.
 	if s := m.State.Stats(); s.Untold > 0 {
 		return telemetry.Degraded, fmt.Sprintf(
 			"%d commands stand without their line in the audit: report it with this node's log", s.Untold)
@@ -121,6 +127,7 @@ func (m *Mesh) registerMetrics() {
 	m.Counter("fengsui_ledger_panics_total", "Commands refused because a table failed on them.", func() uint64 {
 		return m.State.Stats().Panics
 	})
+	// "The site's agreement" in this help text is the Raft consensus among the site's nodes.
 	m.Counter("fengsui_ledger_failures_total", "Times this node's part in the site's agreement has failed.",
 		m.Cluster.Failures)
 	m.Gauge("fengsui_ledger_read_only", "Whether the ledger takes no commands from this node.", func() uint64 {
@@ -149,6 +156,8 @@ func (m *Mesh) registerMetrics() {
 	})
 }
 
+// raftBytes returns the total size of the files in the Raft directory. It ignores errors, because files may be removed
+// during the walk.
 func (m *Mesh) raftBytes() (total uint64) {
 	_ = filepath.WalkDir(m.raftDir(), func(_ string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
