@@ -65,7 +65,7 @@ type Config struct {
 
 type migration struct {
 	Config
-	work      string
+	workPath  string
 	afterStep func(step string) // lets tests inspect the directory after each step
 }
 
@@ -77,21 +77,21 @@ func run(cfg Config, afterStep func(string)) error {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	m := &migration{Config: cfg, work: filepath.Join(cfg.Dir, workDir), afterStep: afterStep}
-	declared, err := format.Of(cfg.Dir)
+	m := &migration{Config: cfg, workPath: filepath.Join(cfg.Dir, workDir), afterStep: afterStep}
+	dirFormat, err := format.Of(cfg.Dir)
 	if err != nil {
 		return err
 	}
-	if exists(filepath.Join(m.work, checkedFile)) {
+	if exists(filepath.Join(m.workPath, checkedFile)) {
 		return m.install()
 	}
-	if err := os.RemoveAll(m.work); err != nil {
+	if err := os.RemoveAll(m.workPath); err != nil {
 		return fmt.Errorf("remove an unfinished migration: %w", err)
 	}
 	enrolled := exists(filepath.Join(cfg.Dir, nodeCrtFile))
 	// There is nothing to migrate if the format is current, or if the directory has neither a certificate nor a site
 	// key.
-	if declared == format.Current || (!enrolled && !exists(filepath.Join(cfg.Dir, siteKeyFile))) {
+	if dirFormat == format.Current || (!enrolled && !exists(filepath.Join(cfg.Dir, siteKeyFile))) {
 		return nil
 	}
 	keys, err := readKeys(cfg.Dir, cfg.Site, cfg.Passphrase)
@@ -107,7 +107,7 @@ func run(cfg Config, afterStep func(string)) error {
 	began := time.Now()
 	m.Logger.Info("migrating the data directory", "dir", cfg.Dir, "from", 1, "to", format.Current)
 	if err := m.build(keys); err != nil {
-		err = errors.Join(err, os.RemoveAll(m.work))
+		err = errors.Join(err, os.RemoveAll(m.workPath))
 		return fmt.Errorf(
 			"migrate %s from format 1 to %d (it is unchanged, and the earlier release still runs on it): %w", cfg.Dir,
 			format.Current, err)
@@ -123,7 +123,7 @@ func run(cfg Config, afterStep func(string)) error {
 // Needed reports whether the next start will migrate a data directory, as far as the directory can be read. It writes
 // nothing.
 func Needed(dir string, site identity.Site, passphrase []byte) bool {
-	if declared, err := format.Of(dir); err != nil || declared == format.Current {
+	if dirFormat, err := format.Of(dir); err != nil || dirFormat == format.Current {
 		return false
 	}
 	keys, err := readKeys(dir, site, passphrase)
@@ -142,14 +142,14 @@ func (m *migration) build(keys *oldKeys) error {
 		}
 	}
 	for _, name := range []string{nodeKeyFile, nodeCrtFile, dataKeyFile, trustFile, memberFile} {
-		if err := copyTree(filepath.Join(m.Dir, name), filepath.Join(m.work, name)); err != nil {
+		if err := copyTree(filepath.Join(m.Dir, name), filepath.Join(m.workPath, name)); err != nil {
 			return err
 		}
 	}
-	if err := keys.writeSiteKey(filepath.Join(m.work, siteKeyFile)); err != nil {
+	if err := keys.writeSiteKey(filepath.Join(m.workPath, siteKeyFile)); err != nil {
 		return err
 	}
-	cred, err := enrol.Load(m.work, m.Passphrase)
+	cred, err := enrol.Load(m.workPath, m.Passphrase)
 	if err != nil {
 		return err
 	}
@@ -162,11 +162,11 @@ func (m *migration) build(keys *oldKeys) error {
 		return err
 	}
 	m.afterStep("membership")
-	if err := copySpool(filepath.Join(m.Dir, spoolDir), filepath.Join(m.work, oldSpoolDir), history.Term); err != nil {
+	if err := copySpool(filepath.Join(m.Dir, spoolDir), filepath.Join(m.workPath, oldSpoolDir), history.Term); err != nil {
 		return err
 	}
 	m.afterStep("spool")
-	if err := durable.WriteFile(filepath.Join(m.work, checkedFile), nil, 0o600); err != nil {
+	if err := durable.WriteFile(filepath.Join(m.workPath, checkedFile), nil, 0o600); err != nil {
 		return err
 	}
 	m.afterStep("checked")
@@ -176,14 +176,14 @@ func (m *migration) build(keys *oldKeys) error {
 // writeMemberFile writes the membership file and the start count. Format 1 did not record the key of a site's first
 // node, so every node is listed with a zero fingerprint, which means "key not recorded". Until such a node has
 // registered its key, the other nodes identify it by its name and certificate.
-func (m *migration) writeMemberFile(member enrol.Member, h cluster.History) error {
+func (m *migration) writeMemberFile(member enrol.Member, history cluster.History) error {
 	member.NodeKeys = enrol.NodeKeys{}
-	for _, s := range h.Servers {
+	for _, s := range history.Servers {
 		member.NodeKeys[s.Node] = gmcrypto.Fingerprint{}
 	}
 	// This node joined an existing site, but does not know the names of the other nodes yet. AnyNode is a wildcard for
 	// them.
-	if len(h.Servers) == 0 && !member.First {
+	if len(history.Servers) == 0 && !member.First {
 		member.NodeKeys[enrol.AnyNode] = gmcrypto.Fingerprint{}
 	}
 	b, err := json.MarshalIndent(member, "", "  ")
@@ -192,10 +192,10 @@ func (m *migration) writeMemberFile(member enrol.Member, h cluster.History) erro
 	}
 	// The starts file counts how often the node has started. The converted register, which is the site's table of
 	// members, records one start for each node, so the file must hold 1 too.
-	if err := durable.WriteFile(filepath.Join(m.work, startsFile), []byte("1"), 0o600); err != nil {
+	if err := durable.WriteFile(filepath.Join(m.workPath, startsFile), []byte("1"), 0o600); err != nil {
 		return err
 	}
-	return durable.WriteFile(filepath.Join(m.work, memberFile), append(b, '\n'), 0o600)
+	return durable.WriteFile(filepath.Join(m.workPath, memberFile), append(b, '\n'), 0o600)
 }
 
 // install moves the checked files into place. The site's key is removed first and installed last, so that no earlier
@@ -206,7 +206,7 @@ func (m *migration) install() error {
 		return err
 	}
 	for _, name := range []string{siteKeyFile, memberFile, startsFile, stateDir, raftDir} {
-		if !exists(filepath.Join(m.work, name)) { // the new one is in place already
+		if !exists(filepath.Join(m.workPath, name)) { // the new one is in place already
 			continue
 		}
 		if err := m.move(m.Dir, oldDir, name); err != nil {
@@ -214,13 +214,13 @@ func (m *migration) install() error {
 		}
 	}
 	// While the new site key is not installed, the spool directory is still the old one.
-	if exists(filepath.Join(m.work, siteKeyFile)) {
+	if exists(filepath.Join(m.workPath, siteKeyFile)) {
 		if err := m.move(m.Dir, oldDir, spoolDir); err != nil {
 			return err
 		}
 	}
 	for _, name := range []string{oldSpoolDir, raftDir, stateDir, startsFile, memberFile, siteKeyFile} {
-		if err := m.move(m.work, m.Dir, name); err != nil {
+		if err := m.move(m.workPath, m.Dir, name); err != nil {
 			return err
 		}
 	}
@@ -228,11 +228,11 @@ func (m *migration) install() error {
 		return err
 	}
 	m.afterStep("format")
-	if err := durable.Remove(filepath.Join(m.work, checkedFile)); err != nil {
+	if err := durable.Remove(filepath.Join(m.workPath, checkedFile)); err != nil {
 		return err
 	}
 	m.afterStep("installed")
-	return os.RemoveAll(m.work)
+	return os.RemoveAll(m.workPath)
 }
 
 // move moves a file or directory, if it exists.

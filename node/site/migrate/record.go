@@ -21,7 +21,7 @@ type reader struct {
 	err error
 }
 
-func (r *reader) bytes(n int) []byte {
+func (r *reader) readBytes(n int) []byte {
 	if r.err == nil && (n < 0 || len(r.b)-r.off < n) {
 		r.err = fmt.Errorf("%d bytes wanted at byte %d of %d", n, r.off, len(r.b))
 	}
@@ -33,24 +33,24 @@ func (r *reader) bytes(n int) []byte {
 }
 
 func (r *reader) readBigEndian(size int) (n uint64) {
-	for _, b := range r.bytes(size) {
+	for _, b := range r.readBytes(size) {
 		n = n<<8 | uint64(b)
 	}
 	return n
 }
 
-// text reads a string with a one-byte length prefix.
-func (r *reader) text() string { return string(r.bytes(int(r.readBigEndian(1)))) }
+// readText reads a string with a one-byte length prefix.
+func (r *reader) readText() string { return string(r.readBytes(int(r.readBigEndian(1)))) }
 
-func (r *reader) stream() journal.Stream {
+func (r *reader) readStream() journal.Stream {
 	return journal.Stream{
-		Origin: identity.Site(r.text()),
+		Origin: identity.Site(r.readText()),
 		Epoch:  uint32(r.readBigEndian(4)),
 		Class:  wire.Class(r.readBigEndian(1)),
 	}
 }
 
-func (r *reader) end() error {
+func (r *reader) checkEnd() error {
 	if r.err == nil && r.off != len(r.b) {
 		r.err = fmt.Errorf("%d bytes left over at byte %d", len(r.b)-r.off, r.off)
 	}
@@ -82,14 +82,14 @@ func parseStored(b []byte) (o oldRecord, err error) {
 	if v := r.readBigEndian(1); r.err == nil && v != 1 {
 		return o, fmt.Errorf("a stored record of version %d", v)
 	}
-	copy(o.id[:], r.bytes(len(o.id)))
+	copy(o.id[:], r.readBytes(len(o.id)))
 	o.at = int64(r.readBigEndian(8))
 	o.ingest = int64(r.readBigEndian(8))
 	o.received = int64(r.readBigEndian(8))
 	// Skip the size.
-	r.bytes(4)
-	o.kind = r.text()
-	o.payload = r.bytes(len(b) - r.off)
+	r.readBytes(4)
+	o.kind = r.readText()
+	o.payload = r.readBytes(len(b) - r.off)
 	return o, r.err
 }
 

@@ -34,8 +34,8 @@ const (
 	spoolBatchRecords = 256
 )
 
-// segments lists the files of a spool, the oldest first.
-func segments(dir string) (names []string, err error) {
+// listSegments lists the files of a spool, the oldest first.
+func listSegments(dir string) (names []string, err error) {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -51,7 +51,7 @@ func segments(dir string) (names []string, err error) {
 // copySpool copies the segments of the old spool to the directory in which [Spool] looks for them, and records the last
 // Raft term there.
 func copySpool(from, to string, term uint64) error {
-	names, err := segments(from)
+	names, err := listSegments(from)
 	if err != nil || len(names) == 0 {
 		return err
 	}
@@ -72,27 +72,27 @@ func copySpool(from, to string, term uint64) error {
 
 // eachFrame calls f for each frame of a segment: u32 length, u32 CRC-32C, encrypted record. It returns the offset of
 // any damage, or -1. A truncated last frame is a write that was never acknowledged.
-func eachFrame(b []byte, f func(sealed []byte) error) (damage int, err error) {
+func eachFrame(b []byte, f func(encrypted []byte) error) (damageOffset int, err error) {
 	table := crc32.MakeTable(crc32.Castagnoli)
 	const headerBytes = 8                                   // the length and the checksum
 	const maxFrameBytes = wire.RecordPayloadBytesMax + 4096 // the payload, plus an allowance for the rest
-	at := 0
-	for len(b)-at >= headerBytes {
-		size := int(binary.BigEndian.Uint32(b[at:]))
+	offset := 0
+	for len(b)-offset >= headerBytes {
+		size := int(binary.BigEndian.Uint32(b[offset:]))
 		if size <= 0 || size > maxFrameBytes {
-			return at, nil
+			return offset, nil
 		}
-		if size > len(b)-at-headerBytes {
+		if size > len(b)-offset-headerBytes {
 			break
 		}
-		body := b[at+headerBytes : at+headerBytes+size]
-		if crc32.Checksum(body, table) != binary.BigEndian.Uint32(b[at+4:]) {
-			return at, nil
+		body := b[offset+headerBytes : offset+headerBytes+size]
+		if crc32.Checksum(body, table) != binary.BigEndian.Uint32(b[offset+4:]) {
+			return offset, nil
 		}
 		if err := f(body); err != nil {
 			return -1, err
 		}
-		at += headerBytes + size
+		offset += headerBytes + size
 	}
 	return -1, nil
 }
@@ -138,14 +138,14 @@ func (s *Spool) Run(ctx context.Context) error {
 
 func (s *Spool) deliver(ctx context.Context) error {
 	dir := filepath.Join(s.Dir, oldSpoolDir)
-	text, err := os.ReadFile(filepath.Join(dir, termFile))
+	termText, err := os.ReadFile(filepath.Join(dir, termFile))
 	if errors.Is(err, fs.ErrNotExist) { // nothing was spooled, or all is delivered
 		return os.RemoveAll(dir)
 	}
 	if err != nil {
 		return err
 	}
-	term, err := strconv.ParseUint(strings.TrimSpace(string(text)), 10, 64)
+	lastOldTerm, err := strconv.ParseUint(strings.TrimSpace(string(termText)), 10, 64)
 	if err != nil {
 		return fmt.Errorf("read %s: %w", filepath.Join(dir, termFile), err)
 	}
@@ -155,11 +155,11 @@ func (s *Spool) deliver(ctx context.Context) error {
 		return err
 	}
 	s.waiting.Store(count)
-	if err := s.waitForNewTerm(ctx, term); err != nil {
+	if err := s.waitForNewTerm(ctx, lastOldTerm); err != nil {
 		return err
 	}
 	d := &delivery{Spool: s, seen: map[journal.ID]bool{}, lastBatchNumber: map[wire.Class]uint64{}}
-	if _, err := s.forEachRecord(dir, func(sealed []byte) error { return d.add(ctx, sealed) }); err != nil {
+	if _, err := s.forEachRecord(dir, func(encrypted []byte) error { return d.add(ctx, encrypted) }); err != nil {
 		return err
 	}
 	if err := d.flush(ctx); err != nil {
@@ -191,8 +191,8 @@ func (s *Spool) waitForNewTerm(ctx context.Context, term uint64) error {
 	}
 }
 
-func (s *Spool) forEachRecord(dir string, f func(sealed []byte) error) (damaged []string, err error) {
-	names, err := segments(dir)
+func (s *Spool) forEachRecord(dir string, f func(encrypted []byte) error) (damaged []string, err error) {
+	names, err := listSegments(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -201,12 +201,12 @@ func (s *Spool) forEachRecord(dir string, f func(sealed []byte) error) (damaged 
 		if err != nil {
 			return nil, err
 		}
-		at, err := eachFrame(b, f)
+		damageOffset, err := eachFrame(b, f)
 		if err != nil {
 			return nil, err
 		}
-		if at >= 0 {
-			damaged = append(damaged, fmt.Sprintf("%s, byte %d", name, at))
+		if damageOffset >= 0 {
+			damaged = append(damaged, fmt.Sprintf("%s, byte %d", name, damageOffset))
 		}
 	}
 	return damaged, nil
@@ -224,14 +224,14 @@ type delivery struct {
 	batchBytes      int
 }
 
-func (d *delivery) add(ctx context.Context, sealed []byte) error {
+func (d *delivery) add(ctx context.Context, encrypted []byte) error {
 	// The ledger identifies the sender of a batch by a process ID. Derive it from the first record, so that it is the
 	// same at every attempt.
 	if d.process == (journal.Process{}) {
-		sum := gmcrypto.SM3(sealed) // an encrypted record begins with random bytes, so this id is unique to the spool
+		sum := gmcrypto.SM3(encrypted) // an encrypted record begins with random bytes, so this id is unique to the spool
 		copy(d.process[:], sum[:])
 	}
-	r, class, err := d.decodeRecord(sealed)
+	r, class, err := d.decodeRecord(encrypted)
 	if err != nil {
 		d.Logger.Error("a record spooled by the earlier release cannot be read", "error", err,
 			"kept", filepath.Join(d.Dir, oldFilesDir, spoolDir))
@@ -259,8 +259,8 @@ func (d *delivery) add(ctx context.Context, sealed []byte) error {
 	return nil
 }
 
-func (d *delivery) decodeRecord(sealed []byte) (r journal.Record, class wire.Class, err error) {
-	plain, err := d.Sealer.Open(nil, sealed, []byte(spoolAAD))
+func (d *delivery) decodeRecord(encrypted []byte) (r journal.Record, class wire.Class, err error) {
+	plain, err := d.Sealer.Open(nil, encrypted, []byte(spoolAAD))
 	if err != nil {
 		return r, 0, err
 	}

@@ -56,9 +56,9 @@ func recordKey(stream journal.Stream, seq uint64) []byte {
 
 func getStream(b *bbolt.Bucket, stream journal.Stream) oldStream {
 	r := reader{b: b.Get(streamKey(stream))}
-	high := r.readBigEndian(8)
-	delivered := r.readBigEndian(8)
-	return oldStream{Lane: stream, lastStored: high, lastAcked: delivered}
+	lastStored := r.readBigEndian(8)
+	lastAcked := r.readBigEndian(8)
+	return oldStream{Lane: stream, lastStored: lastStored, lastAcked: lastAcked}
 }
 
 func putStream(b *bbolt.Bucket, stream oldStream) error {
@@ -73,10 +73,10 @@ func oldStreams(b *bbolt.Bucket) (list []oldStream, err error) {
 		r := reader{b: k, off: 1}
 		stream := journal.Stream{
 			Class:  wire.Class(r.readBigEndian(1)),
-			Origin: identity.Site(r.text()),
+			Origin: identity.Site(r.readText()),
 			Epoch:  uint32(r.readBigEndian(4)),
 		}
-		if err := r.end(); err != nil {
+		if err := r.checkEnd(); err != nil {
 			return nil, fmt.Errorf("the key of a lane: %w", err)
 		}
 		list = append(list, getStream(b, stream))
@@ -105,11 +105,11 @@ func translateEntry(b []byte) ([]byte, error) {
 		if at := int64(r.readBigEndian(8)); at != math.MinInt64 { // MinInt64 encodes the zero time
 			c.At = time.Unix(0, at)
 		}
-		copy(c.ID[:], r.bytes(len(c.ID)))
-		c.Body = r.bytes(int(r.readBigEndian(4)))
+		copy(c.ID[:], r.readBytes(len(c.ID)))
+		c.Body = r.readBytes(int(r.readBigEndian(4)))
 		list = append(list, c)
 	}
-	if err := r.end(); err != nil {
+	if err := r.checkEnd(); err != nil {
 		return nil, err
 	}
 	return fsm.EncodeEntry(list)
@@ -124,8 +124,8 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	r := &reader{b: c.Body}
 	commandTime := uint64(c.At.UnixNano())
 	// Read this site's current epoch, which is 1 if none is stored.
-	own := reader{b: b.Get([]byte{'o'})}
-	epoch := max(uint32(own.readBigEndian(4)), 1)
+	ownSite := reader{b: b.Get([]byte{'o'})}
+	epoch := max(uint32(ownSite.readBigEndian(4)), 1)
 	var err error
 	switch c.Kind {
 	case kindAppend:
@@ -136,7 +136,7 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		// The body is a count(2), and then for each acknowledgement a stream and a sequence number(8). Streams without
 		// records are ignored.
 		for n := r.readBigEndian(2); n > 0 && r.err == nil && err == nil; n-- {
-			stream := getStream(b, r.stream())
+			stream := getStream(b, r.readStream())
 			seq := r.readBigEndian(8)
 			stream.lastAcked = max(stream.lastAcked, min(seq, stream.lastStored))
 			if stream.lastStored > 0 {
@@ -145,19 +145,19 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		}
 	case kindEpoch:
 		// The body is this site's code and the new epoch(4). The epoch never decreases.
-		origin := r.text()
-		next := uint32(r.readBigEndian(4))
-		err = b.Put([]byte{'o'}, appendText(binary.BigEndian.AppendUint32(nil, max(epoch, next)), origin))
+		origin := r.readText()
+		newEpoch := uint32(r.readBigEndian(4))
+		err = b.Put([]byte{'o'}, appendText(binary.BigEndian.AppendUint32(nil, max(epoch, newEpoch)), origin))
 	}
 	if err != nil {
 		return nil, err
 	}
-	return nil, r.end()
+	return nil, r.checkEnd()
 }
 
 // readStored reads a stored record from a command, and sets the time at which this site received it.
 func readStored(r *reader, at uint64) ([]byte, error) {
-	stored := bytes.Clone(r.bytes(int(r.readBigEndian(4))))
+	stored := bytes.Clone(r.readBytes(int(r.readBigEndian(4))))
 	if _, err := parseStored(stored); err != nil {
 		return nil, err
 	}
@@ -168,15 +168,15 @@ func readStored(r *reader, at uint64) ([]byte, error) {
 // applyAppend stores this site's own records, skipping those whose id is known. at is the command's time. The body is
 // the origin and a count(2), and then for each record its class(1), its length(4) and the stored record.
 func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
-	origin := identity.Site(r.text())
+	origin := identity.Site(r.readText())
 	for n := r.readBigEndian(2); n > 0; n-- {
 		stream := getStream(b, journal.Stream{Origin: origin, Epoch: epoch, Class: wire.Class(r.readBigEndian(1))})
 		stored, err := readStored(r, at)
 		if err != nil {
 			return err
 		}
-		id := append([]byte{'i'}, stored[offsetID:offsetID+16]...)
-		if b.Get(id) != nil {
+		idKey := append([]byte{'i'}, stored[offsetID:offsetID+16]...)
+		if b.Get(idKey) != nil {
 			continue
 		}
 		binary.BigEndian.PutUint64(stored[offsetIngest:], at)
@@ -184,7 +184,7 @@ func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 			return err
 		}
 		position := append(binary.BigEndian.AppendUint32(nil, epoch), byte(stream.Class))
-		if err := b.Put(id, binary.BigEndian.AppendUint64(position, stream.lastStored)); err != nil {
+		if err := b.Put(idKey, binary.BigEndian.AppendUint64(position, stream.lastStored)); err != nil {
 			return err
 		}
 	}
@@ -195,9 +195,9 @@ func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 // body is the child and a count(2) of batches. Each batch is a stream, its first sequence number(8), a count(2), and
 // that many stored records, each with its length(4).
 func applyAccept(b *bbolt.Bucket, r *reader, at uint64) error {
-	r.text() // skip the child that sent them
+	r.readText() // skip the child that sent them
 	for batches := r.readBigEndian(2); batches > 0 && r.err == nil; batches-- {
-		stream := getStream(b, r.stream())
+		stream := getStream(b, r.readStream())
 		seq := r.readBigEndian(8)
 		for n := r.readBigEndian(2); n > 0; n, seq = n-1, seq+1 {
 			stored, err := readStored(r, at)

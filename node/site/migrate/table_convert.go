@@ -35,11 +35,11 @@ var copiedTables = []string{schema.TableRegister, schema.TableIssue}
 
 // convertLedger converts the state and the Raft log. It works on copies of the old files: it applies the rest of the
 // old log to the old state, converts that state, checks the result, and starts a new log from it.
-func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, err error) {
-	copies := filepath.Join(m.work, copiesDir)
+func (m *migration) convertLedger(cred *enrol.Credentials) (history cluster.History, err error) {
+	copies := filepath.Join(m.workPath, copiesDir)
 	for _, name := range []string{stateDir, raftDir} {
 		if err := copyTree(filepath.Join(m.Dir, name), filepath.Join(copies, name)); err != nil {
-			return h, err
+			return history, err
 		}
 	}
 	// afterStep lets tests inspect the directory after each step.
@@ -50,38 +50,38 @@ func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, e
 		{Name: oldTableName, Kinds: []uint16{kindAppend, kindAccept, kindAcked, kindEpoch}, Table: oldTable{}},
 	})
 	if err != nil {
-		return h, err
+		return history, err
 	}
 	defer func() { _ = oldState.Close() }() // for the error paths; on success, Close is called and checked below
-	h, err = cluster.Replay(m.raftConfig(cred, copies, oldState), translateEntry)
+	history, err = cluster.Replay(m.raftConfig(cred, copies, oldState), translateEntry)
 	if err != nil {
-		return h, err
+		return history, err
 	}
 	m.afterStep("log")
 	codec, err := journal.NewCodec()
 	if err != nil {
-		return h, err
+		return history, err
 	}
 	err = oldState.View(func(tx *bbolt.Tx) error {
-		c := &converter{oldState: tx, cred: cred, codec: codec, servers: h.Servers}
-		if err := c.write(filepath.Join(m.work, stateDir)); err != nil {
+		c := &converter{oldState: tx, cred: cred, codec: codec, servers: history.Servers}
+		if err := c.write(filepath.Join(m.workPath, stateDir)); err != nil {
 			return err
 		}
 		m.afterStep("state")
-		newState, err := fsm.Open(filepath.Join(m.work, stateDir), m.Tables(cred.Member.Site))
+		newState, err := fsm.Open(filepath.Join(m.workPath, stateDir), m.Tables(cred.Member.Site))
 		if err != nil {
 			return err
 		}
 		if err = newState.View(c.check); err == nil {
-			err = cluster.Resume(m.raftConfig(cred, m.work, newState), h)
+			err = cluster.Resume(m.raftConfig(cred, m.workPath, newState), history)
 		}
 		return errors.Join(err, newState.Close())
 	})
 	if err := errors.Join(err, oldState.Close()); err != nil {
-		return h, err
+		return history, err
 	}
 	m.afterStep("snapshot")
-	return h, os.RemoveAll(copies)
+	return history, os.RemoveAll(copies)
 }
 
 func (m *migration) raftConfig(cred *enrol.Credentials, dir string, f *fsm.FSM) cluster.Config {
@@ -203,13 +203,13 @@ func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 
 // addEpoch records the epoch of a stream. An epoch of another site gets a grant, a statement signed by this site,
 // because the parent accepts no relayed records without one.
-func (c *converter) addEpoch(to journal.Importer, stream journal.Stream) (err error) {
+func (c *converter) addEpoch(importer journal.Importer, stream journal.Stream) (err error) {
 	// Life is the epoch's ID, and the grant's Head repeats it.
 	epoch := journal.EpochInfo{Origin: stream.Origin, Epoch: stream.Epoch, Life: epochID(stream)}
 	// A grant is verified as of its own time, so use a time at which all of the site's certificates were valid.
-	at := int64(0)
+	grantTime := int64(0)
 	for _, crt := range c.cred.SiteChain() {
-		at = max(at, crt.NotBefore().UnixNano())
+		grantTime = max(grantTime, crt.NotBefore().UnixNano())
 	}
 	if site := c.cred.Member.Site; stream.Origin != site {
 		grant := journal.Statement{
@@ -217,19 +217,19 @@ func (c *converter) addEpoch(to journal.Importer, stream journal.Stream) (err er
 			By:   site,
 			Lane: journal.Stream{Origin: stream.Origin, Epoch: stream.Epoch},
 			Head: epoch.Life,
-			At:   at,
+			At:   grantTime,
 		}
 		epoch.Grant, err = grant.Sign(signer{c.cred})
 		if err != nil {
 			return err
 		}
 	}
-	return to.AddEpoch(epoch, at)
+	return importer.AddEpoch(epoch, grantTime)
 }
 
 // addRecords converts the next recordsPerTx records, each into a batch of its own.
 func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
-	to := journal.NewImporter(tx.Bucket([]byte(schema.TableJournal)))
+	importer := journal.NewImporter(tx.Bucket([]byte(schema.TableJournal)))
 	for n := 0; n < recordsPerTx && len(merged.next) > 0; n++ {
 		next, err := merged.pop()
 		if err != nil {
@@ -242,7 +242,7 @@ func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
 		if err != nil {
 			return fmt.Errorf("record %d of stream %s: %w", next.seq, next.stream.Lane, err)
 		}
-		err = to.Add(journal.Imported{
+		err = importer.Add(journal.Imported{
 			Lane:      next.stream.Lane,
 			Life:      epochID(next.stream.Lane),
 			First:     next.seq,
@@ -261,9 +261,9 @@ func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
 // check reads the new state as a node would, and compares it with the old one.
 func (c *converter) check(tx *bbolt.Tx) error {
 	for _, name := range copiedTables {
-		to := tx.Bucket([]byte(name))
+		newTable := tx.Bucket([]byte(name))
 		err := c.oldState.Bucket([]byte(name)).ForEach(func(k, v []byte) error {
-			if !bytes.Equal(to.Get(k), c.convertRow(name, k, v)) {
+			if !bytes.Equal(newTable.Get(k), c.convertRow(name, k, v)) {
 				return fmt.Errorf("row %q of the table %s differs after the conversion", k, name)
 			}
 			return nil
@@ -273,7 +273,7 @@ func (c *converter) check(tx *bbolt.Tx) error {
 		}
 	}
 	b := tx.Bucket([]byte(schema.TableJournal))
-	found, err := c.checkRecords(b)
+	countByStream, err := c.checkRecords(b)
 	if err != nil {
 		return err
 	}
@@ -287,11 +287,11 @@ func (c *converter) check(tx *bbolt.Tx) error {
 			return err
 		}
 		// lastStored is the old stream's last sequence number, and thus its number of records.
-		if found[stream.Lane] != stream.lastStored || converted.Produced() != stream.lastStored ||
+		if countByStream[stream.Lane] != stream.lastStored || converted.Produced() != stream.lastStored ||
 			converted.Delivered() != stream.lastAcked {
 			return fmt.Errorf(
 				"stream %s had %d records, %d of them delivered; after the conversion %d can be read, %d are delivered",
-				stream.Lane, stream.lastStored, stream.lastAcked, found[stream.Lane], converted.Delivered())
+				stream.Lane, stream.lastStored, stream.lastAcked, countByStream[stream.Lane], converted.Delivered())
 		}
 	}
 	return nil
@@ -299,7 +299,7 @@ func (c *converter) check(tx *bbolt.Tx) error {
 
 // checkRecords compares every new record with its old one, and counts them by stream.
 func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Stream]uint64, error) {
-	found := map[journal.Stream]uint64{}
+	countByStream := map[journal.Stream]uint64{}
 	classes, err := journal.Classes(b)
 	if err != nil {
 		return nil, err
@@ -316,11 +316,11 @@ func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Stream]uint64, er
 				if err := c.checkRecord(e); err != nil {
 					return nil, fmt.Errorf("record %d of stream %s after the conversion: %w", e.First, e.Lane, err)
 				}
-				found[e.Lane]++
+				countByStream[e.Lane]++
 			}
 		}
 	}
-	return found, nil
+	return countByStream, nil
 }
 
 func (c *converter) checkRecord(e *journal.Entry) error {
