@@ -1,13 +1,17 @@
 // Package migrate converts a data directory of format 1 to the current format. No other package knows format 1.
 //
 // The new files are built in migrating/ from copies of the old ones, and checked. Only then do they replace the old
-// files, which move to format1/. A migration that is killed before the check starts again, and one that is killed after
-// it continues moving files.
+// files, which move to format1/. If a migration is killed before the check, the next run starts over. If it is killed
+// after the check, the next run continues moving the files.
 //
-// Each node migrates independently; federation/cluster explains how the replicas of a site become equal. Each old
-// record becomes its own batch, whose hash depends only on the record, so a parent and a child compute the same chain
-// for any part of a stream that they hold. The old spool is delivered to the ledger later, when the site has a quorum;
-// see [Spool].
+// Each node migrates independently; federation/cluster explains how the replicas of a site become equal.
+//
+// The ledger, a site's replicated store, keeps records in hash chains of batches. Each old record becomes its own
+// batch, whose hash depends only on the record. A parent site and a child site therefore compute the same hashes for
+// the records that both hold.
+//
+// The old spool holds the records that format 1 could not confirm as committed. They are delivered to the ledger later,
+// when the site has a quorum; see [Spool].
 package migrate
 
 import (
@@ -82,6 +86,7 @@ func run(cfg Config, afterStep func(string)) error {
 	if err != nil {
 		return err
 	}
+	// An earlier run was interrupted after the check, so only the installation remains.
 	if exists(filepath.Join(m.workPath, checkedFile)) {
 		return m.install()
 	}
@@ -136,6 +141,8 @@ func Needed(dir string, site identity.Site, passphrase []byte) bool {
 
 // build writes and checks the new files.
 func (m *migration) build(keys *oldKeys) error {
+	// install needs this directory for the old files. os.Remove deletes it only if it is empty, so no earlier backup is
+	// lost.
 	if oldDir := filepath.Join(m.Dir, oldFilesDir); exists(oldDir) {
 		if err := os.Remove(oldDir); err != nil {
 			return fmt.Errorf("%s is in the way, move it elsewhere: %w", oldDir, err)
@@ -154,6 +161,7 @@ func (m *migration) build(keys *oldKeys) error {
 		return err
 	}
 	m.afterStep("keys")
+	// history describes the end of the old Raft log: its last term and its servers.
 	history, err := m.convertLedger(cred)
 	if err != nil {
 		return err
@@ -205,6 +213,7 @@ func (m *migration) install() error {
 	if err := durable.EnsureDir(oldDir, 0o700); err != nil {
 		return err
 	}
+	// Move the old files out of the way.
 	for _, name := range []string{siteKeyFile, memberFile, startsFile, stateDir, raftDir} {
 		if !exists(filepath.Join(m.workPath, name)) { // the new one is in place already
 			continue
@@ -219,6 +228,7 @@ func (m *migration) install() error {
 			return err
 		}
 	}
+	// Move the new files in.
 	for _, name := range []string{oldSpoolDir, raftDir, stateDir, startsFile, memberFile, siteKeyFile} {
 		if err := m.move(m.workPath, m.Dir, name); err != nil {
 			return err

@@ -42,6 +42,8 @@ func (r *reader) readBigEndian(size int) (n uint64) {
 // readText reads a string with a one-byte length prefix.
 func (r *reader) readText() string { return string(r.readBytes(int(r.readBigEndian(1)))) }
 
+// readStream reads the name of a stream, which is the hash chain of one origin site's records of one class in one
+// epoch. An epoch is a generation of a site's chains; a restored site begins a new one.
 func (r *reader) readStream() journal.Stream {
 	return journal.Stream{
 		Origin: identity.Site(r.readText()),
@@ -61,15 +63,16 @@ func appendText(b []byte, s string) []byte { return append(append(b, byte(len(s)
 
 // A stored record of format 1 has these fields, with their sizes in bytes:
 //
-// version(1)=1 id(16) at(8) ingest(8) received(8) size(4) n(1) type(n), and then the encrypted payload.
+// version (1, always the value 1), id (16), at (8), ingest (8), received (8), size (4), length of the type name (1),
+// the type name, and then the encrypted payload.
 const (
 	offsetID       = 1
 	offsetIngest   = offsetID + 16 + 8
 	offsetReceived = offsetIngest + 8
 )
 
-// oldRecord is a record of format 1. Its times are those of the event (at), of its entry into the ledger of its origin
-// (ingest), and of its arrival at this site (received).
+// oldRecord is a record of format 1. at is the time of the event. ingest is when the origin site stored the record, and
+// received is when it arrived at this site. kind is the record's type name.
 type oldRecord struct {
 	id                   journal.ID
 	at, ingest, received int64
@@ -102,8 +105,8 @@ func (o *oldRecord) decrypt(s *gmcrypto.Sealer, stream journal.Stream) (err erro
 	return err
 }
 
-// parseSpooled reads a record as the spool of format 1 encodes it: as a protobuf message, whose field numbers appear
-// below.
+// parseSpooled reads a record from the spool of format 1, the disk queue of records that wait to be stored. The spool
+// encodes a record as a protobuf message, whose field numbers appear below.
 func parseSpooled(b []byte) (o oldRecord, class wire.Class, err error) {
 	err = eachField(b, func(f field) {
 		switch f.number {
@@ -125,8 +128,9 @@ func parseSpooled(b []byte) (o oldRecord, class wire.Class, err error) {
 	return o, class, err
 }
 
-// convert returns the record in the current format. An alert is split into two parts, the detection and the parties
-// involved, so that an export can omit the addresses.
+// convert returns the record in the current format, in which a payload consists of tagged parts. An alert is split into
+// two parts, so that an export can omit the addresses. One part describes the detection, and the other the parties,
+// which are the hosts involved.
 func (o *oldRecord) convert() journal.Record {
 	// The part tagged TagEvent holds the content. For an alert, a second part tagged TagParties holds the parties.
 	r := journal.Record{
@@ -145,7 +149,7 @@ func (o *oldRecord) convert() journal.Record {
 		case 4, 7, 8, 9, 10, 35: // the protobuf fields for the flow, addresses, ports and indicator
 			parties = append(parties, f.raw...)
 			return
-		case 36: // Field 36 is the severity. An alert counts from 1 (most severe) to 4, and a record counts in reverse.
+		case 36: // Field 36 is the severity, from 1 (most severe) to 4. A record's level runs the other way. The field also stays in the detection.
 			if f.value >= 1 && f.value <= 4 {
 				level = uint8(5 - f.value)
 			}

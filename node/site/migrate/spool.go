@@ -34,7 +34,8 @@ const (
 	spoolBatchRecords = 256
 )
 
-// listSegments lists the files of a spool, the oldest first.
+// listSegments lists the files of a spool, the oldest first. A spool is an on-disk queue of records, and its files are
+// called segments.
 func listSegments(dir string) (names []string, err error) {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -70,8 +71,9 @@ func copySpool(from, to string, term uint64) error {
 	return durable.WriteFile(filepath.Join(to, termFile), strconv.AppendUint(nil, term, 10), 0o600)
 }
 
-// eachFrame calls f for each frame of a segment: u32 length, u32 CRC-32C, encrypted record. It returns the offset of
-// any damage, or -1. A truncated last frame is a write that was never acknowledged.
+// eachFrame calls f with the encrypted record of each frame in the segment b. A frame consists of a 32-bit length, a
+// 32-bit CRC-32C and the record. eachFrame stops at a damaged frame and returns its offset, or -1 if no frame is
+// damaged. A truncated last frame is not damage: it is a write that was never acknowledged, and it is ignored.
 func eachFrame(b []byte, f func(encrypted []byte) error) (damageOffset int, err error) {
 	table := crc32.MakeTable(crc32.Castagnoli)
 	const headerBytes = 8                                   // the length and the checksum
@@ -97,7 +99,7 @@ func eachFrame(b []byte, f func(encrypted []byte) error) (damageOffset int, err 
 	return -1, nil
 }
 
-// Spool delivers the spool of a migrated data directory to the ledger.
+// Spool delivers the spool of a migrated data directory to the ledger, which is the site's replicated state.
 //
 // The earlier release (data format 1) wrote a record to its spool if it could not tell whether the record had been
 // committed, and the ledger deduplicated records by id. Each node migrates its own state, and the site then agrees on
@@ -118,7 +120,7 @@ type Spool struct {
 // Waiting returns the number of waiting records, including those that the ledger may already have.
 func (s *Spool) Waiting() uint64 { return s.waiting.Load() }
 
-// Run delivers the spooled records, and returns nil when ctx ends.
+// Run delivers the spooled records, retrying until it succeeds. It then blocks until ctx ends, and always returns nil.
 func (s *Spool) Run(ctx context.Context) error {
 	retry := task.Backoff{First: retryAfter, Max: 10 * retryAfter}
 	for ctx.Err() == nil {
@@ -136,6 +138,9 @@ func (s *Spool) Run(ctx context.Context) error {
 	return nil
 }
 
+// deliver makes one attempt to deliver the copy of the spool in oldSpoolDir, and removes that copy on success. It reads
+// the copy twice: first to count the records, and then to send them. The original spool stays in oldFilesDir, to which
+// the log messages about unreadable records point.
 func (s *Spool) deliver(ctx context.Context) error {
 	dir := filepath.Join(s.Dir, oldSpoolDir)
 	termText, err := os.ReadFile(filepath.Join(dir, termFile))
@@ -191,6 +196,8 @@ func (s *Spool) waitForNewTerm(ctx context.Context, term uint64) error {
 	}
 }
 
+// forEachRecord calls f for each record in the segments of dir. It returns the file name and offset of each damaged
+// frame. The rest of a damaged segment is skipped.
 func (s *Spool) forEachRecord(dir string, f func(encrypted []byte) error) (damaged []string, err error) {
 	names, err := listSegments(dir)
 	if err != nil {

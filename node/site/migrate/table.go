@@ -19,13 +19,20 @@ import (
 )
 
 // In format 1, the old storage format, records are kept in one table. A stream is the sequence of records of one class
-// that one site, the origin, produced in one epoch. Each line below shows a key, and then its value. The sizes in
-// parentheses are in bytes, n is the length of the field that follows it, and numbers are big endian.
+// that one site, the origin, produced in one epoch. An epoch is a period in which the origin numbers its records
+// consecutively.
 //
-//	'l' class(1) n(1) origin(n) epoch(4)          stream: lastStored(8) lastAcked(8) shed(8) bytes(8) at(8)
-//	'r' n(1) origin(n) epoch(4) class(1) seq(8)   stored record
-//	'i' id(16)                                    position of this site's record: epoch(4) class(1) seq(8)
-//	'o'                                           this site: epoch(4) n(1) origin(n)
+// The table has four kinds of keys. In their description, the sizes in parentheses are in bytes, n is the length of the
+// field that follows it, and numbers are big endian.
+//
+// A stream has the key 'l' class(1) n(1) origin(n) epoch(4). Its value is lastStored(8) lastAcked(8) shed(8) bytes(8)
+// at(8).
+//
+// A record has the key 'r' n(1) origin(n) epoch(4) class(1) seq(8). Its value is the stored record.
+//
+// The key 'i' id(16) indexes a record of this site. Its value is the record's position: epoch(4) class(1) seq(8).
+//
+// The key 'o' describes this site. Its value is epoch(4) n(1) origin(n).
 //
 // The kind constants are the commands that change the table.
 const (
@@ -54,6 +61,8 @@ func recordKey(stream journal.Stream, seq uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(b, byte(stream.Class)), seq)
 }
 
+// getStream returns the progress of a stream. For an unknown stream both numbers are 0, because a reader returns 0 when
+// it runs out of data.
 func getStream(b *bbolt.Bucket, stream journal.Stream) oldStream {
 	r := reader{b: b.Get(streamKey(stream))}
 	lastStored := r.readBigEndian(8)
@@ -84,8 +93,9 @@ func oldStreams(b *bbolt.Bucket) (list []oldStream, err error) {
 	return list, nil
 }
 
-// translateEntry re-encodes a log entry of format 1. The entry begins with the bytes 1 and 0 and the number of
-// commands(2). Each command is kind(2) version(1) flags(1) at(8) id(16) n(4) body(n). A CRC-32C ends the entry.
+// translateEntry re-encodes a Raft log entry of format 1 in the current format. The old entry begins with the bytes 1
+// and 0 and the number of commands(2). Each command is kind(2) version(1) flags(1) at(8) id(16) n(4) body(n). A CRC-32C
+// ends the entry.
 func translateEntry(b []byte) ([]byte, error) {
 	const headerBytes = 4
 	end := len(b) - crc32.Size
@@ -179,6 +189,7 @@ func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 		if b.Get(idKey) != nil {
 			continue
 		}
+		// This site is the record's origin, so the command's time is also the time at which the origin accepted it.
 		binary.BigEndian.PutUint64(stored[offsetIngest:], at)
 		if err := addRecord(b, &stream, stored); err != nil {
 			return err

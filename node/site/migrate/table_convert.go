@@ -25,16 +25,19 @@ import (
 const recordsPerTx = 4096
 
 // ownIDsBucket is a bucket nested in the journal's bucket. It holds the IDs of this site's records from format 1, the
-// old format of the data directory. A node may return at any later time with an old spool, its queue of records for the
-// ledger. These IDs show which of those records the ledger already has.
+// old format of the data directory.
+//
+// A node that was offline may return at any later time with an old spool, which is its queue of records for the ledger.
+// These IDs show which of those records the ledger already has.
 var ownIDsBucket = []byte("format1")
 
 // copiedTables lists the tables whose rows are copied to the new format. The rows are unchanged, except as convertRow
 // describes.
 var copiedTables = []string{schema.TableRegister, schema.TableIssue}
 
-// convertLedger converts the state and the Raft log. It works on copies of the old files: it applies the rest of the
-// old log to the old state, converts that state, checks the result, and starts a new log from it.
+// convertLedger converts the ledger, which consists of the replicated state and the Raft log. It works on copies of the
+// old files. It applies the rest of the old log to the old state, converts that state, checks the result, and starts a
+// new log from it. It returns the history of the old Raft group, which includes its servers.
 func (m *migration) convertLedger(cred *enrol.Credentials) (history cluster.History, err error) {
 	copies := filepath.Join(m.workPath, copiesDir)
 	for _, name := range []string{stateDir, raftDir} {
@@ -85,8 +88,8 @@ func (m *migration) convertLedger(cred *enrol.Credentials) (history cluster.Hist
 }
 
 func (m *migration) raftConfig(cred *enrol.Credentials, dir string, f *fsm.FSM) cluster.Config {
-	// The configuration requires an address, but it is not used here. FreeBytesMin is only nominal, because the real
-	// disk reserve is created when the node runs.
+	// raftConfig's result is used only offline. The configuration requires an address, but nothing connects to it.
+	// FreeBytesMin is only nominal, because the real disk reserve is created when the node runs.
 	return cluster.Config{
 		Node:         cred.Member.Node,
 		Dir:          filepath.Join(dir, raftDir),
@@ -97,8 +100,11 @@ func (m *migration) raftConfig(cred *enrol.Credentials, dir string, f *fsm.FSM) 
 	}
 }
 
-// converter builds the new state from the old one. In the types that it uses, a field named Lane identifies a stream,
-// which is the records of one origin site, epoch and class. An epoch is a generation of a site's journal.
+// converter builds the new state from the old one.
+//
+// The state's journal holds records, such as alerts. A stream is the numbered sequence of the records of one origin
+// site, epoch and class. An epoch is a generation of a site's journal. In the types of package journal, the field Lane
+// identifies a stream, and the field Life is the ID of its epoch.
 type converter struct {
 	oldState *bbolt.Tx
 	cred     *enrol.Credentials
@@ -156,7 +162,7 @@ func (c *converter) write(dir string) (err error) {
 			return err
 		}
 	}
-	// heads holds the next record of each stream that has records left.
+	// merged.next holds the next record of each stream that has records left.
 	for len(merged.next) > 0 {
 		if err := db.Update(func(tx *bbolt.Tx) error { return c.addRecords(tx, &merged) }); err != nil {
 			return err
@@ -186,7 +192,8 @@ func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 	if err != nil {
 		return err
 	}
-	// Copy the ids of this site's own records, which format 1 stores under keys that begin with 'i'.
+	// Copy the IDs of this site's own records, which format 1 stores under keys that begin with 'i'. Only the keys
+	// matter, so the value is a placeholder.
 	cursor := c.oldRecords().Cursor()
 	for k, _ := cursor.Seek([]byte{'i'}); len(k) > 0 && k[0] == 'i'; k, _ = cursor.Next() {
 		if err := ids.Put(k[1:], []byte{1}); err != nil {
@@ -201,12 +208,13 @@ func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 	return nil
 }
 
-// addEpoch records the epoch of a stream. An epoch of another site gets a grant, a statement signed by this site,
-// because the parent accepts no relayed records without one.
+// addEpoch records the epoch of a stream. If the stream comes from another site, the epoch also gets a grant, which is
+// this site's signed statement that it recognizes the epoch. The parent accepts no relayed records without a grant.
 func (c *converter) addEpoch(importer journal.Importer, stream journal.Stream) (err error) {
-	// Life is the epoch's ID, and the grant's Head repeats it.
+	// A grant names the epoch by carrying the epoch's ID (Life) in its Head field.
 	epoch := journal.EpochInfo{Origin: stream.Origin, Epoch: stream.Epoch, Life: epochID(stream)}
-	// A grant is verified as of its own time, so use a time at which all of the site's certificates were valid.
+	// A grant's signature is verified as of the time in the grant. Use the latest start of validity among the site's
+	// certificates, when all of them were valid.
 	grantTime := int64(0)
 	for _, crt := range c.cred.SiteChain() {
 		grantTime = max(grantTime, crt.NotBefore().UnixNano())
@@ -238,6 +246,7 @@ func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
 		if err := next.decrypt(c.cred.Sealer, next.stream.Lane); err != nil {
 			return fmt.Errorf("record %d of stream %s: %w", next.seq, next.stream.Lane, err)
 		}
+		// Form builds a batch from a list of records.
 		batch, err := c.codec.Form([]journal.Record{next.convert()})
 		if err != nil {
 			return fmt.Errorf("record %d of stream %s: %w", next.seq, next.stream.Lane, err)
@@ -286,7 +295,9 @@ func (c *converter) check(tx *bbolt.Tx) error {
 		if err != nil {
 			return err
 		}
-		// lastStored is the old stream's last sequence number, and thus its number of records.
+		// lastStored is the old stream's last sequence number, and thus its number of records. lastAcked is the number
+		// of records that the parent has acknowledged. Produced and Delivered are the same two counts for the new
+		// stream.
 		if countByStream[stream.Lane] != stream.lastStored || converted.Produced() != stream.lastStored ||
 			converted.Delivered() != stream.lastAcked {
 			return fmt.Errorf(
@@ -335,6 +346,7 @@ func (c *converter) checkRecord(e *journal.Entry) error {
 	if err != nil {
 		return err
 	}
+	// Each converted batch holds exactly one record.
 	want, got := old.convert(), list[0]
 	sameIdentity := got.ID == old.id && got.Type == old.kind
 	sameTimes := got.At == old.at && e.Received == old.received && e.Ingest == old.ingest
