@@ -22,8 +22,11 @@ import (
 // NodeKeys maps the names of a site's nodes to their key fingerprints.
 type NodeKeys = map[string]gmcrypto.Fingerprint
 
-// Authorizer authorizes the peers of one node. It consults the register, the replicated table of the site's nodes and
-// children.
+// Authorizer authorizes the peers of one node. Sites form a tree, and a child is a site directly below this one. The
+// Authorizer consults the register, the replicated table of the site's nodes and children.
+//
+// The local copy of the register may not list a node yet. Such a node is admitted by learnedKeys, the keys that this
+// node received at its enrolment or from other nodes of the site.
 type Authorizer struct {
 	site     identity.Site
 	register *ledger.Handle
@@ -58,8 +61,8 @@ func (a *Authorizer) Learn(nodeKeys NodeKeys) {
 }
 
 // SetReady sets whether the local register is up to date. That is the case once it contains everything that the site
-// had committed when this node last found its leader. Until then, Admit refuses the streams for which needsReadyNode is
-// true.
+// had committed when this node last established contact with the site's Raft leader. Until then, Admit refuses the
+// streams for which needsReadyNode is true.
 func (a *Authorizer) SetReady(ready bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -97,6 +100,7 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 			return a.recordKeyRefusal(p, register.CheckRenewer(a.register, p))
 		case sameSite:
 			return a.admitNode(p)
+		// A node of any other site may connect only if that site is above this one.
 		case isNode && !p.Lapsed:
 			return register.CheckAncestor(a.register, a.tree.Document(), a.site, p)
 		case p.Role == identity.RoleEnrolling:
@@ -138,6 +142,9 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 
 // needsReadyNode reports whether a stream must wait until this node is ready. The peer is a node of this site
 // (sameSite), a node of a site below, or neither.
+//
+// Enrolment and log agents never wait. A node of a site below waits for every other kind of stream. A node of this site
+// waits only for streams that transfer stored data, so it can still use Raft and the other cluster streams.
 func needsReadyNode(k link.Kind, sameSite, below bool) bool {
 	switch k {
 	case link.KindEnrol, link.KindAgent:
