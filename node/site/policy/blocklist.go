@@ -55,10 +55,10 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 	var all []Block
 	protected := b.Protected()
 	for _, d := range docs {
-		list, spared, problems := parseBlocklist(d.Body, b.Site, protected)
-		if len(spared) > 0 && b.Logger != nil {
+		list, skippedProtected, problems := parseBlocklist(d.Body, b.Site, protected)
+		if len(skippedProtected) > 0 && b.Logger != nil {
 			b.Logger.Warn("addresses that this site needs are not blocked", "document", d.Key.String(),
-				"addresses", spared)
+				"addresses", skippedProtected)
 		}
 		if len(problems) > 0 {
 			refused[d.Key] = JoinReasons(problems)
@@ -102,7 +102,7 @@ func keepLatestExpiry(blocks []Block) []Block {
 
 // parseBlocklist parses one address or prefix per line. It also returns the protected addresses that it skipped, and a
 // problem for each invalid line.
-func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Block, spared, problems []string) {
+func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Block, skippedProtected, problems []string) {
 	lineNumber := 0
 	for line := range bytes.Lines(body) {
 		lineNumber++
@@ -122,7 +122,7 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 			// Lines for one site ("ADDRESS at SITE") come from the triage decisions of many users, who could not know
 			// that an address is protected. Skip such a line, so that it does not invalidate the others.
 			if a, err := netip.ParseAddr(text); err == nil && slices.Contains(protected, a) {
-				spared = append(spared, text)
+				skippedProtected = append(skippedProtected, text)
 				continue
 			}
 		}
@@ -136,7 +136,7 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 			return nil, nil, []string{fmt.Sprintf("line %d: more than %d entries", lineNumber, PrefixesMax)}
 		}
 	}
-	return list, spared, problems
+	return list, skippedProtected, problems
 }
 
 // ClassifyBlocklistLine reports whether a line has an entry, and whether the line is canonical, which means that it is

@@ -95,7 +95,7 @@ func Unexpired(key Key, text []byte, now time.Time) []byte {
 // kind of policy are dropped when they expire. It returns false if no line has an expiry time.
 func (a *Applier) NextExpiry(kind string) (time.Duration, bool) {
 	a.mu.Lock()
-	w := a.last[kind].window
+	w := a.last[kind].expiryWindow
 	a.mu.Unlock()
 	if w.until.IsZero() {
 		// No line expires in the future. If some have already expired, check again in a minute: the system clock may

@@ -129,9 +129,9 @@ type result struct {
 	size        int
 	mustReapply bool // install failed, or Invalidate was called
 	noneInForce bool // see ErrNoneInForce
-	// window is the period in which no further line of the documents expires. Outside it, the documents must be applied
+	// expiryWindow is the period in which no further line of the documents expires. Outside it, the documents must be applied
 	// again.
-	window window
+	expiryWindow window
 }
 
 // Summary describes the documents in force.
@@ -162,11 +162,11 @@ func (a *Applier) Summary() Summary {
 }
 
 // Apply applies the documents, one kind after the other, and returns a verdict on each document of a known kind.
-func (a *Applier) Apply(ctx context.Context, heads []DocumentVersions) ([]Verdict, error) {
+func (a *Applier) Apply(ctx context.Context, available []DocumentVersions) ([]Verdict, error) {
 	var all []Verdict
 	var errs []error
 	for _, kind := range Kinds() {
-		list, err := a.ApplyKind(ctx, kind, heads)
+		list, err := a.ApplyKind(ctx, kind, available)
 		if err != nil {
 			errs = append(errs, err)
 		}
@@ -181,9 +181,9 @@ func (a *Applier) Apply(ctx context.Context, heads []DocumentVersions) ([]Verdic
 //
 // It returns an error if a body could not be loaded, and the previous versions then remain in force. A refused document
 // is not an error, and is reported in its verdict.
-func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []DocumentVersions) ([]Verdict, error) {
+func (a *Applier) ApplyKind(ctx context.Context, kind string, available []DocumentVersions) ([]Verdict, error) {
 	var ofKind []DocumentVersions
-	for _, h := range heads {
+	for _, h := range available {
 		if h.Kind == kind && len(h.Versions) > 0 {
 			ofKind = append(ofKind, h)
 		}
@@ -191,15 +191,15 @@ func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []DocumentVe
 	slices.SortFunc(ofKind, func(x, y DocumentVersions) int { return strings.Compare(x.Key.String(), y.Key.String()) })
 	newFingerprint := fingerprint(ofKind)
 	a.mu.Lock()
-	res, known := a.last[kind]
+	previous, known := a.last[kind]
 	invalidations := a.invalidations
 	a.mu.Unlock()
-	if known && res.fingerprint == newFingerprint && !res.mustReapply && res.window.contains(a.Now()) {
-		return res.verdicts, nil
+	if known && previous.fingerprint == newFingerprint && !previous.mustReapply && previous.expiryWindow.contains(a.Now()) {
+		return previous.verdicts, nil
 	}
-	applied, err := a.applyKind(ctx, kind, ofKind)
+	applied, err := a.buildAndInstall(ctx, kind, ofKind)
 	if err != nil {
-		return res.verdicts, fmt.Errorf("apply %s documents: %w", kind, err)
+		return previous.verdicts, fmt.Errorf("apply %s documents: %w", kind, err)
 	}
 	applied.fingerprint = newFingerprint
 	a.mu.Lock()
@@ -226,29 +226,29 @@ func (a *Applier) Invalidate(kinds ...string) {
 func (a *Applier) Builder(kind string) Builder { return a.builders[kind] }
 
 // fingerprint returns a string that changes whenever the set of documents or the newest version of one changes.
-func fingerprint(heads []DocumentVersions) string {
+func fingerprint(available []DocumentVersions) string {
 	var b strings.Builder
-	for _, h := range heads {
+	for _, h := range available {
 		fmt.Fprintf(&b, "%s@%d\n", h.Key, h.Versions[0])
 	}
 	return b.String()
 }
 
-// applyKind tries the newest version of each document, and falls back to older versions of the refused ones until a set
+// buildAndInstall tries the newest version of each document, and falls back to older versions of the refused ones until a set
 // can be built.
-func (a *Applier) applyKind(ctx context.Context, kind string, heads []DocumentVersions) (result, error) {
+func (a *Applier) buildAndInstall(ctx context.Context, kind string, available []DocumentVersions) (result, error) {
 	reasons := map[Key]string{}   // why the newest version is not in force
 	versionIndex := map[Key]int{} // index of the version being tried
 	builder := a.builders[kind]
 	if builder == nil {
-		for _, h := range heads {
+		for _, h := range available {
 			reasons[h.Key] = "this node does not apply documents of kind " + kind
 		}
-		return result{verdicts: verdicts(heads, reasons)}, nil
+		return result{verdicts: verdicts(available, reasons)}, nil
 	}
 	for {
 		var docs []Document
-		for _, h := range heads {
+		for _, h := range available {
 			if versionIndex[h.Key] >= len(h.Versions) {
 				continue
 			}
@@ -275,8 +275,8 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []DocumentVe
 			install, refused = builder.Build(docs)
 		}
 		if len(refused) == 0 {
-			res, err := a.install(ctx, heads, reasons, install)
-			res.window = validWindow
+			res, err := a.activate(ctx, available, reasons, install)
+			res.expiryWindow = validWindow
 			// Fill in the active version of each document. If install failed, the earlier versions remain in force,
 			// unless the builder reported that none does.
 			previousVerdicts := a.Summary().Verdicts
@@ -286,8 +286,8 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []DocumentVe
 				}
 				if res.mustReapply {
 					res.verdicts[i].InForce = VerdictOn(previousVerdicts, v.Key).InForce
-				} else if tried := versionIndex[v.Key]; tried < len(heads[i].Versions) {
-					res.verdicts[i].InForce = heads[i].Versions[tried]
+				} else if tried := versionIndex[v.Key]; tried < len(available[i].Versions) {
+					res.verdicts[i].InForce = available[i].Versions[tried]
 				}
 			}
 			return res, err
@@ -304,11 +304,11 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []DocumentVe
 	}
 }
 
-// install activates a set that was built, and returns the verdicts. If activation fails, every document gets that
+// activate activates a set that was built, and returns the verdicts. If activation fails, every document gets that
 // reason, unless it already has one.
-func (a *Applier) install(
+func (a *Applier) activate(
 	ctx context.Context,
-	heads []DocumentVersions,
+	available []DocumentVersions,
 	reasons map[Key]string,
 	install func(context.Context) (int, error),
 ) (result, error) {
@@ -317,26 +317,26 @@ func (a *Applier) install(
 		return result{}, ctx.Err()
 	}
 	if err != nil {
-		for _, h := range heads {
+		for _, h := range available {
 			if _, refused := reasons[h.Key]; !refused {
 				reasons[h.Key] = truncateReason(err.Error())
 			}
 		}
-		a.log.Warn("documents could not be put into force: the reason is in their status", "documents", len(heads))
+		a.log.Warn("documents could not be put into force: the reason is in their status", "documents", len(available))
 		return result{
-			verdicts:    verdicts(heads, reasons),
+			verdicts:    verdicts(available, reasons),
 			mustReapply: true,
 			noneInForce: errors.Is(err, ErrNoneInForce),
 		}, nil
 	}
-	return result{verdicts: verdicts(heads, reasons), size: size}, nil
+	return result{verdicts: verdicts(available, reasons), size: size}, nil
 }
 
 // verdicts returns a verdict on the newest version of each document. A document counts as applied unless reasons has an
 // entry for it.
-func verdicts(heads []DocumentVersions, reasons map[Key]string) []Verdict {
-	list := make([]Verdict, 0, len(heads))
-	for _, h := range heads {
+func verdicts(available []DocumentVersions, reasons map[Key]string) []Verdict {
+	list := make([]Verdict, 0, len(available))
+	for _, h := range available {
 		reason, refused := reasons[h.Key]
 		list = append(list, Verdict{Key: h.Key, Version: h.Versions[0], Applied: !refused, Reason: reason})
 	}
@@ -415,16 +415,16 @@ func truncateReason(s string) string {
 // lines, because compiling them could take minutes and gigabytes.
 func RefuseExcessRules(docs []Document) map[Key]string {
 	refused := map[Key]string{}
-	counts, all := map[Key]int{}, 0
+	counts, totalRules := map[Key]int{}, 0
 	for _, d := range docs {
 		for line := range bytes.Lines(d.Body) {
 			if isEntry(line) {
 				counts[d.Key]++
 			}
 		}
-		all += counts[d.Key]
+		totalRules += counts[d.Key]
 	}
-	for all > rulesMax {
+	for totalRules > rulesMax {
 		var largest Key
 		for k, n := range counts {
 			winsTie := n == counts[largest] && k.String() < largest.String()
@@ -432,9 +432,9 @@ func RefuseExcessRules(docs []Document) map[Key]string {
 				largest = k
 			}
 		}
-		refused[largest] = fmt.Sprintf("%d rules, %d in all documents together: a node takes %d", counts[largest], all,
+		refused[largest] = fmt.Sprintf("%d rules, %d in all documents together: a node takes %d", counts[largest], totalRules,
 			rulesMax)
-		all -= counts[largest]
+		totalRules -= counts[largest]
 		delete(counts, largest)
 	}
 	return refused

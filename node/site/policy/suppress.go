@@ -125,8 +125,8 @@ func (s Suppression) key() (k suppressionKey, err error) {
 type Suppressions struct {
 	Site string
 
-	inForce    atomic.Pointer[map[suppressionKey]time.Time] // expiry time of each
-	suppressed atomic.Uint64
+	expiryByKey atomic.Pointer[map[suppressionKey]time.Time] // expiry time of each
+	suppressed  atomic.Uint64
 }
 
 // Build implements Builder.
@@ -139,17 +139,17 @@ func (su *Suppressions) Build(docs []Document) (func(context.Context) (int, erro
 		}
 	}
 	return func(context.Context) (int, error) {
-		su.inForce.Store(&all)
+		su.expiryByKey.Store(&all)
 		return len(all), nil
 	}, refused
 }
 
 func (su *Suppressions) read(body string, into map[suppressionKey]time.Time) error {
 	never := time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
-	number := 0
+	lineNumber := 0
 	for line := range strings.Lines(body) {
-		number++
-		if number > suppressionsMax {
+		lineNumber++
+		if lineNumber > suppressionsMax {
 			return fmt.Errorf("more than %d lines", suppressionsMax)
 		}
 		if !isEntry([]byte(line)) {
@@ -161,7 +161,7 @@ func (su *Suppressions) read(body string, into map[suppressionKey]time.Time) err
 			k, err = s.key()
 		}
 		if err != nil {
-			return fmt.Errorf("line %d: %w", number, err)
+			return fmt.Errorf("line %d: %w", lineNumber, err)
 		}
 		// Keep only the suppressions that apply to this site. Of several with the same key, the one that expires last
 		// wins.
@@ -189,7 +189,7 @@ func (su *Suppressions) Gate(emit func(*alert.Alert)) func(*alert.Alert) {
 func (su *Suppressions) SuppressedCount() uint64 { return su.suppressed.Load() }
 
 func (su *Suppressions) isSuppressed(a *alert.Alert) bool {
-	all := su.inForce.Load()
+	all := su.expiryByKey.Load()
 	if all == nil || len(*all) == 0 {
 		return false
 	}
