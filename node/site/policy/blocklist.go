@@ -48,8 +48,8 @@ type Blocklists struct {
 // Wanted returns the number of entries last passed to the enforcer, whether or not it accepted them.
 func (b *Blocklists) Wanted() int { return int(b.requestedCount.Load()) }
 
-// Build merges all block lists. It returns a function that installs the merged list and returns its size, and the
-// reason for each document that it refuses.
+// Build merges all block lists. It returns a function that installs the merged list and returns its size. It also
+// returns the reason for each document that it refuses.
 func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
 	refused := map[Key]string{}
 	var all []Block
@@ -66,10 +66,11 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 		}
 		for _, block := range list {
 			if !d.hasExpiringLines() {
-				// Only lists generated from triage decisions have expiry times in their comments. In a list that a user
-				// wrote, a comment never sets an expiry.
+				// Only lists generated from triage decisions (analysts' decisions about alerts) have expiry times in
+				// their comments. In a list that a user wrote, a comment never sets an expiry.
 				block.Until = time.Time{}
 			}
+			// A block ends no later than its document.
 			block.Until = EarlierEnd(block.Until, d.Until)
 			all = append(all, block)
 		}
@@ -100,8 +101,9 @@ func keepLatestExpiry(blocks []Block) []Block {
 	return slices.CompactFunc(blocks, func(a, b Block) bool { return a.Prefix == b.Prefix })
 }
 
-// parseBlocklist parses one address or prefix per line. It also returns the protected addresses that it skipped, and a
-// problem for each invalid line.
+// parseBlocklist parses one address or prefix per line. A line of the form "ADDRESS at SITE" applies only at that site,
+// and is skipped elsewhere. parseBlocklist also returns the protected addresses that it skipped, and a problem for each
+// invalid line.
 func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Block, skippedProtected, problems []string) {
 	lineNumber := 0
 	for line := range bytes.Lines(body) {

@@ -16,7 +16,7 @@ import (
 )
 
 // Kinds of documents that a node applies. A document is a versioned policy that a site issues, such as a rule set or a
-// block list.
+// block list. The feature that uses a kind supplies its Builder.
 const (
 	KindRuleset    = "ruleset"
 	KindOverrides  = "overrides"
@@ -73,7 +73,6 @@ type Document struct {
 }
 
 // DocumentVersions lists the available versions of a document, newest first. Load returns the body of a version.
-// Variables of this type are called heads.
 type DocumentVersions struct {
 	Key
 	Versions []uint64
@@ -123,14 +122,15 @@ type Applier struct {
 	invalidations int               // number of calls of Invalidate
 }
 
+// result is the outcome of applying all documents of one kind.
 type result struct {
 	fingerprint string
 	verdicts    []Verdict
 	size        int
 	mustReapply bool // install failed, or Invalidate was called
 	noneInForce bool // see ErrNoneInForce
-	// expiryWindow is the period in which no further line of the documents expires. Outside it, the documents must be applied
-	// again.
+	// expiryWindow is the period in which no further line of the documents expires. Outside it, the documents must be
+	// applied again.
 	expiryWindow window
 }
 
@@ -234,8 +234,9 @@ func fingerprint(available []DocumentVersions) string {
 	return b.String()
 }
 
-// buildAndInstall tries the newest version of each document, and falls back to older versions of the refused ones until a set
-// can be built.
+// buildAndInstall builds the set of one kind and installs it. It starts with the newest version of each document.
+// Whenever documents are refused, it tries again with their next older versions. A document is left out once all its
+// versions have been refused.
 func (a *Applier) buildAndInstall(ctx context.Context, kind string, available []DocumentVersions) (result, error) {
 	reasons := map[Key]string{}   // why the newest version is not in force
 	versionIndex := map[Key]int{} // index of the version being tried
@@ -267,6 +268,8 @@ func (a *Applier) buildAndInstall(ctx context.Context, kind string, available []
 			if err != nil {
 				refused[docs[i].Key] = err.Error()
 			} else if docs[i].hasExpiringLines() {
+				// dropExpired blanks the expired lines, and narrows validWindow to the period in which no other
+				// expires.
 				docs[i].Body = validWindow.dropExpired(docs[i].Body, a.Now())
 			}
 		}
@@ -277,8 +280,8 @@ func (a *Applier) buildAndInstall(ctx context.Context, kind string, available []
 		if len(refused) == 0 {
 			res, err := a.activate(ctx, available, reasons, install)
 			res.expiryWindow = validWindow
-			// Fill in the active version of each document. If install failed, the earlier versions remain in force,
-			// unless the builder reported that none does.
+			// Fill in the active version of each document. mustReapply means here that install failed. The earlier
+			// versions then remain in force, unless the builder reported that none does.
 			previousVerdicts := a.Summary().Verdicts
 			for i, v := range res.verdicts {
 				if res.noneInForce {
@@ -304,8 +307,8 @@ func (a *Applier) buildAndInstall(ctx context.Context, kind string, available []
 	}
 }
 
-// activate activates a set that was built, and returns the verdicts. If activation fails, every document gets that
-// reason, unless it already has one.
+// activate calls a builder's install function, and returns the verdicts. If that function fails, its error becomes the
+// reason for every document that has none yet.
 func (a *Applier) activate(
 	ctx context.Context,
 	available []DocumentVersions,

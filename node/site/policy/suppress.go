@@ -53,7 +53,8 @@ func (s Suppression) String() string {
 	var words []string
 	for _, f := range s.fields(&until) {
 		value := *f.value
-		// Quote a value that needs escaping or contains a space.
+		// Quote a value that contains a space or needs escaping. It needs escaping if quoting adds more than the two
+		// quotes.
 		if quoted := strconv.Quote(value); len(quoted) > len(value)+2 || strings.Contains(value, " ") {
 			value = quoted
 		}
@@ -125,11 +126,12 @@ func (s Suppression) key() (k suppressionKey, err error) {
 type Suppressions struct {
 	Site string
 
-	expiryByKey atomic.Pointer[map[suppressionKey]time.Time] // expiry time of each
+	expiryByKey atomic.Pointer[map[suppressionKey]time.Time] // the suppressions in force, each with its expiry time
 	suppressed  atomic.Uint64
 }
 
-// Build implements Builder.
+// Build implements Builder. It returns a function that puts the suppressions into force and returns their number. It
+// also returns the documents that it refuses, each with the reason.
 func (su *Suppressions) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
 	all := map[suppressionKey]time.Time{}
 	refused := map[Key]string{}
@@ -194,10 +196,12 @@ func (su *Suppressions) isSuppressed(a *alert.Alert) bool {
 		return false
 	}
 	k := suppressionKey{detector: a.Detector, rule: a.Rule, indicator: a.Indicator}
+	// A signature rule is identified by its numeric ID (SID).
 	if a.SID != 0 {
 		k.rule = strconv.FormatUint(uint64(a.SID), 10)
 	}
-	// Try each field with the alert's value and with the empty value, which matches anything.
+	// Try each field with the alert's value and with the empty value, which matches anything. The loops assign directly
+	// to the fields of k.
 	for _, k.entity = range [...]string{a.Entity, ""} {
 		for _, k.source = range [...]netip.Addr{a.Src.Addr().Unmap(), {}} {
 			for _, k.target = range [...]netip.Addr{a.Dst.Addr().Unmap(), {}} {
