@@ -50,10 +50,10 @@ func countLeading(s, set string) (n int) {
 // parseSuffix parses the part of s that belongs to the preceding address a: a prefix length, a mask, the end of a range
 // or a port. It returns the prefixes that the entry covers and the remaining text. port reports whether a port was
 // skipped.
-func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, port bool, err error) {
-	alone := []netip.Prefix{netip.PrefixFrom(a, a.BitLen())}
+func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, skippedPort bool, err error) {
+	singleAddress := []netip.Prefix{netip.PrefixFrom(a, a.BitLen())}
 	if s == "" || s[0] == ',' {
-		return alone, s, false, nil
+		return singleAddress, s, false, nil
 	}
 	if m := maskAhead.FindStringSubmatch(s); m != nil && a.Is4() {
 		p, err := applyMask(a, m[1])
@@ -64,18 +64,18 @@ func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, port
 		return []netip.Prefix{p}, s[len(m[0]):], false, err
 	}
 	if m := portAhead.FindString(s); m != "" {
-		return alone, s[len(m):], true, nil
+		return singleAddress, s[len(m):], true, nil
 	}
 	dash := dashAhead.FindString(s)
 	if dash == "" {
-		return alone, s, false, nil
+		return singleAddress, s, false, nil
 	}
 	rest = s[len(dash):]
 	last, n := addressAt(rest)
 	if n == 0 {
 		n = countLeading(rest, "0123456789")
 		if n == 0 {
-			return alone, " " + rest, false, nil // a dash before a remark
+			return singleAddress, " " + rest, false, nil // a dash before a remark
 		}
 		// The range gives only the last octet of its end, as in 192.0.2.1-20. If other text follows the number, the
 		// number may instead begin a remark. In that case it counts as an octet only if there is a space after the
@@ -129,10 +129,10 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 	if first.Is4() != last.Is4() || last.Less(first) {
 		return nil, fmt.Errorf("%s-%s is not a range: it ends before it begins", first, last)
 	}
-	for at := first; at.IsValid() && !last.Less(at); at = lastAddress(list[len(list)-1]).Next() {
-		p := netip.PrefixFrom(at, at.BitLen())
+	for next := first; next.IsValid() && !last.Less(next); next = lastAddress(list[len(list)-1]).Next() {
+		p := netip.PrefixFrom(next, next.BitLen())
 		for p.Bits() > 0 {
-			wider := netip.PrefixFrom(at, p.Bits()-1)
+			wider := netip.PrefixFrom(next, p.Bits()-1)
 			if wider.Masked() != wider || last.Less(lastAddress(wider)) {
 				break
 			}

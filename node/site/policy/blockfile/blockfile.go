@@ -89,7 +89,7 @@ func beginsWithAddress(text []byte) bool {
 		line = normalizeLine(line)
 		if !isComment(line) {
 			e, _ := parseLine(line)
-			return e.count > 0
+			return e.addressCount > 0
 		}
 	}
 	return true
@@ -122,7 +122,7 @@ func (l *listBuilder) withinLimits(text []byte) bool {
 // convertLines converts a list that has no known columns. isSheet is true if the text comes from a spreadsheet.
 func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 	pairs := pairDetector{looksTabular: isSheet}
-	glued := gluedNumbers(text)
+	glued := findGluedListNumbers(text)
 	for number, line := range listfile.Lines(text) {
 		if l.Stopped() || l.full {
 			return
@@ -156,16 +156,16 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 			l.AddError(place, "%v", err)
 		// The line has no address. If it is short, has several words and precedes all pairs, it may be a table's
 		// heading.
-		case e.count == 0:
+		case e.addressCount == 0:
 			const headingBytesMax = 80
 			words := strings.Fields(strings.ReplaceAll(s, ",", " "))
 			if pairs.pairLines == 0 && len(words) > 1 && len(s) < headingBytesMax {
 				pairs.looksTabular = true
 			}
-			l.handleTitle(place, s)
+			l.handleLineWithoutAddress(place, s)
 		default:
 			pairs.add(number, line, e)
-			l.add(place, e, "")
+			l.addEntries(place, e, "")
 		}
 	}
 	if pairs.ambiguous() {
@@ -174,9 +174,9 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 	}
 }
 
-// gluedNumbers finds lines whose list number is joined to the address, such as 1.192.0.2.7 and 2.192.0.2.9. A single
+// findGluedListNumbers finds lines whose list number is joined to the address, such as 1.192.0.2.7 and 2.192.0.2.9. A single
 // such line may be a mistyped address, but consecutive numbers are not.
-func gluedNumbers(text []byte) map[int]bool {
+func findGluedListNumbers(text []byte) map[int]bool {
 	lines := map[int]bool{}
 	for number, line := range listfile.Lines(text) {
 		if strings.Count(line, ".")+strings.Count(line, "．") < 4 {
@@ -194,9 +194,9 @@ func gluedNumbers(text []byte) map[int]bool {
 	return lines
 }
 
-// handleTitle skips a line without an address, but refuses one that says that the following addresses are not to be
+// handleLineWithoutAddress skips a line without an address, but refuses one that says that the following addresses are not to be
 // blocked, or that looks like a malformed address.
-func (l *listBuilder) handleTitle(place, s string) {
+func (l *listBuilder) handleLineWithoutAddress(place, s string) {
 	resemblesAddress := addressLike.MatchString(s) && strings.Count(s, ".") > 2
 	isASCII := len(s) == len([]rune(s))
 	followsEntries := len(l.seen) > 0
@@ -214,11 +214,11 @@ func (l *listBuilder) handleTitle(place, s string) {
 	}
 }
 
-func (l *listBuilder) add(place string, line parsedLine, remark string) {
+func (l *listBuilder) addEntries(place string, line parsedLine, remark string) {
 	if line.hasPort {
 		l.Note(place, "the port is left out: the address is blocked on all ports")
 	}
-	lineRemark := line.remark()
+	lineRemark := line.allText()
 	if strings.Count(lineRemark, ".") > 2 && addressLike.MatchString(lineRemark) {
 		l.Note(place, "an address in the remark %.40q is not blocked", lineRemark)
 	}
@@ -259,7 +259,7 @@ type pairDetector struct {
 }
 
 func (p *pairDetector) add(number int, line string, parsed parsedLine) {
-	if parsed.count != 2 {
+	if parsed.addressCount != 2 {
 		p.otherLines++
 		return
 	}

@@ -21,10 +21,10 @@ var (
 	refang = strings.NewReplacer("[.]", ".", "(.)", ".", "{.}", ".", "[dot]", ".", "(dot)", ".", "[。]", ".", "【.】",
 		".", "[:]", ":", "[/]", "/")
 	// A Chinese input method types 。 for the dot.
-	chineseDots = regexp.MustCompile(`\d{1,3}[.。]\d{1,3}[.。]\d{1,3}[.。]\d{1,3}`)
-	bracketed6  = regexp.MustCompile(`\[([0-9A-Fa-f]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f.]*)\]`)
-	numbering   = regexp.MustCompile(`^(?:\(\d{1,6}\)|\[\d{1,6}\]|\d{1,6}(?:\. |[)、]|: )|[-*•·●] ?) *`)
-	dateOrTime  = regexp.MustCompile(
+	chineseDots   = regexp.MustCompile(`\d{1,3}[.。]\d{1,3}[.。]\d{1,3}[.。]\d{1,3}`)
+	bracketedIPv6 = regexp.MustCompile(`\[([0-9A-Fa-f]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f.]*)\]`)
+	listMarker    = regexp.MustCompile(`^(?:\(\d{1,6}\)|\[\d{1,6}\]|\d{1,6}(?:\. |[)、]|: )|[-*•·●] ?) *`)
+	dateOrTime    = regexp.MustCompile(
 		`^(?:20\d\d[-/.年]\d\d?[-/.月]\d\d?日?T?)?(?:\d\d?:\d\d(?::\d\d)?(?:Z|\+\d\d:?\d\d)?)?$`)
 	// labelPattern matches the labels that may precede an address. Any other words there could change its meaning.
 	labelPattern = regexp.MustCompile(`^(?i)(?:[\d.)]*(?:请|需|建议|立即|新增|永久|临时)*(?:封禁|封堵|阻断|拦截|屏蔽|黑名单|恶意|可疑|攻击者?|来?源|扫描|以下|如下|的|` +
@@ -46,7 +46,7 @@ var (
 // parsedLine is the content of a line or cell.
 type parsedLine struct {
 	prefixes        []netip.Prefix
-	count           int      // number of addresses, networks and ranges as written
+	addressCount    int      // number of addresses, networks and ranges as written
 	words           []string // words outside remarks
 	remarks         []string
 	hasPort         bool
@@ -67,7 +67,7 @@ func normalizeLine(line string) string {
 	}
 	if strings.Contains(line, "[") {
 		// Remove the brackets around an IPv6 address, which would otherwise be read as a remark.
-		line = bracketed6.ReplaceAllStringFunc(line, func(s string) string {
+		line = bracketedIPv6.ReplaceAllStringFunc(line, func(s string) string {
 			if _, n := addressAt(s[1:]); n == len(s)-2 {
 				return s[1:len(s)-1] + " "
 			}
@@ -94,46 +94,46 @@ func endsEntry(s string) bool {
 }
 
 // parseLine parses a normalized line. A line that has only words yields no prefix.
-func parseLine(s string) (e parsedLine, err error) {
+func parseLine(s string) (line parsedLine, err error) {
 	if isComment(s) {
-		return e, nil
+		return line, nil
 	}
 	// an indicator list names addresses to watch, which must not be blocked by mistake
 	if strings.HasPrefix(s, "ip ") || strings.HasPrefix(s, "cidr ") {
-		return e, fmt.Errorf("%.60q is a line of an indicator list: to block it, write only the address", s)
+		return line, fmt.Errorf("%.60q is a line of an indicator list: to block it, write only the address", s)
 	}
-	s = s[len(numbering.FindString(s)):]
+	s = s[len(listMarker.FindString(s)):]
 	for s != "" {
 		before := s
 		s = strings.TrimLeft(s, separators)
 		if s == "" {
 			break
 		}
-		gap := before[:len(before)-len(s)]
+		precedingSeparators := before[:len(before)-len(s)]
 		first, size := utf8.DecodeRuneInString(s)
 		// addressAt returns the address at the start of s and its length in bytes. The length is 0 if there is no
 		// address.
 		switch a, n := addressAt(s); {
 		case n > 0:
-			s, err = e.readAddress(a, s[n:])
+			s, err = line.readAddress(a, s[n:])
 		case first == ';':
-			s, err = e.readAfterSemicolon(gap, s[1:])
+			s, err = line.readAfterSemicolon(precedingSeparators, s[1:])
 		case isComment(s):
-			e.remarks = append(e.remarks, strings.TrimLeft(s, "#/ "))
+			line.remarks = append(line.remarks, strings.TrimLeft(s, "#/ "))
 			s = ""
 		// All other characters that end a word are opening brackets, which enclose a remark.
 		case endsWord(first):
 			var remark string
 			remark, s, _ = strings.Cut(s[size:], closingBracket(first))
-			e.remarks = append(e.remarks, remark)
+			line.remarks = append(line.remarks, remark)
 		default:
-			s, err = e.readWord(gap, s)
+			s, err = line.readWord(precedingSeparators, s)
 		}
 		if err != nil {
-			return e, err
+			return line, err
 		}
 	}
-	return e, e.check()
+	return line, line.check()
 }
 
 func (l *parsedLine) readAddress(a netip.Addr, s string) (rest string, err error) {
@@ -142,7 +142,7 @@ func (l *parsedLine) readAddress(a netip.Addr, s string) (rest string, err error
 			"block, or give the table headings and name one with --column HEADING=address",
 			strings.Join(l.words, " "), a)
 	}
-	list, rest, port, err := parseSuffix(a, s)
+	list, rest, hasPort, err := parseSuffix(a, s)
 	if err != nil {
 		return "", err
 	}
@@ -154,8 +154,8 @@ func (l *parsedLine) readAddress(a netip.Addr, s string) (rest string, err error
 		rest = rest[1:]
 	}
 	l.prefixes = append(l.prefixes, list...)
-	l.count++
-	l.hasPort = l.hasPort || port
+	l.addressCount++
+	l.hasPort = l.hasPort || hasPort
 	return strings.TrimPrefix(rest, "."), nil
 }
 
@@ -169,15 +169,15 @@ func notAddressError(text string) error {
 
 // readAfterSemicolon reads the text after a semicolon, which either separates addresses or begins a remark. gap is the
 // separators before the semicolon.
-func (l *parsedLine) readAfterSemicolon(gap, s string) (rest string, err error) {
+func (l *parsedLine) readAfterSemicolon(precedingSeparators, s string) (rest string, err error) {
 	next := strings.TrimLeft(s, separators)
 	resemblesAddress := addressLike.MatchString(next[:countLeading(next, "0123456789.*")])
 	isDate := dateOrTime.MatchString(next[:countLeading(next, "0123456789.")])
 	switch a, n := addressAt(next); {
-	case n > 0 && strings.HasSuffix(gap, " "):
+	case n > 0 && strings.HasSuffix(precedingSeparators, " "):
 		return "", fmt.Errorf(`%s after " ;" may be a comment or a second entry: put # or a comma before it`, a)
 	// The semicolon is a separator if there is no address before it, or if something like an address follows.
-	case n > 0, l.count == 0, resemblesAddress && !isDate:
+	case n > 0, l.addressCount == 0, resemblesAddress && !isDate:
 		return s, nil
 	case next != "":
 		l.remarks = append(l.remarks, next)
@@ -186,7 +186,7 @@ func (l *parsedLine) readAfterSemicolon(gap, s string) (rest string, err error) 
 }
 
 // readWord reads a word that is not an address, stopping at an address that directly follows it.
-func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
+func (l *parsedLine) readWord(precedingSeparators, s string) (rest string, err error) {
 	end, previous := len(s), ' '
 	for i, r := range s {
 		if endsWord(r) {
@@ -206,7 +206,7 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 	word := s[:end]
 	isNumber := strings.Trim(word, "0123456789") == ""
 	startsWithDigit := countLeading(word, "0123456789") > 0
-	afterAddress := l.count > 0
+	afterAddress := l.addressCount > 0
 	isFirstWord := len(l.words) == 0
 	isMalformedAddress := addressLike.MatchString(word) && (!afterAddress || startsWithDigit)
 	isLeadingHostName := !afterAddress && hostNameLike.MatchString(word)
@@ -215,7 +215,7 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 	// A bare number after an address may be an abbreviated address, as in "192.0.2.7、8", or a prefix length, as in
 	// "192.0.2.0 24".
 	isAmbiguousNumber := afterAddress && isNumber && isFirstWord &&
-		(strings.Contains(gap, "、") || l.endsInZero())
+		(strings.Contains(precedingSeparators, "、") || l.endsInZero())
 	// The word "at" may be meant to restrict the entry to a site.
 	mayNameSite := afterAddress && word == "at"
 	switch {
@@ -243,31 +243,31 @@ func (l *parsedLine) endsInZero() bool {
 	return p.IsSingleIP() && p.Addr().As16()[15] == 0
 }
 
-func (l *parsedLine) remark() string {
+func (l *parsedLine) allText() string {
 	return strings.Join(slices.Concat(l.words, l.remarks), " ")
 }
 
 // check refuses a line whose words may mean something other than "block these".
 func (l *parsedLine) check() error {
-	remark := l.remark()
-	onlyAddresses := remark == "" && !l.looksLikeRecord
-	if l.count == 0 || onlyAddresses {
+	text := l.allText()
+	onlyAddresses := text == "" && !l.looksLikeRecord
+	if l.addressCount == 0 || onlyAddresses {
 		return nil
 	}
-	if l.count > 1 && l.looksLikeRecord {
+	if l.addressCount > 1 && l.looksLikeRecord {
 		return errors.New("this looks like a row of a table with several addresses, of which one may be a victim: give the " +
 			"table headings, and name one with --column HEADING=address")
 	}
-	word := doNotBlockWords.FindString(remark)
+	word := doNotBlockWords.FindString(text)
 	// if the remark has its own address, a word for "victim" refers to that address
-	if !addressLike.MatchString(remark) {
-		word = cmp.Or(word, victimWords.FindString(remark))
+	if !addressLike.MatchString(text) {
+		word = cmp.Or(word, victimWords.FindString(text))
 	}
 	if word != "" {
 		return fmt.Errorf("%s is marked %q: remove the line, or the word if it is to be blocked",
 			entryText(l.prefixes[0]), word)
 	}
-	if word := widerRangeWords.FindString(remark); word != "" && len(l.prefixes) == 1 && l.prefixes[0].IsSingleIP() {
+	if word := widerRangeWords.FindString(text); word != "" && len(l.prefixes) == 1 && l.prefixes[0].IsSingleIP() {
 		return fmt.Errorf("%s is one address, but is marked %q: write a network as a prefix", entryText(l.prefixes[0]),
 			word)
 	}

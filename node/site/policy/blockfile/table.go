@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	chooseColumn     = "name the column to block with --column HEADING=address"
+	chooseColumnHint = "name the column to block with --column HEADING=address"
 	roleCellBytesMax = 24 // longest cell that checkRole reads as a label, such as "victim"; longer ones are prose
 )
 
@@ -97,9 +97,9 @@ func fields() []table.Field {
 	}
 }
 
-// blockedField returns the field of a row that holds the addresses to block, or "" if there is none. The fields are
+// fieldToBlock returns the field of a row that holds the addresses to block, or "" if there is none. The fields are
 // tried from the most explicit heading to the vaguest.
-func blockedField(row table.Row) string {
+func fieldToBlock(row table.Row) string {
 	for _, field := range []string{"address", "attacker", "source", "first", "ip"} {
 		if _, has := row.Cell(field); has {
 			return field
@@ -109,8 +109,8 @@ func blockedField(row table.Row) string {
 }
 
 func hasAddress(text string) bool {
-	e, _ := parseLine(normalizeLine(text))
-	return e.count > 0
+	parsed, _ := parseLine(normalizeLine(text))
+	return parsed.addressCount > 0
 }
 
 // convertTable adds the addresses of a table to the block list. It reports an error for each row that might block an
@@ -123,32 +123,32 @@ func (l *listBuilder) convertTable(t *table.Table) {
 		return
 	}
 	hasExpiry := false
-	unknown := l.unknownColumns(t)
+	unknownHeadings := l.unknownColumns(t)
 	for row := range rows {
 		place := row.Place()
-		field := blockedField(row)
+		field := fieldToBlock(row)
 		// A non-empty row with no address anywhere is treated as a title.
-		title := strings.Join(row.Cells, "")
-		if listfile.Cell(row, field) == "" && !addressLike.MatchString(title) && title != "" {
-			l.handleTitle(place, normalizeLine(title)) // it may be the title of a second table
+		rowText := strings.Join(row.Cells, "")
+		if listfile.Cell(row, field) == "" && !addressLike.MatchString(rowText) && rowText != "" {
+			l.handleLineWithoutAddress(place, normalizeLine(rowText)) // it may be the title of a second table
 			continue
 		}
 		if reason := l.skipReason(row, field); reason != "" {
 			l.Skip(place, "%s", reason)
 			continue
 		}
-		e, err := entriesOf(row, field)
+		parsed, err := entriesOf(row, field)
 		if err == nil {
-			err = cmp.Or(checkNoVictim(row, field, e, victims), checkRole(row, field),
-				checkNotRetracted(row, field, unknown))
+			err = cmp.Or(checkNoVictim(row, field, parsed, victims), checkRole(row, field),
+				checkNotRetracted(row, field, unknownHeadings))
 		}
 		switch {
 		case err != nil:
 			l.AddError(place, "%v", err)
-		case e.count == 0:
-			l.handleTitle(place, listfile.Cell(row, field))
+		case parsed.addressCount == 0:
+			l.handleLineWithoutAddress(place, listfile.Cell(row, field))
 		default:
-			l.add(place, e, listfile.Cell(row, "reason")+" "+listfile.Cell(row, "remark"))
+			l.addEntries(place, parsed, listfile.Cell(row, "reason")+" "+listfile.Cell(row, "remark"))
 			hasExpiry = hasExpiry || !listfile.Blank(listfile.Cell(row, "until"))
 		}
 	}
@@ -159,20 +159,20 @@ func (l *listBuilder) convertTable(t *table.Table) {
 
 // checkUnambiguous refuses a table in which it is not clear which addresses are to be blocked.
 func (l *listBuilder) checkUnambiguous(t *table.Table) error {
-	blockedFields := map[string]bool{}
+	fieldsToBlock := map[string]bool{}
 	for _, row := range t.Rows {
-		blockedFields[blockedField(row)] = true
+		fieldsToBlock[fieldToBlock(row)] = true
 	}
 	// The empty field name stands for rows that have no column to block.
-	vagueHeading := blockedFields["ip"] || blockedFields[""] || blockedFields["source"]
-	var chosen, others []string
+	vagueHeading := fieldsToBlock["ip"] || fieldsToBlock[""] || fieldsToBlock["source"]
+	var chosen, competing []string
 	for _, c := range t.Summary.Columns {
 		_, mappedByUser := l.Columns[c.Heading]
-		isChosen := c.Field != "" && blockedFields[c.Field]
+		isChosen := c.Field != "" && fieldsToBlock[c.Field]
 		namesVictims := victimWords.MatchString(c.Heading)
 		switch {
 		case isChosen && !mappedByUser && (namesVictims || doNotBlockWords.MatchString(c.Heading)):
-			return fmt.Errorf("the column %q does not seem meant for blocking: %s", c.Heading, chooseColumn)
+			return fmt.Errorf("the column %q does not seem meant for blocking: %s", c.Heading, chooseColumnHint)
 		case isChosen:
 			chosen = append(chosen, c.Heading)
 		case mappedByUser || !slices.ContainsFunc(c.Examples, hasAddress):
@@ -182,31 +182,31 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 		// own heading reads like a label for blocking. A column of victims or targets does not compete.
 		case c.Field == "" && !namesVictims && !destinationWords.MatchString(c.Heading):
 			if vagueHeading || labelPattern.MatchString(normalizeLine(c.Heading)) {
-				others = append(others, c.Heading)
+				competing = append(competing, c.Heading)
 			}
 		}
 	}
-	explicit := slices.Contains(slices.Collect(maps.Values(l.Columns)), "address")
+	userChoseColumn := slices.Contains(slices.Collect(maps.Values(l.Columns)), "address")
 	switch {
 	// Some row has no column that could be blocked.
-	case blockedFields[""]:
-		return fmt.Errorf("no heading says which addresses are to be blocked: %s", chooseColumn)
-	case len(others) > 0 && !explicit:
-		return fmt.Errorf("the columns %.200q all hold addresses: %s", append(chosen, others...), chooseColumn)
+	case fieldsToBlock[""]:
+		return fmt.Errorf("no heading says which addresses are to be blocked: %s", chooseColumnHint)
+	case len(competing) > 0 && !userChoseColumn:
+		return fmt.Errorf("the columns %.200q all hold addresses: %s", append(chosen, competing...), chooseColumnHint)
 	}
 	// Check the rows that are not part of the table, such as titles above the headings.
 	for _, skip := range t.Summary.Skipped {
 		text := normalizeLine(skip.Text)
 		// A row that holds only addresses is data, not a title, and must not be skipped silently.
-		if e, err := parseLine(text); err == nil && e.count > 0 && len(e.words) == 0 {
+		if parsed, err := parseLine(text); err == nil && parsed.addressCount > 0 && len(parsed.words) == 0 {
 			return fmt.Errorf("%s has an address, but no known heading above it",
 				strings.TrimSuffix(table.Place(skip.Sheet, skip.Row), ", row 0"))
 		}
 		// A title that mentions victims or exemptions casts doubt on a column that is headed only "IP".
 		word := cmp.Or(doNotBlockWords.FindString(text), victimWords.FindString(text))
-		if word != "" && blockedFields["ip"] && skip.Row > 0 {
+		if word != "" && fieldsToBlock["ip"] && skip.Row > 0 {
 			return fmt.Errorf("row %d speaks of %q, and the heading does not say whose addresses these are: %s",
-				skip.Row, word, chooseColumn)
+				skip.Row, word, chooseColumnHint)
 		}
 	}
 	return nil
@@ -220,13 +220,13 @@ func checkRole(row table.Row, field string) error {
 	}
 	if status := listfile.Cell(row, "status"); !listfile.Blank(status) && !enforcedStatusWords.MatchString(status) {
 		return fmt.Errorf("the status %.20q does not say whether to block it: write 封禁 or 解封, or %s", status,
-			chooseColumn)
+			chooseColumnHint)
 	}
 	for _, cell := range row.Cells {
 		if len(cell) <= roleCellBytesMax &&
 			(victimWords.MatchString(cell) || destinationWords.MatchString(cell) || doNotBlockWords.MatchString(cell)) {
 			return fmt.Errorf("%.40q is marked %q: remove the row, or %s", listfile.Cell(row, field), cell,
-				chooseColumn)
+				chooseColumnHint)
 		}
 	}
 	return nil
@@ -247,8 +247,8 @@ func (l *listBuilder) unknownColumns(t *table.Table) map[string]bool {
 
 // checkNotRetracted refuses a row if an unrecognized column withdraws its block. The cell may say so itself, or may
 // answer yes to a heading such as 是否解封 ("unblocked?").
-func checkNotRetracted(row table.Row, field string, unknown map[string]bool) error {
-	if len(unknown) == 0 {
+func checkNotRetracted(row table.Row, field string, unknownHeadings map[string]bool) error {
+	if len(unknownHeadings) == 0 {
 		return nil
 	}
 	for i, cell := range row.Cells[:min(len(row.Cells), len(row.Headings))] {
@@ -260,7 +260,7 @@ func checkNotRetracted(row table.Row, field string, unknown map[string]bool) err
 		// A longer text is prose, which may mention these words without withdrawing the block.
 		const retractionBytesMax = 2 * roleCellBytesMax
 		retractsBlock := len(text) <= retractionBytesMax && retractionWords.MatchString(text)
-		if retractsBlock && unknown[document.Heading(heading)] {
+		if retractsBlock && unknownHeadings[document.Heading(heading)] {
 			return fmt.Errorf(
 				"%.40q has %q in the column %.40q: remove the row, or leave that column out with --column HEADING=",
 				listfile.Cell(row, field), cell, heading)
@@ -300,37 +300,37 @@ func (l *listBuilder) skipReason(row table.Row, field string) string {
 }
 
 // entriesOf parses the cell of a field, together with the row's mask or last address.
-func entriesOf(row table.Row, field string) (all parsedLine, err error) {
+func entriesOf(row table.Row, field string) (combined parsedLine, err error) {
 	cell, _ := row.Cell(field)
 	for line := range strings.Lines(cell) {
-		e, err := parseLine(normalizeLine(line))
+		parsed, err := parseLine(normalizeLine(line))
 		if err != nil {
-			return all, err
+			return combined, err
 		}
-		all.prefixes = append(all.prefixes, e.prefixes...)
-		all.count = all.count + e.count
-		all.hasPort = all.hasPort || e.hasPort
-		if remark := e.remark(); remark != "" {
-			all.remarks = append(all.remarks, remark)
+		combined.prefixes = append(combined.prefixes, parsed.prefixes...)
+		combined.addressCount = combined.addressCount + parsed.addressCount
+		combined.hasPort = combined.hasPort || parsed.hasPort
+		if remark := parsed.allText(); remark != "" {
+			combined.remarks = append(combined.remarks, remark)
 		}
 	}
 	mask := listfile.Cell(row, "mask")
 	last := normalizeLine(listfile.Cell(row, "last"))
-	if all.count == 0 || (listfile.Blank(mask) && listfile.Blank(last)) {
-		return all, nil // there is nothing to extend, or nothing to extend it with
+	if combined.addressCount == 0 || (listfile.Blank(mask) && listfile.Blank(last)) {
+		return combined, nil // there is nothing to extend, or nothing to extend it with
 	}
-	single := len(all.prefixes) == 1 && all.prefixes[0].IsSingleIP()
+	single := len(combined.prefixes) == 1 && combined.prefixes[0].IsSingleIP()
 	switch {
 	case !listfile.Blank(last):
 		end, n := addressAt(last)
 		if n != len(last) || !single {
-			return all, fmt.Errorf("%.40q to %.40q is not a range", cell, last)
+			return combined, fmt.Errorf("%.40q to %.40q is not a range", cell, last)
 		}
-		all.prefixes, err = rangeToPrefixes(all.prefixes[0].Addr(), end)
+		combined.prefixes, err = rangeToPrefixes(combined.prefixes[0].Addr(), end)
 	case single:
-		all.prefixes[0], err = applyMask(all.prefixes[0].Addr(), mask)
+		combined.prefixes[0], err = applyMask(combined.prefixes[0].Addr(), mask)
 	}
-	return all, err
+	return combined, err
 }
 
 // victimsOf lists the victims' addresses of all rows, sorted.
@@ -362,7 +362,7 @@ func checkNoVictim(row table.Row, field string, line parsedLine, victims []netip
 		doNotBlockWords.FindString(listfile.Cell(row, "remark")),
 		retractionWords.FindString(listfile.Cell(row, "reason")),
 	)
-	if word != "" && line.count > 0 {
+	if word != "" && line.addressCount > 0 {
 		return fmt.Errorf("%s is marked %q: remove the row, or leave that column out with --column HEADING=",
 			entryText(line.prefixes[0]), word)
 	}
@@ -377,7 +377,7 @@ func checkNoVictim(row table.Row, field string, line parsedLine, victims []netip
 			for _, to := range addressesIn(listfile.Cell(row, "destination")) {
 				if !to.IsPrivate() {
 					return fmt.Errorf("%s is an internal address that connected to %s, so it may be the victim: %s",
-						entryText(p), to, chooseColumn)
+						entryText(p), to, chooseColumnHint)
 				}
 			}
 		}
