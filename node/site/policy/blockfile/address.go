@@ -48,8 +48,8 @@ func countLeading(s, set string) (n int) {
 }
 
 // parseSuffix parses the part of s that belongs to the preceding address a: a prefix length, a mask, the end of a range
-// or a port. It returns the prefixes that the entry covers and the remaining text. port reports whether a port was
-// skipped.
+// or a port. It returns the prefixes that the entry covers and the remaining text. skippedPort reports whether the
+// suffix was a port, which is not part of the result.
 func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, skippedPort bool, err error) {
 	singleAddress := []netip.Prefix{netip.PrefixFrom(a, a.BitLen())}
 	if s == "" || s[0] == ',' {
@@ -59,6 +59,8 @@ func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, skip
 		p, err := applyMask(a, m[1])
 		return []netip.Prefix{p}, s[len(m[0]):], false, err
 	}
+	// If a dot follows the digits, they are not a prefix length. They may begin a second address, as in
+	// 192.0.2.1/192.0.2.2.
 	if m := bitsAhead.FindStringSubmatch(s); m != nil && !strings.HasPrefix(s[len(m[0]):], ".") {
 		p, err := applyMask(a, m[1])
 		return []netip.Prefix{p}, s[len(m[0]):], false, err
@@ -75,7 +77,7 @@ func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, skip
 	if n == 0 {
 		n = countLeading(rest, "0123456789")
 		if n == 0 {
-			return singleAddress, " " + rest, false, nil // a dash before a remark
+			return singleAddress, " " + rest, false, nil // the dash introduces a remark; replace it with a space, which ends the entry
 		}
 		// The range gives only the last octet of its end, as in 192.0.2.1-20. If other text follows the number, the
 		// number may instead begin a remark. In that case it counts as an octet only if there is a space after the
@@ -99,6 +101,7 @@ func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, skip
 
 // applyMask applies a prefix length, a mask (255.255.255.0) or a wildcard mask (0.0.0.255).
 func applyMask(a netip.Addr, mask string) (netip.Prefix, error) {
+	// First read mask as a prefix length. If it is in dotted form instead, the next step replaces length and err.
 	length, err := strconv.Atoi(strings.TrimPrefix(mask, "/"))
 	if m, maskErr := netip.ParseAddr(mask); maskErr == nil && m.Is4() && a.Is4() && !m.IsUnspecified() {
 		b := m.As4()
@@ -129,6 +132,8 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 	if first.Is4() != last.Is4() || last.Less(first) {
 		return nil, fmt.Errorf("%s-%s is not a range: it ends before it begins", first, last)
 	}
+	// Take the widest prefix that begins at next and does not go beyond last, and continue after that prefix. next
+	// becomes invalid after the highest possible address.
 	for next := first; next.IsValid() && !last.Less(next); next = lastAddress(list[len(list)-1]).Next() {
 		p := netip.PrefixFrom(next, next.BitLen())
 		for p.Bits() > 0 {

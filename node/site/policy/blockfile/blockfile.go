@@ -1,8 +1,8 @@
-// Package blockfile converts block lists from notices and spreadsheets into the canonical form of one address or prefix
-// per line.
+// Package blockfile converts block lists from official notices and spreadsheets into the canonical form of one address
+// or prefix per line.
 //
-// Blocking the wrong address cuts off a service. So no entry is widened by guessing, and a line that may name a victim
-// is refused.
+// Blocking the wrong address cuts off a service. So no entry is widened by guessing. Notices often list the victims of
+// an attack next to the attackers, so a line that may name a victim is refused.
 //
 // Concurrency: there is no shared state.
 package blockfile
@@ -50,7 +50,8 @@ func isCanonical(text []byte) bool {
 	return true
 }
 
-// listBuilder accumulates the canonical block list.
+// listBuilder accumulates the canonical block list in body. The embedded Reading collects errors and notes for the
+// user. full is set once the list has exceeded policy.PrefixesMax entries.
 type listBuilder struct {
 	*listfile.Reading
 	now  time.Time
@@ -120,6 +121,9 @@ func (l *listBuilder) withinLimits(text []byte) bool {
 }
 
 // convertLines converts a list that has no known columns. isSheet is true if the text comes from a spreadsheet.
+//
+// A pair is a line with exactly two addresses. A table of pairs is refused, because one of its columns may hold the
+// victims.
 func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 	pairs := pairDetector{looksTabular: isSheet}
 	glued := findGluedListNumbers(text)
@@ -127,7 +131,7 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 		if l.Stopped() || l.full {
 			return
 		}
-		if isComment(line) && pairs.pairLines == 0 { // feeds put their headings in comments
+		if isComment(line) && pairs.pairLines == 0 { // threat feeds put their column headings in comments
 			pairs.looksTabular = pairs.looksTabular || victimWords.MatchString(line) ||
 				destinationWords.MatchString(line)
 		}
@@ -146,6 +150,7 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 			l.body.WriteString("# " + listfile.Remark(strings.TrimLeft(s, "#/; ")) + "\n")
 			continue
 		}
+		// Remove the list number in front of the address.
 		if glued[number] {
 			_, s, _ = strings.Cut(s, ".")
 		}
@@ -174,8 +179,9 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 	}
 }
 
-// findGluedListNumbers finds lines whose list number is joined to the address, such as 1.192.0.2.7 and 2.192.0.2.9. A single
-// such line may be a mistyped address, but consecutive numbers are not.
+// findGluedListNumbers returns the line numbers of lines whose list number is joined to the address, such as
+// 1.192.0.2.7 and 2.192.0.2.9. Such a line has at least four dots. A single such line may be a mistyped address, so at
+// least two are required, numbered consecutively from 1.
 func findGluedListNumbers(text []byte) map[int]bool {
 	lines := map[int]bool{}
 	for number, line := range listfile.Lines(text) {
@@ -194,8 +200,8 @@ func findGluedListNumbers(text []byte) map[int]bool {
 	return lines
 }
 
-// handleLineWithoutAddress skips a line without an address, but refuses one that says that the following addresses are not to be
-// blocked, or that looks like a malformed address.
+// handleLineWithoutAddress skips a line without an address, such as a title. It refuses the line instead if it suggests
+// that the following addresses are not to be blocked, or if it may be a mistyped entry.
 func (l *listBuilder) handleLineWithoutAddress(place, s string) {
 	resemblesAddress := addressLike.MatchString(s) && strings.Count(s, ".") > 2
 	isASCII := len(s) == len([]rune(s))
@@ -214,6 +220,8 @@ func (l *listBuilder) handleLineWithoutAddress(place, s string) {
 	}
 }
 
+// addEntries writes each new prefix of a line to the list, with the line's own remark followed by remark. place is the
+// line's location, for messages.
 func (l *listBuilder) addEntries(place string, line parsedLine, remark string) {
 	if line.hasPort {
 		l.Note(place, "the port is left out: the address is blocked on all ports")
@@ -249,7 +257,9 @@ func (l *listBuilder) admitEntry() bool {
 	return !l.full
 }
 
-// pairDetector detects a table of attackers and victims that has no known heading.
+// pairDetector detects a table of attackers and victims that has no known heading. It counts pairs, which are lines
+// with exactly two addresses, and the other lines with addresses. firstLine is the line number of the first pair, and
+// lastSecond is the second address of the latest pair.
 type pairDetector struct {
 	firstLine, pairLines, otherLines int
 	// looksTabular is set if tabs, cells or a heading divide the lines, the second addresses repeat, or only one

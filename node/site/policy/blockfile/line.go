@@ -18,13 +18,15 @@ import (
 const separators = " \t,、|\"'“”‘’。"
 
 var (
+	// refang undoes defanging, the practice of writing an address so that it cannot be clicked or used by accident.
 	refang = strings.NewReplacer("[.]", ".", "(.)", ".", "{.}", ".", "[dot]", ".", "(dot)", ".", "[。]", ".", "【.】",
 		".", "[:]", ":", "[/]", "/")
 	// A Chinese input method types 。 for the dot.
 	chineseDots   = regexp.MustCompile(`\d{1,3}[.。]\d{1,3}[.。]\d{1,3}[.。]\d{1,3}`)
 	bracketedIPv6 = regexp.MustCompile(`\[([0-9A-Fa-f]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f.]*)\]`)
-	listMarker    = regexp.MustCompile(`^(?:\(\d{1,6}\)|\[\d{1,6}\]|\d{1,6}(?:\. |[)、]|: )|[-*•·●] ?) *`)
-	dateOrTime    = regexp.MustCompile(
+	// listMarker matches the number or bullet of a list item, such as "1. ", "(2)" or "- ".
+	listMarker = regexp.MustCompile(`^(?:\(\d{1,6}\)|\[\d{1,6}\]|\d{1,6}(?:\. |[)、]|: )|[-*•·●] ?) *`)
+	dateOrTime = regexp.MustCompile(
 		`^(?:20\d\d[-/.年]\d\d?[-/.月]\d\d?日?T?)?(?:\d\d?:\d\d(?::\d\d)?(?:Z|\+\d\d:?\d\d)?)?$`)
 	// labelPattern matches the labels that may precede an address. Any other words there could change its meaning.
 	labelPattern = regexp.MustCompile(`^(?i)(?:[\d.)]*(?:请|需|建议|立即|新增|永久|临时)*(?:封禁|封堵|阻断|拦截|屏蔽|黑名单|恶意|可疑|攻击者?|来?源|扫描|以下|如下|的|` +
@@ -43,14 +45,14 @@ var (
 	widerRangeWords = regexp.MustCompile(`(?i)[abc] ?段|所在网?段|整个|整段|掩码|mask`)
 )
 
-// parsedLine is the content of a line or cell.
+// parsedLine is the content of a line or cell of a block list. A remark is a comment, or text in brackets.
 type parsedLine struct {
 	prefixes        []netip.Prefix
-	addressCount    int      // number of addresses, networks and ranges as written
+	addressCount    int      // number of entries: addresses, networks and ranges as written
 	words           []string // words outside remarks
 	remarks         []string
 	hasPort         bool
-	looksLikeRecord bool // the addresses are accompanied by a date or other words
+	looksLikeRecord bool // there is a date or other words, as in a log line or table row
 }
 
 // normalizeLine folds full-width characters, and undoes defanging such as 192.0.2[.]7.
@@ -98,7 +100,8 @@ func parseLine(s string) (line parsedLine, err error) {
 	if isComment(s) {
 		return line, nil
 	}
-	// an indicator list names addresses to watch, which must not be blocked by mistake
+	// These prefixes belong to the format of indicator lists. Such a list names addresses to watch, which must not be
+	// blocked by mistake.
 	if strings.HasPrefix(s, "ip ") || strings.HasPrefix(s, "cidr ") {
 		return line, fmt.Errorf("%.60q is a line of an indicator list: to block it, write only the address", s)
 	}
@@ -136,6 +139,8 @@ func parseLine(s string) (line parsedLine, err error) {
 	return line, line.check()
 }
 
+// readAddress adds the entry that begins with the address a. s is the text after a, which may continue with a prefix
+// length, a mask, the end of a range or a port. It returns the text after the entry.
 func (l *parsedLine) readAddress(a netip.Addr, s string) (rest string, err error) {
 	if len(l.words) > 0 {
 		return "", fmt.Errorf("%.40q stands before %s, so it is not clear that this is to be blocked: list only the addresses to "+
@@ -167,8 +172,8 @@ func notAddressError(text string) error {
 	return fmt.Errorf("%.60q is neither an address nor a prefix", text)
 }
 
-// readAfterSemicolon reads the text after a semicolon, which either separates addresses or begins a remark. gap is the
-// separators before the semicolon.
+// readAfterSemicolon reads the text s after a semicolon, which either separates addresses or begins a remark. It
+// returns the text that remains to be parsed.
 func (l *parsedLine) readAfterSemicolon(precedingSeparators, s string) (rest string, err error) {
 	next := strings.TrimLeft(s, separators)
 	resemblesAddress := addressLike.MatchString(next[:countLeading(next, "0123456789.*")])
@@ -176,7 +181,8 @@ func (l *parsedLine) readAfterSemicolon(precedingSeparators, s string) (rest str
 	switch a, n := addressAt(next); {
 	case n > 0 && strings.HasSuffix(precedingSeparators, " "):
 		return "", fmt.Errorf(`%s after " ;" may be a comment or a second entry: put # or a comma before it`, a)
-	// The semicolon is a separator if there is no address before it, or if something like an address follows.
+	// The semicolon is a separator if no address precedes it, or if an address or something like one follows. Otherwise
+	// the rest of the line is a remark.
 	case n > 0, l.addressCount == 0, resemblesAddress && !isDate:
 		return s, nil
 	case next != "":
@@ -243,6 +249,7 @@ func (l *parsedLine) endsInZero() bool {
 	return p.IsSingleIP() && p.Addr().As16()[15] == 0
 }
 
+// allText joins the line's words and remarks.
 func (l *parsedLine) allText() string {
 	return strings.Join(slices.Concat(l.words, l.remarks), " ")
 }
@@ -259,7 +266,7 @@ func (l *parsedLine) check() error {
 			"table headings, and name one with --column HEADING=address")
 	}
 	word := doNotBlockWords.FindString(text)
-	// if the remark has its own address, a word for "victim" refers to that address
+	// If the text has an address of its own, a word for "victim" refers to that address, and not to the entry.
 	if !addressLike.MatchString(text) {
 		word = cmp.Or(word, victimWords.FindString(text))
 	}

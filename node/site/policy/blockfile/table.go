@@ -41,7 +41,8 @@ func addressHeadings(words ...string) (list []string) {
 	return list
 }
 
-// fields lists the columns that a block list table may have, with the headings by which each is recognized.
+// fields lists the fields of a block list table. A field is the meaning of a column, such as "attacker" or "status". A
+// column is mapped to a field if its heading is one of the field's names, or if the user maps it with --column.
 func fields() []table.Field {
 	return []table.Field{
 		{
@@ -165,8 +166,11 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 	}
 	// The empty field name stands for rows that have no column to block.
 	vagueHeading := fieldsToBlock["ip"] || fieldsToBlock[""] || fieldsToBlock["source"]
+	// chosen collects the headings of the columns that would be blocked. competing collects the headings of other
+	// columns of addresses that might have been meant instead.
 	var chosen, competing []string
 	for _, c := range t.Summary.Columns {
+		// l.Columns holds the user's --column options, by heading.
 		_, mappedByUser := l.Columns[c.Heading]
 		isChosen := c.Field != "" && fieldsToBlock[c.Field]
 		namesVictims := victimWords.MatchString(c.Heading)
@@ -199,6 +203,7 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 		text := normalizeLine(skip.Text)
 		// A row that holds only addresses is data, not a title, and must not be skipped silently.
 		if parsed, err := parseLine(text); err == nil && parsed.addressCount > 0 && len(parsed.words) == 0 {
+			// Row is 0 if a whole sheet was skipped. The message then names only the sheet.
 			return fmt.Errorf("%s has an address, but no known heading above it",
 				strings.TrimSuffix(table.Place(skip.Sheet, skip.Row), ", row 0"))
 		}
@@ -269,7 +274,7 @@ func checkNotRetracted(row table.Row, field string, unknownHeadings map[string]b
 	return nil
 }
 
-// skipReason returns the reason why a row is not blocked, or "" if it is.
+// skipReason returns the reason to leave a row out of the block list. It returns "" if the row is to be blocked.
 func (l *listBuilder) skipReason(row table.Row, field string) string {
 	status := listfile.Cell(row, "status")
 	blocked := strings.ToLower(listfile.Cell(row, "blocked"))
@@ -279,14 +284,16 @@ func (l *listBuilder) skipReason(row table.Row, field string) string {
 		return "it has no address to block"
 	case field != "address" && (doNotBlockWords.MatchString(row.Sheet) || sheetOfVictims):
 		return "the name of its sheet says that it is not to be blocked"
-	// 未 ("not yet") negates the status.
+	// The status says that the block was lifted. A status with 未 ("not yet"), such as 未解封 ("not yet unblocked"), says
+	// the opposite.
 	case liftedStatusWords.MatchString(status) && !strings.Contains(status, "未"):
 		return fmt.Sprintf("its status is %.20q", status)
 	case slices.Contains([]string{"否", "no", "n", "false", "0", "×"}, blocked):
 		return fmt.Sprintf("it is marked %q for blocking", blocked)
 	}
 	until, err := document.ParseDate(listfile.Cell(row, "until"), chinatime.Zone())
-	// A date before 2000 is not taken as an expiry. A date without a time of day lasts to the end of that day.
+	// Skip a row whose block has expired. A date before 2000 is ignored, so the row is still blocked. A date without a
+	// time of day lasts to the end of that day.
 	if err == nil && until.Year() >= 2000 {
 		end := until.Time
 		if !until.HasClock {
@@ -299,7 +306,8 @@ func (l *listBuilder) skipReason(row table.Row, field string) string {
 	return ""
 }
 
-// entriesOf parses the cell of a field, together with the row's mask or last address.
+// entriesOf parses the addresses in the cell of a field, which may have several lines. If the cell holds a single
+// address, the row's "last" cell extends it to a range, or else the row's "mask" cell extends it to a network.
 func entriesOf(row table.Row, field string) (combined parsedLine, err error) {
 	cell, _ := row.Cell(field)
 	for line := range strings.Lines(cell) {
@@ -347,6 +355,7 @@ func addressesIn(text string) (list []netip.Addr) {
 	for word := range strings.FieldsFuncSeq(normalizeLine(text), func(r rune) bool {
 		return !strings.ContainsRune("0123456789abcdefABCDEF:.", r)
 	}) {
+		// A label such as "IP:" leaves its colon at the start of the word.
 		if a, n := addressAt(strings.TrimPrefix(word, ":")); n > 0 {
 			list = append(list, a)
 		}
@@ -354,9 +363,9 @@ func addressesIn(text string) (list []netip.Addr) {
 	return list
 }
 
-// checkNoVictim refuses a row that might block a victim. That is the case if its remark or reason advises against a
-// block, or if its addresses include one of the sorted victims. It is also the case if an internal address, under a
-// vague heading, connected to a public one.
+// checkNoVictim refuses a row that might block a victim. victims must be sorted. A row is refused if its remark or
+// reason advises against a block, or if its addresses include one of the victims. A row is also refused if it names an
+// internal address that connected to a public one, and its heading says only "source" or "IP".
 func checkNoVictim(row table.Row, field string, line parsedLine, victims []netip.Addr) error {
 	word := cmp.Or(
 		doNotBlockWords.FindString(listfile.Cell(row, "remark")),
