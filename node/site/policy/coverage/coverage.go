@@ -37,12 +37,12 @@ type Config struct {
 
 // Index checks block entries against a site's addresses.
 type Index struct {
-	cfg      Config
-	home     homeNet
-	assets   []Registered // sorted by address
-	networks []Registered // sorted by address
-	byPrefix map[netip.Prefix]Registered
-	lengths  []int // prefix lengths of the networks, longest first
+	cfg           Config
+	home          homeNet
+	assets        []Registered // sorted by address
+	networks      []Registered // sorted by address
+	byPrefix      map[netip.Prefix]Registered
+	prefixLengths []int // prefix lengths of the networks, longest first
 }
 
 // New indexes a Config.
@@ -60,11 +60,11 @@ func New(cfg Config) *Index {
 		if !x.byPrefix[r.Prefix].Prefix.IsValid() {
 			x.byPrefix[r.Prefix] = r
 		}
-		if !slices.Contains(x.lengths, r.Prefix.Bits()) {
-			x.lengths = append(x.lengths, r.Prefix.Bits())
+		if !slices.Contains(x.prefixLengths, r.Prefix.Bits()) {
+			x.prefixLengths = append(x.prefixLengths, r.Prefix.Bits())
 		}
 	}
-	slices.SortFunc(x.lengths, func(a, b int) int { return b - a })
+	slices.SortFunc(x.prefixLengths, func(a, b int) int { return b - a })
 	return x
 }
 
@@ -98,7 +98,7 @@ func (in *Index) networksOf(p netip.Prefix) (list []api.CoveredNetwork) {
 			add(r)
 		}
 	}
-	for _, bits := range in.lengths {
+	for _, bits := range in.prefixLengths {
 		if r, found := in.byPrefix[netip.PrefixFrom(p.Addr(), bits).Masked()]; found && bits < p.Bits() && list == nil {
 			add(r)
 		}
@@ -121,7 +121,7 @@ type Entry struct {
 
 // Check reports the entries that cover any of the site's own addresses. It returns nil if none does.
 func (in *Index) Check(entries []Entry) *api.Coverage {
-	out := &api.Coverage{}
+	report := &api.Coverage{}
 	seen := map[netip.Prefix]bool{}
 	counted := make([]bool, len(in.assets))
 	for _, e := range entries {
@@ -129,10 +129,10 @@ func (in *Index) Check(entries []Entry) *api.Coverage {
 			continue
 		}
 		from, to := indexRangeWithin(in.assets, e.Prefix)
-		c := api.CoveredEntry{Line: e.Line, Networks: in.networksOf(e.Prefix), AssetCount: to - from}
+		covered := api.CoveredEntry{Line: e.Line, Networks: in.networksOf(e.Prefix), AssetCount: to - from}
 		for i, r := range in.assets[from:to] {
 			if i < maxNamedPerEntry {
-				c.Assets = append(c.Assets, api.CoveredAsset{
+				covered.Assets = append(covered.Assets, api.CoveredAsset{
 					Site:    r.Site,
 					Address: r.Prefix.Addr().String(),
 					Name:    r.Asset,
@@ -141,38 +141,38 @@ func (in *Index) Check(entries []Entry) *api.Coverage {
 			}
 			if !counted[from+i] {
 				counted[from+i] = true
-				out.AssetCount = out.AssetCount + 1
+				report.AssetCount = report.AssetCount + 1
 			}
 		}
-		if c.AssetCount == 0 && e.Prefix.IsSingleIP() && in.cfg.Find != nil {
+		if covered.AssetCount == 0 && e.Prefix.IsSingleIP() && in.cfg.Find != nil {
 			if asset, unit := in.cfg.Find(e.Prefix.Addr()); asset != "" {
-				c.Assets = []api.CoveredAsset{
+				covered.Assets = []api.CoveredAsset{
 					{Site: in.cfg.Site, Address: e.Prefix.Addr().String(), Name: asset, Unit: unit},
 				}
-				c.AssetCount = 1
-				out.AssetCount = out.AssetCount + 1
+				covered.AssetCount = 1
+				report.AssetCount = report.AssetCount + 1
 			}
 		}
-		if c.AssetCount == 0 && c.Networks == nil {
+		if covered.AssetCount == 0 && covered.Networks == nil {
 			continue
 		}
-		c.Entry = e.Prefix.String()
+		covered.Entry = e.Prefix.String()
 		if e.Prefix.IsSingleIP() {
-			c.Entry = e.Prefix.Addr().String()
+			covered.Entry = e.Prefix.Addr().String()
 		}
 		seen[e.Prefix] = true
-		out.EntryCount = out.EntryCount + 1
-		out.Entries = append(out.Entries, c)
+		report.EntryCount = report.EntryCount + 1
+		report.Entries = append(report.Entries, covered)
 		// Trim the list from time to time, to bound its memory.
-		if len(out.Entries) == 2*entriesMax {
-			out.Entries = mostAffected(out.Entries)
+		if len(report.Entries) == 2*entriesMax {
+			report.Entries = mostAffected(report.Entries)
 		}
 	}
-	if out.EntryCount == 0 {
+	if report.EntryCount == 0 {
 		return nil
 	}
-	out.Entries = mostAffected(out.Entries)
-	return out
+	report.Entries = mostAffected(report.Entries)
+	return report
 }
 
 // mostAffected keeps the entriesMax entries that cover the most assets.
