@@ -28,7 +28,7 @@ type Registered struct {
 // Config lists the known addresses of a site and of the sites below it.
 type Config struct {
 	Site       string
-	HomeNet    string            // in the address syntax of signatures
+	HomeNet    string            // the site's home network, that is, its own addresses, in the syntax of HOME_NET in signatures
 	Vars       map[string]string // variables that HomeNet may refer to
 	Registered []Registered
 	// Find looks up a single address in sources that cannot be listed. It may be nil.
@@ -73,6 +73,7 @@ func indexRangeWithin(list []Registered, p netip.Prefix) (from, to int) {
 	from, _ = slices.BinarySearchFunc(list, p.Addr(), func(r Registered, a netip.Addr) int {
 		return r.Prefix.Addr().Compare(a)
 	})
+	// The items inside p come first in list[from:]. The comparison never returns 0, so the search returns their number.
 	n, _ := slices.BinarySearchFunc(list[from:], p, func(r Registered, p netip.Prefix) int {
 		if p.Contains(r.Prefix.Addr()) {
 			return -1
@@ -98,6 +99,8 @@ func (in *Index) networksOf(p netip.Prefix) (list []api.CoveredNetwork) {
 			add(r)
 		}
 	}
+	// If no network lies within p, add the narrowest network that contains p. The longest prefixes are tried first, and
+	// list is no longer nil after the first match.
 	for _, bits := range in.prefixLengths {
 		if r, found := in.byPrefix[netip.PrefixFrom(p.Addr(), bits).Masked()]; found && bits < p.Bits() && list == nil {
 			add(r)
@@ -123,6 +126,7 @@ type Entry struct {
 func (in *Index) Check(entries []Entry) *api.Coverage {
 	report := &api.Coverage{}
 	seen := map[netip.Prefix]bool{}
+	// Entries may overlap, so counted ensures that the total includes each asset only once.
 	counted := make([]bool, len(in.assets))
 	for _, e := range entries {
 		if seen[e.Prefix] {
@@ -144,6 +148,7 @@ func (in *Index) Check(entries []Entry) *api.Coverage {
 				report.AssetCount = report.AssetCount + 1
 			}
 		}
+		// A single address without a registered asset may still be known to cfg.Find.
 		if covered.AssetCount == 0 && e.Prefix.IsSingleIP() && in.cfg.Find != nil {
 			if asset, unit := in.cfg.Find(e.Prefix.Addr()); asset != "" {
 				covered.Assets = []api.CoveredAsset{
