@@ -42,16 +42,16 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	if err != nil {
 		return out, err
 	}
-	set, draft, err := ru.compileWithExplainer(r.Text)
+	set, draftExplainer, err := ru.compileWithExplainer(r.Text)
 	if err != nil {
 		return out, err
 	}
 	profiler := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) {})
 	profiler.Profile(true)
-	inspectors := []pipeline.Inspector{draft, profiler}
-	_, previousVersion, err := ru.compileWithExplainer(r.Previous)
+	inspectors := []pipeline.Inspector{draftExplainer, profiler}
+	_, previousExplainer, err := ru.compileWithExplainer(r.Previous)
 	if err == nil { // otherwise there was no previous version, or it was refused, so it matched nothing
-		inspectors = append(inspectors, previousVersion)
+		inspectors = append(inspectors, previousExplainer)
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, timeMax)
@@ -74,12 +74,12 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 		out.Matches = out.Matches + c.Matches
 		out.Time = out.Time + c.Time
 	})
-	addHits(&out, draft, func(h *api.TrialHit) { h.DraftMatched = true })
+	addHits(&out, draftExplainer, func(h *api.TrialHit) { h.DraftMatched = true })
 	if len(out.Hits) == 0 {
-		out.Miss = missReason(draft.Explain())
+		out.Miss = missReason(draftExplainer.Explain())
 	}
-	if previousVersion != nil {
-		addHits(&out, previousVersion, func(h *api.TrialHit) { h.PreviousMatched = true })
+	if previousExplainer != nil {
+		addHits(&out, previousExplainer, func(h *api.TrialHit) { h.PreviousMatched = true })
 	}
 	slices.SortStableFunc(out.Hits, func(a, b api.TrialHit) int { return cmp.Compare(a.Packet, b.Packet) })
 	if len(out.Hits) > hitsMax {
@@ -91,14 +91,14 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 
 // compileWithExplainer compiles the text of one rule. It also returns an explainer for the rule, an inspector that
 // records where the rule matches and why it fails elsewhere.
-func (ru *Runner) compileWithExplainer(draft string) (*signature.Set, *signature.Explainer, error) {
+func (ru *Runner) compileWithExplainer(text string) (*signature.Set, *signature.Explainer, error) {
 	var gid, sid uint32
-	set, _ := signature.Compile(sources(draft), ru.CurrentOptions()) // the explainer reports the same errors
+	set, _ := signature.Compile(sources(text), ru.CurrentOptions()) // the explainer reports the same errors
 	set.Rules(func(m *signature.Meta) {
 		gid = m.GID
 		sid = m.SID
 	})
-	e, err := signature.NewExplainer(sources(draft), ru.CurrentOptions(), gid, sid)
+	e, err := signature.NewExplainer(sources(text), ru.CurrentOptions(), gid, sid)
 	return set, e, err
 }
 
@@ -118,28 +118,28 @@ func decompressCapture(capture []byte) ([]byte, error) {
 
 // addHits adds the hits of one version of the rule to t, and calls mark on each. A hit that both versions have stays
 // one row. t.Cut is set if the hits are incomplete.
-func addHits(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
+func addHits(t *api.Trial, e *signature.Explainer, setVersionFlag func(*api.TrialHit)) {
 	hits, complete := e.Hits()
 	t.Cut = t.Cut || !complete
-	for _, a := range hits {
-		h := api.TrialHit{Packet: a.Packet, Src: a.Src.String(), Dest: a.Dst.String()}
+	for _, attempt := range hits {
+		h := api.TrialHit{Packet: attempt.Packet, Src: attempt.Src.String(), Dest: attempt.Dst.String()}
 		i := slices.IndexFunc(t.Hits, func(hit api.TrialHit) bool {
 			return hit.Packet == h.Packet && hit.Src == h.Src && hit.Dest == h.Dest
 		})
 		if i < 0 {
-			for _, s := range a.Steps {
+			for _, step := range attempt.Steps {
 				// Keep the longest match, which is the most informative. Mark is the matched range of Data, and Lead
 				// and Trail are the bytes before and after it.
-				if from, to := s.Mark[0], min(s.Mark[1], len(s.Data)); to-from > len(h.Matched) {
-					h.Lead = printable(s.Data[:from])
-					h.Matched = printable(s.Data[from:to])
-					h.Trail = printable(s.Data[to:])
+				if from, to := step.Mark[0], min(step.Mark[1], len(step.Data)); to-from > len(h.Matched) {
+					h.Lead = printable(step.Data[:from])
+					h.Matched = printable(step.Data[from:to])
+					h.Trail = printable(step.Data[to:])
 				}
 			}
 			i = len(t.Hits)
 			t.Hits = append(t.Hits, h)
 		}
-		mark(&t.Hits[i])
+		setVersionFlag(&t.Hits[i])
 	}
 }
 
