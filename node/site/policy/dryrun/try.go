@@ -46,6 +46,7 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	if err != nil {
 		return out, err
 	}
+	// The profiler runs the draft a second time, only to measure its cost. Its alerts are discarded.
 	profiler := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) {})
 	profiler.Profile(true)
 	inspectors := []pipeline.Inspector{draftExplainer, profiler}
@@ -94,6 +95,7 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 func (ru *Runner) compileWithExplainer(text string) (*signature.Set, *signature.Explainer, error) {
 	var gid, sid uint32
 	set, _ := signature.Compile(sources(text), ru.CurrentOptions()) // the explainer reports the same errors
+	// The set has only this one rule. Get its IDs, by which the explainer selects it.
 	set.Rules(func(m *signature.Meta) {
 		gid = m.GID
 		sid = m.SID
@@ -116,8 +118,8 @@ func decompressCapture(capture []byte) ([]byte, error) {
 	return capture, nil
 }
 
-// addHits adds the hits of one version of the rule to t, and calls mark on each. A hit that both versions have stays
-// one row. t.Cut is set if the hits are incomplete.
+// addHits adds the hits of one version of the rule to t. It calls setVersionFlag on each hit, to record which version
+// matched. A hit that both versions have stays one row. t.Cut is set if the hits are incomplete.
 func addHits(t *api.Trial, e *signature.Explainer, setVersionFlag func(*api.TrialHit)) {
 	hits, complete := e.Hits()
 	t.Cut = t.Cut || !complete
@@ -128,8 +130,9 @@ func addHits(t *api.Trial, e *signature.Explainer, setVersionFlag func(*api.Tria
 		})
 		if i < 0 {
 			for _, step := range attempt.Steps {
-				// Keep the longest match, which is the most informative. Mark is the matched range of Data, and Lead
-				// and Trail are the bytes before and after it.
+				// Each step is the evaluation of one keyword, and step.Mark is the range of step.Data that it matched.
+				// Keep the longest match, which is the most informative. Lead and Trail are the bytes before and after
+				// that match.
 				if from, to := step.Mark[0], min(step.Mark[1], len(step.Data)); to-from > len(h.Matched) {
 					h.Lead = printable(step.Data[:from])
 					h.Matched = printable(step.Data[from:to])
