@@ -30,26 +30,26 @@ func (l line) isActive() bool {
 // lines yields the logical lines of a document. Only in a rule set does a trailing backslash continue a line.
 func lines(kind, text string) iter.Seq[line] {
 	return func(yield func(line) bool) {
-		l, number := line{number: 1}, 1
+		l, nextNumber := line{number: 1}, 1
 		var parts []string
 		for raw := range strings.Lines(text) {
-			number++
+			nextNumber++
 			l.end = l.end + len(raw)
 			l.text = strings.TrimRight(raw, " \t\r\n")
 			// A backslash continues the line unless it ends the document, or ends a comment that is not itself a
 			// continuation.
-			head, hasBackslash := strings.CutSuffix(l.text, `\`)
+			withoutBackslash, hasBackslash := strings.CutSuffix(l.text, `\`)
 			isLastLine := l.end == len(text)
 			canContinue := kind == policy.KindRuleset && hasBackslash && !isLastLine
 			if canContinue && (parts != nil || l.isActive()) {
-				parts = append(parts, head)
+				parts = append(parts, withoutBackslash)
 				continue
 			}
 			l.text = strings.Join(parts, "") + l.text
 			if !yield(l) {
 				return
 			}
-			l = line{number: number, start: l.end, end: l.end}
+			l = line{number: nextNumber, start: l.end, end: l.end}
 			parts = nil
 		}
 	}
@@ -76,9 +76,9 @@ func shrinks(before, after int) bool { return before > 0 && 2*after <= before }
 
 // sidOf returns the sid of a rule, or 0 if text is not a rule.
 func sidOf(text string) uint32 {
-	var word string
-	rule.Read("", text, func(r *rule.Rule) { word, _ = r.First("sid") }, func(p *rule.Problem) { word = p.SID })
-	sid, err := strconv.ParseUint(strings.TrimSpace(word), 10, 32)
+	var sidText string
+	rule.Read("", text, func(r *rule.Rule) { sidText, _ = r.First("sid") }, func(p *rule.Problem) { sidText = p.SID })
+	sid, err := strconv.ParseUint(strings.TrimSpace(sidText), 10, 32)
 	if err != nil {
 		return 0
 	}
@@ -87,14 +87,14 @@ func sidOf(text string) uint32 {
 
 // linesOnlyIn yields the lines of a that are not in b, each with its sid if it is a rule.
 func linesOnlyIn(kind, a, b string) iter.Seq2[line, uint32] {
-	countInB := map[string]int{}
+	unmatchedInB := map[string]int{}
 	for l := range lines(kind, b) {
-		countInB[l.text]++
+		unmatchedInB[l.text]++
 	}
 	return func(yield func(line, uint32) bool) {
 		for l := range lines(kind, a) {
-			if countInB[l.text] > 0 || !l.isActive() {
-				countInB[l.text]--
+			if unmatchedInB[l.text] > 0 || !l.isActive() {
+				unmatchedInB[l.text]--
 				continue
 			}
 			var sid uint32

@@ -96,12 +96,12 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	if err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
-	d, old, err := e.newestOwn(r.Kind, r.Name)
+	newest, old, err := e.newestOwn(r.Kind, r.Name)
 	if err != nil {
 		return out, err
 	}
 	out = compare(r.Kind, old, text)
-	out.From = d.GetVersion()
+	out.From = newest.GetVersion()
 	// List the sites that would lose the document. An error in the request's terms (its roll-out conditions) is ignored
 	// here, because checking and issuing report it.
 	out.DroppedSites, _ = e.Rollouts.DroppedSites(ctx, r)
@@ -125,11 +125,11 @@ func (e *Editor) ruleErrors(changes []api.PolicyChange) (list []api.RuleMistake)
 		text.WriteString(strings.TrimRight(c.New, "\\ \t\f\v\r") + "\n")
 	}
 	_, refusals := signature.Compile([]signature.Source{{Text: text.String()}}, e.Runner.CurrentOptions())
-	for _, f := range refusals {
-		c := changes[f.Line-1]
-		for _, m := range e.Runner.Check(c.New) {
-			m.Line = c.Line
-			list = append(list, m)
+	for _, refusal := range refusals {
+		c := changes[refusal.Line-1]
+		for _, mistake := range e.Runner.Check(c.New) {
+			mistake.Line = c.Line
+			list = append(list, mistake)
 		}
 	}
 	return list
@@ -151,7 +151,7 @@ func (e *Editor) findVersions(key issue.Key, from, to uint64) (older, newer *wir
 	for _, d := range list {
 		h := d.GetHeader()
 		seekingDefaultOlder := from == 0 && older == nil && newer != nil
-		if h.GetVersion() == from || (seekingDefaultOlder && differ(h, newer.GetHeader())) {
+		if h.GetVersion() == from || (seekingDefaultOlder && versionsDiffer(h, newer.GetHeader())) {
 			older = d
 		}
 		seekingDefaultNewer := to == 0 && newer == nil
@@ -204,9 +204,9 @@ func (e *Editor) Changes(
 	return out, err
 }
 
-// differ reports whether two versions differ in content, targets or terms (roll-out conditions). It ignores how the
+// versionsDiffer reports whether two versions differ in content, targets or terms (roll-out conditions). It ignores how the
 // roll-out is divided into waves of sites.
-func differ(a, b *wire.Document) bool {
+func versionsDiffer(a, b *wire.Document) bool {
 	x := rollout.PolicyOf(a)
 	y := rollout.PolicyOf(b)
 	return x.Digest != y.Digest || !slices.Equal(x.Targets, y.Targets) || !reflect.DeepEqual(x.Terms, y.Terms)
@@ -217,38 +217,38 @@ func differ(a, b *wire.Document) bool {
 //
 // If r.To is 0 and a roll-out is in progress, Rollback restores the roll-out's base, which is the version that the
 // remaining sites still have. A version whose roll-out never finished is restored only if r.To names it.
-func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.RollbackRequest) (none api.Policy, err error) {
+func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.RollbackRequest) (noPolicy api.Policy, err error) {
 	// OwnPolicy fails if r.Replaces is set and is no longer the newest version.
 	d, err := e.Rollouts.OwnPolicy(kind, name, r.Replaces)
 	if err != nil {
-		return none, err
+		return noPolicy, err
 	}
 	newest := d.Newest()
-	older := d.Version(r.To)
+	target := d.Version(r.To)
 	if r.To == 0 && issue.Unfinished(newest, d.Progress) {
 		return e.Rollouts.Restore(ctx, d, d.Version(issue.TermsOf(newest).Base))
 	}
 	// If no version was named, take the newest one that differs and whose roll-out was finished.
 	for _, v := range d.Versions {
-		if r.To == 0 && older == nil && differ(v.GetHeader(), newest) && !issue.Unfinished(v.GetHeader(), d.Progress) {
-			older = v
+		if r.To == 0 && target == nil && versionsDiffer(v.GetHeader(), newest) && !issue.Unfinished(v.GetHeader(), d.Progress) {
+			target = v
 		}
 	}
-	if older == nil && r.To != 0 {
-		return none, versionNotKeptError(d.Versions)
+	if target == nil && r.To != 0 {
+		return noPolicy, versionNotKeptError(d.Versions)
 	}
-	if older == nil {
-		return none, api.Problemf(api.CodeConflict, "to deactivate it: fengsui policy withdraw",
+	if target == nil {
+		return noPolicy, api.Problemf(api.CodeConflict, "to deactivate it: fengsui policy withdraw",
 			"%s %s has no earlier content", kind, name)
 	}
-	body, err := e.Rollouts.Store.Body(older)
+	body, err := e.Rollouts.Store.Body(target)
 	if err != nil {
-		return none, err
+		return noPolicy, err
 	}
 	if err := e.CheckShrink(api.PolicyRequest{Kind: kind, Name: name, Body: body, Shrink: r.Shrink}); err != nil {
-		return none, err
+		return noPolicy, err
 	}
-	return e.Rollouts.Restore(ctx, d, older)
+	return e.Rollouts.Restore(ctx, d, target)
 }
 
 func versionNotKeptError(list []*wire.StoredDocument) error {

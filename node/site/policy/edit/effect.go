@@ -52,7 +52,7 @@ func (e *Editor) ownAddressesBlocked(kind, text string) (*api.Coverage, error) {
 	if kind != policy.KindBlocklist {
 		return nil, nil
 	}
-	own, err := e.Coverage()
+	ownAddresses, err := e.Coverage()
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (e *Editor) ownAddressesBlocked(kind, text string) (*api.Coverage, error) {
 			entries = append(entries, coverage.Entry{Prefix: p, Line: l.number})
 		}
 	}
-	return own.Check(entries), nil
+	return ownAddresses.Check(entries), nil
 }
 
 // changeIndex maps a list entry to the changes that it covers: those with the same entry, or with a network inside it.
@@ -118,19 +118,19 @@ func (e *Editor) markCoveredElsewhere(
 	// Sites returns the request's target sites. Its error is ignored here, because it is reported when the policy is
 	// checked or issued.
 	sites, _ := e.Rollouts.Sites(ctx, r)
-	own := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}
+	editedKey := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}
 	now := time.Now()
 	index := newChangeIndex(r.Kind, changes)
 	// recordCovered adds the list by and the site to each change that the list covers there. found is the result of
 	// findIn for that list.
-	recordCovered := func(site string, by issue.Key, found map[string][]int) {
+	recordCovered := func(site string, coveringList issue.Key, found map[string][]int) {
 		for _, i := range slices.Concat(found[""], found[site]) {
 			c := &changes[i]
 			// The draft always covers its own additions, so it matters only for removals.
-			if by == own && c.Old == "" {
+			if coveringList == editedKey && c.Old == "" {
 				continue
 			}
-			if name := by.Issuer.String() + "/" + by.Name; !slices.Contains(c.HeldBy, name) {
+			if name := coveringList.Issuer.String() + "/" + coveringList.Name; !slices.Contains(c.HeldBy, name) {
 				c.HeldBy = append(c.HeldBy, name)
 			}
 			if n := len(c.HeldAt); n == 0 || c.HeldAt[n-1] != site {
@@ -142,12 +142,12 @@ func (e *Editor) markCoveredElsewhere(
 		issue.Key
 		number uint64
 	}
-	draft := index.findIn(r.Kind, text)
+	foundInDraft := index.findIn(r.Kind, text)
 	foundByVersion := map[version]map[string][]int{}
 	for _, site := range sites {
-		recordCovered(site, own, draft)
+		recordCovered(site, editedKey, foundInDraft)
 		// Find the versions of each list of this kind that may be enforced at the site now.
-		all, err := e.Rollouts.Store.EvaluateTerms(issue.Place{
+		otherLists, err := e.Rollouts.Store.EvaluateTerms(issue.Place{
 			Site: identity.Site(site),
 			Tree: e.Rollouts.Tree,
 			Now:  now,
@@ -156,19 +156,19 @@ func (e *Editor) markCoveredElsewhere(
 		if err != nil {
 			return err
 		}
-		for _, s := range all {
-			if s.Key == own || len(s.Versions) == 0 || e.replacesDefault(own, s) {
+		for _, list := range otherLists {
+			if list.Key == editedKey || len(list.Versions) == 0 || e.replacesDefault(editedKey, list) {
 				continue
 			}
-			v := version{s.Key, s.Versions[0].GetHeader().GetVersion()}
+			v := version{list.Key, list.Versions[0].GetHeader().GetVersion()}
 			if foundByVersion[v] == nil {
-				other, err := e.unexpired(s.Versions[0], now)
+				listText, err := e.unexpired(list.Versions[0], now)
 				if err != nil {
 					return err
 				}
-				foundByVersion[v] = index.findIn(r.Kind, other)
+				foundByVersion[v] = index.findIn(r.Kind, listText)
 			}
-			recordCovered(site, s.Key, foundByVersion[v])
+			recordCovered(site, list.Key, foundByVersion[v])
 		}
 	}
 	for i := range changes {
@@ -181,9 +181,9 @@ func (e *Editor) markCoveredElsewhere(
 
 // replacesDefault reports whether this site's document, own, replaces the document s. That is the case if s has the
 // same name, and a site above issued it as a default, which lower sites may override.
-func (e *Editor) replacesDefault(own issue.Key, s issue.Standing) bool {
-	return s.Name == own.Name && e.Rollouts.Tree.Above(s.Issuer, own.Issuer) &&
-		issue.TermsOf(s.Versions[0].GetHeader()).Default
+func (e *Editor) replacesDefault(own issue.Key, other issue.Standing) bool {
+	return other.Name == own.Name && e.Rollouts.Tree.Above(other.Issuer, own.Issuer) &&
+		issue.TermsOf(other.Versions[0].GetHeader()).Default
 }
 
 // unexpired returns the text of a version without its expired lines.

@@ -135,35 +135,35 @@ func (e *Editor) overrideLayer(ctx context.Context, sets []ruleSet) (*layer, err
 		return nil, err
 	}
 	SortOverrides(docs, e.Rollouts.Store, e.Rollouts.Tree)
-	l := &layer{}
+	result := &layer{}
 	var sources []signature.Source
 	for _, s := range sets {
 		sources = append(sources, s.Source)
-		l.cacheKey = l.cacheKey + fmt.Sprintln(s.Name, s.version, len(s.Text))
+		result.cacheKey = result.cacheKey + fmt.Sprintln(s.Name, s.version, len(s.Text))
 	}
 	for _, d := range docs {
-		l.cacheKey += fmt.Sprintln(d.Key, d.Version)
+		result.cacheKey += fmt.Sprintln(d.Key, d.Version)
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.cachedOverrides != nil && e.cachedOverrides.cacheKey == l.cacheKey {
+	if e.cachedOverrides != nil && e.cachedOverrides.cacheKey == result.cacheKey {
 		return e.cachedOverrides, nil
 	}
 	for _, d := range docs {
 		changes, _ := override.Parse(string(d.Body)) // the nodes report parse errors when they apply the policy
 		for _, c := range changes {
-			l.changes = append(l.changes, c)
-			l.list = append(l.list, toRuleOverride(d.Key, c))
+			result.changes = append(result.changes, c)
+			result.list = append(result.list, toRuleOverride(d.Key, c))
 		}
 	}
-	res := override.Apply(sources, e.Runner.CurrentOptions(), l.changes)
+	res := override.Apply(sources, e.Runner.CurrentOptions(), result.changes)
 	for i, o := range res.Outcomes {
-		setOutcome(&l.list[i], o)
+		setOutcome(&result.list[i], o)
 	}
-	l.effects = res.Effects
-	l.options = res.Options
-	e.cachedOverrides = l
-	return l, nil
+	result.effects = res.Effects
+	result.options = res.Options
+	e.cachedOverrides = result
+	return result, nil
 }
 
 func toRuleOverride(key policy.Key, c override.Change) api.RuleOverride {
@@ -221,17 +221,17 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 	if len(added)+len(r.Remove) == 0 {
 		return out, api.Problemf(api.CodeBadRequest, "", "there is no override to add or to remove")
 	}
-	d, text, err := e.newestOwn(policy.KindOverrides, r.Name)
+	current, text, err := e.newestOwn(policy.KindOverrides, r.Name)
 	if err != nil {
 		return out, err
 	}
-	if history, err := e.Rollouts.Store.DocumentInfo(issue.KeyOf(d)); err != nil {
+	if history, err := e.Rollouts.Store.DocumentInfo(issue.KeyOf(current)); err != nil {
 		return out, err
-	} else if issue.Unfinished(d, history.Progress) {
+	} else if issue.Unfinished(current, history.Progress) {
 		// Refuse while the current version is still rolling out. A new version would contain its changes, and would
 		// send them to all sites at once.
 		return out, api.Problemf(api.CodeConflict, "let it finish, or roll it back",
-			"version %d of the overrides %s is rolling out", d.GetVersion(), r.Name)
+			"version %d of the overrides %s is rolling out", current.GetVersion(), r.Name)
 	}
 	text, out.Removed, err = editOverrideList(text, added, r.Remove)
 	if err != nil {
@@ -241,9 +241,9 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 		Kind:     policy.KindOverrides,
 		Name:     r.Name,
 		Body:     []byte(text),
-		Targets:  d.GetTargets(),
-		Terms:    rollout.PolicyOf(d).Terms,
-		Replaces: d.GetVersion(),
+		Targets:  current.GetTargets(),
+		Terms:    rollout.PolicyOf(current).Terms,
+		Replaces: current.GetVersion(),
 		// Shrink and Empty confirm that the list may lose half or all of its entries.
 		Shrink: true,
 		Empty:  true,
@@ -257,16 +257,16 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 	}
 	all, err := e.Overrides(ctx)
 	key := policy.Key{Issuer: out.Policy.Issuer, Name: r.Name}
-	counted := map[string]api.RuleOverride{}
+	inForceByText := map[string]api.RuleOverride{}
 	for _, o := range all {
 		if o.Issuer == key.Issuer && o.Name == key.Name {
-			counted[o.Text] = o
+			inForceByText[o.Text] = o
 		}
 	}
 	for _, c := range added {
 		// An added override is not in force here if the list is meant for other sites. It is then listed without
 		// counts.
-		out.Added = append(out.Added, cmp.Or(counted[c.String()], toRuleOverride(key, c)))
+		out.Added = append(out.Added, cmp.Or(inForceByText[c.String()], toRuleOverride(key, c)))
 	}
 	return out, err
 }
@@ -298,16 +298,16 @@ func parseAdded(r api.OverrideRequest) ([]override.Change, error) {
 }
 
 // editOverrideList returns a list without the removed or replaced lines, and with the added ones at its end.
-func editOverrideList(text string, added []override.Change, remove []string) (after string, removed int, err error) {
-	replaced := map[string]bool{}
+func editOverrideList(text string, added []override.Change, remove []string) (edited string, removed int, err error) {
+	replacedSubjects := map[string]bool{}
 	found := make([]bool, len(remove))
 	for _, c := range added {
-		replaced[c.Subject()] = true
+		replacedSubjects[c.Subject()] = true
 	}
 	var matchers []func(override.Change) bool
-	for _, what := range remove {
+	for _, spec := range remove {
 		// MatcherFor returns a predicate for the overrides that the text refers to.
-		matchers = append(matchers, override.MatcherFor(what))
+		matchers = append(matchers, override.MatcherFor(spec))
 	}
 	var b strings.Builder
 	for line := range strings.Lines(text) {
@@ -322,7 +322,7 @@ func editOverrideList(text string, added []override.Change, remove []string) (af
 		isOverride := err == nil // any other line, such as a comment, is kept
 		if isRemoved {
 			removed++
-		} else if !isOverride || !replaced[c.Subject()] {
+		} else if !isOverride || !replacedSubjects[c.Subject()] {
 			b.WriteString(strings.TrimRight(line, "\r\n") + "\n")
 		}
 	}

@@ -53,20 +53,20 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 	}
 	var toCompile []signature.Source
 	for i, set := range sets {
-		r := api.TrafficRule{Issuer: set.issuer, Name: set.name, Version: set.version, Builtin: set.issuer == ""}
+		row := api.TrafficRule{Issuer: set.issuer, Name: set.name, Version: set.version, Builtin: set.issuer == ""}
 		for l := range lines(policy.KindRuleset, set.Text) {
 			// A special comment line names the file that the following rules came from. That file is their group.
 			if file, ok := override.FileOf(l.text); ok {
-				r.Group = strings.TrimSuffix(path.Base(file), ".rules")
+				row.Group = strings.TrimSuffix(path.Base(file), ".rules")
 			}
 			effect, overridden := overrides.effects[override.Place{Source: i, Line: l.number}]
 			// An override decides whether the rule is on. Without one, a commented-out rule is off.
 			if overridden {
-				r.Off = !effect.On
+				row.Off = !effect.On
 			} else {
-				r.Off = !l.isActive()
+				row.Off = !l.isActive()
 			}
-			if !r.Off {
+			if !row.Off {
 				out.Total++
 			}
 			text, ok := l.rule()
@@ -74,22 +74,22 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 				continue
 			}
 			state, count := "on", &out.On
-			if r.Off {
+			if row.Off {
 				state = "off"
 				count = &out.Off
 			}
 			*count++
 			if len(out.Rules) < maxRulesListed && (f.State == "" || f.State == state) {
-				r.SID = sidOf(text)
-				r.Text = text
-				r.Commented = !l.isActive()
+				row.SID = sidOf(text)
+				row.Text = text
+				row.Commented = !l.isActive()
 				// A silent rule is disabled, but still runs because of the bits that it sets.
-				r.Silent = effect.Silent
-				r.Overrides = nil
+				row.Silent = effect.Silent
+				row.Overrides = nil
 				for _, n := range effect.Changes {
-					r.Overrides = append(r.Overrides, overrides.list[n])
+					row.Overrides = append(row.Overrides, overrides.list[n])
 				}
-				out.Rules = append(out.Rules, r)
+				out.Rules = append(out.Rules, row)
 				// The listed rules are compiled below to obtain their metadata. Each is its own source, named after its
 				// index in out.Rules, so that the compiled rule can be matched to its row.
 				toCompile = append(toCompile, signature.Source{
@@ -103,89 +103,89 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 	compiled, _ := signature.Compile(toCompile, overrides.options)
 	compiled.Rules(func(m *signature.Meta) {
 		i, _ := strconv.Atoi(m.File)
-		r := &out.Rules[i]
-		r.Rev, r.Msg, r.Metadata, r.Class = m.Rev, m.Msg, m.Metadata(), m.Class
+		row := &out.Rules[i]
+		row.Rev, row.Msg, row.Metadata, row.Class = m.Rev, m.Msg, m.Metadata(), m.Class
 		// The rule's level is that which its alerts would have.
-		sample := &alert.Alert{Severity: m.Priority, Metadata: r.Metadata}
-		r.Level = int(sample.Level())
+		sample := &alert.Alert{Severity: m.Priority, Metadata: row.Metadata}
+		row.Level = int(sample.Level())
 	})
 	return out, ctx.Err()
 }
 
 // PutRule issues the next version of one of this site's rule sets, with one rule added or replaced. The rest of the
 // text is unchanged.
-func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, err error) {
-	text := dryrun.OneLine(r.Text)
-	sid := sidOf(text)
+func (e *Editor) PutRule(ctx context.Context, edit api.RuleEdit) (noPolicy api.Policy, err error) {
+	text := dryrun.OneLine(edit.Text)
+	newSID := sidOf(text)
 	// check the syntax, except when switching a rule off: that must work for an invalid rule too
-	if !r.Off || sid == 0 {
-		if err := e.Runner.Refusal(r.Text); err != nil {
-			return none, err
+	if !edit.Off || newSID == 0 {
+		if err := e.Runner.Refusal(edit.Text); err != nil {
+			return noPolicy, err
 		}
 	}
-	if sid != r.SID { // nodes would refuse the whole set for a duplicate sid
-		taken, err := e.Rules(ctx, api.RuleFilter{SID: sid})
+	if newSID != edit.SID { // nodes would refuse the whole set for a duplicate sid
+		taken, err := e.Rules(ctx, api.RuleFilter{SID: newSID})
 		if err != nil {
-			return none, err
+			return noPolicy, err
 		}
 		if len(taken.Rules) > 0 {
-			return none, api.Problemf(api.CodeConflict, "choose another", "sid %d is taken in the rule set %s of %s",
-				sid, taken.Rules[0].Name, taken.Rules[0].Issuer)
+			return noPolicy, api.Problemf(api.CodeConflict, "choose another", "sid %d is taken in the rule set %s of %s",
+				newSID, taken.Rules[0].Name, taken.Rules[0].Issuer)
 		}
 	}
-	d, set, err := e.newestOwn(policy.KindRuleset, r.Name)
+	current, setText, err := e.newestOwn(policy.KindRuleset, edit.Name)
 	if err != nil {
-		return none, err
+		return noPolicy, err
 	}
-	if history, err := e.Rollouts.Store.DocumentInfo(issue.KeyOf(d)); err != nil {
-		return none, err
-	} else if issue.Unfinished(d, history.Progress) {
+	if history, err := e.Rollouts.Store.DocumentInfo(issue.KeyOf(current)); err != nil {
+		return noPolicy, err
+	} else if issue.Unfinished(current, history.Progress) {
 		// A new version would include the changes of the unfinished rollout, and send them to all sites at once.
-		return none, api.Problemf(api.CodeConflict, "let it finish, or roll it back",
-			"version %d of the rule set %s is rolling out", d.GetVersion(), r.Name)
+		return noPolicy, api.Problemf(api.CodeConflict, "let it finish, or roll it back",
+			"version %d of the rule set %s is rolling out", current.GetVersion(), edit.Name)
 	}
-	if r.Off {
+	if edit.Off {
 		text = "# " + text
 	}
-	set, ok := replaceRule(set, r.SID, text)
+	setText, ok := replaceRule(setText, edit.SID, text)
 	if !ok {
-		return none, api.Problemf(api.CodeNotFound, "a rule from above is changed by the site that issued it",
-			"this site's rule set %s has no rule %d", r.Name, r.SID)
+		return noPolicy, api.Problemf(api.CodeNotFound, "a rule from above is changed by the site that issued it",
+			"this site's rule set %s has no rule %d", edit.Name, edit.SID)
 	}
-	if r.Replaces == 0 {
-		r.Replaces = d.GetVersion()
+	if edit.Replaces == 0 {
+		edit.Replaces = current.GetVersion()
 	}
 	return e.Issue(ctx, api.PolicyRequest{
 		Kind:     policy.KindRuleset,
-		Name:     r.Name,
-		Targets:  d.GetTargets(),
-		Body:     []byte(set),
-		Replaces: r.Replaces,
+		Name:     edit.Name,
+		Targets:  current.GetTargets(),
+		Body:     []byte(setText),
+		Replaces: edit.Replaces,
 		// Shrink and Empty confirm that the set may lose half or all of its entries.
 		Shrink: true,
 		Empty:  true,
-		Terms:  rollout.PolicyOf(d).Terms,
+		Terms:  rollout.PolicyOf(current).Terms,
 		// Switching a rule off skips the check of the set, so that a set with two bad rules can be fixed one rule at a
 		// time.
-		Force: r.Off,
+		Force: edit.Off,
 	})
 }
 
 // replaceRule replaces the rule sid with text, preferring an active rule to a commented-out copy. If sid is 0, it
 // appends text.
-func replaceRule(set string, sid uint32, text string) (string, bool) {
+func replaceRule(setText string, sid uint32, text string) (string, bool) {
 	if sid == 0 {
-		if set != "" && !strings.HasSuffix(set, "\n") {
-			set += "\n"
+		if setText != "" && !strings.HasSuffix(setText, "\n") {
+			setText += "\n"
 		}
-		return set + text + "\n", true
+		return setText + text + "\n", true
 	}
 	var target line
-	for l := range lines(policy.KindRuleset, set) {
+	for l := range lines(policy.KindRuleset, setText) {
 		// Once an active rule has been found, no later line replaces it as the target.
 		if old, ok := l.rule(); ok && !target.isActive() && hasSID(old, sid) {
 			target = l
 		}
 	}
-	return set[:target.start] + text + "\n" + set[target.end:], target.number != 0
+	return setText[:target.start] + text + "\n" + setText[target.end:], target.number != 0
 }

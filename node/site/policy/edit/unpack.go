@@ -97,8 +97,8 @@ func (e *Editor) SkipRefused(
 
 // skipSignatures comments the refused rules out.
 func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte, skip func(string)) ([]byte, error) {
-	if overLimit := policy.RefuseExcessRules([]policy.Document{{Key: key, Body: body}}); len(overLimit) > 0 {
-		return nil, api.Problemf(api.CodeBadRequest, "", "%s", overLimit[key])
+	if reasonByKey := policy.RefuseExcessRules([]policy.Document{{Key: key, Body: body}}); len(reasonByKey) > 0 {
+		return nil, api.Problemf(api.CodeBadRequest, "", "%s", reasonByKey[key])
 	}
 	docs, err := e.inForce(ctx, policy.KindRuleset)
 	if err != nil {
@@ -160,21 +160,21 @@ func (e *Editor) skipSigma(ctx context.Context, key policy.Key, body []byte, ski
 		return nil, err
 	}
 	files := sigma.Unbundle(key.Name, body)
-	for again := true; again && ctx.Err() == nil; {
+	for removedAny := true; removedAny && ctx.Err() == nil; {
 		_, refused := sigma.Compile(slices.Concat(others, files), sigmarule.Options{Values: e.Values})
 		reasons := map[string]string{}
 		for _, f := range refused {
 			reasons[f.File] = cmp.Or(reasons[f.File], f.Error())
 		}
-		before := len(files)
+		countBefore := len(files)
 		files = slices.DeleteFunc(files, func(f sigma.File) bool {
-			reason, bad := reasons[f.Name]
-			if bad {
+			reason, isRefused := reasons[f.Name]
+			if isRefused {
 				skip(reason)
 			}
-			return bad
+			return isRefused
 		})
-		again = len(files) < before
+		removedAny = len(files) < countBefore
 	}
 	return sigma.Bundle(files), ctx.Err()
 }
