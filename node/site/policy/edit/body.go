@@ -26,8 +26,8 @@ type Unpacked struct {
 }
 
 // Unpack converts the body of a request to its canonical form, in place. It opens archives, decodes text, and converts
-// tables and loosely formatted lists. If r.SkipRefused is set, it also leaves out the rules that would be refused.
-// Every policy that is previewed, checked or issued passes through Unpack.
+// tables and loosely formatted lists. If r.SkipRefused is set, it also removes the rules that this node would refuse to
+// load, so that the rest can be issued. Every policy that is previewed, checked or issued passes through Unpack.
 func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked, err error) {
 	// Only the kinds of policy that are lists, such as block lists, have an entry in Formats.
 	format, isList := e.Formats[r.Kind]
@@ -55,6 +55,7 @@ func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked
 	if r.SkipRefused {
 		r.Body, out.Skipped, err = e.SkipRefused(ctx, r.Kind, r.Name, r.Body)
 	}
+	// These inputs have now been applied to r.Body.
 	r.Files = nil
 	r.Columns = nil
 	r.SkipRefused = false
@@ -110,8 +111,8 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 	isOfficeDocument := func(f rulefile.File) bool { return rulefile.IsOOXMLOrODF(f.Content) }
 	switch {
 	case err != nil && r.Force && !slices.ContainsFunc(files, isOfficeDocument):
-		// Conversion failed, but the request is forced. Pass the text on unconverted, and let the receiving sites
-		// accept or refuse it.
+		// Conversion failed, but the request is forced, and all files are text rather than office documents. Pass the
+		// text on unconverted, and let the receiving sites accept or refuse it.
 		inputs := make([]rulefile.Input, len(files))
 		for i, f := range files {
 			inputs[i].File = f
@@ -119,8 +120,10 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 		r.Body, err = rulefile.Join(r.Kind, inputs)
 		return Unpacked{}, err
 	case err != nil:
+		// A failed conversion is reported in out.Refusal, and not as an error.
 		r.Body, out.Refusal = nil, err.Error()
-	// A body that is already canonical is kept as it was sent, including any compression.
+	// Use the converted list, unless the request had a body that is already canonical. Such a body is kept as it was
+	// sent, including any compression.
 	case len(r.Files) > 0 || !bytes.Equal(converted.Body, files[0].Content):
 		r.Body = converted.Body
 	}

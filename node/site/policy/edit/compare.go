@@ -22,6 +22,7 @@ type line struct {
 	start, end int // byte offsets in the document, including the line break
 }
 
+// isActive reports whether the line is neither blank nor a comment.
 func (l line) isActive() bool {
 	text := strings.TrimSpace(l.text)
 	return text != "" && text[0] != '#'
@@ -57,6 +58,8 @@ func lines(kind, text string) iter.Seq[line] {
 
 // countEntries counts the entries of a document as a user would: rules, packs, or lines other than blanks and comments.
 func countEntries(kind, text string) (n int) {
+	// In these kinds of document, an entry begins with a certain key. For other kinds the prefix is empty, so every
+	// active line counts.
 	entryPrefix := map[string]string{
 		policy.KindSigma:    "title:",
 		policy.KindScenario: "scenario:",
@@ -77,6 +80,7 @@ func shrinks(before, after int) bool { return before > 0 && 2*after <= before }
 // sidOf returns the sid of a rule, or 0 if text is not a rule.
 func sidOf(text string) uint32 {
 	var sidText string
+	// Take the sid from the parsed rule or, if the rule is invalid, from the reported problem.
 	rule.Read("", text, func(r *rule.Rule) { sidText, _ = r.First("sid") }, func(p *rule.Problem) { sidText = p.SID })
 	sid, err := strconv.ParseUint(strings.TrimSpace(sidText), 10, 32)
 	if err != nil {
@@ -85,7 +89,8 @@ func sidOf(text string) uint32 {
 	return uint32(sid)
 }
 
-// linesOnlyIn yields the lines of a that are not in b, each with its sid if it is a rule.
+// linesOnlyIn yields the active lines of a that are not in b, each with its sid if it is a rule. Each line of b cancels
+// one equal line of a.
 func linesOnlyIn(kind, a, b string) iter.Seq2[line, uint32] {
 	unmatchedInB := map[string]int{}
 	for l := range lines(kind, b) {
@@ -135,7 +140,7 @@ func compare(kind, before, after string) api.PolicyChanges {
 		count := &out.Added
 		if i, was := bySID[sid]; was && sid != 0 {
 			c.Old = removed[i].Old
-			// The rule was changed, so it is no longer listed as removed.
+			// The rule was changed rather than removed. Clearing Old makes the last loop skip it.
 			removed[i].Old = ""
 			count = &out.Changed
 			delete(bySID, sid)

@@ -23,6 +23,9 @@ import (
 
 // Editor previews, compares and rolls back the policy documents of one site, such as rule sets and block lists. All
 // exported fields are required.
+//
+// A version of a document has content, targets (the sites that get it) and terms (the conditions on where and when it
+// is in force). A roll-out introduces a version gradually, in waves of sites.
 type Editor struct {
 	Rollouts *rollout.Service
 	Runner   *dryrun.Runner
@@ -32,8 +35,8 @@ type Editor struct {
 	Values  map[string][]string // values of placeholders in Sigma rules
 	// Formats holds the table format of each kind of policy that may be imported from a table.
 	Formats map[string]listfile.Format
-	// Checks holds the validation of each kind of policy, which runs before signing. A request's force option does not
-	// skip it.
+	// Checks holds the validation function of each kind of policy, which runs before signing. A request's force option
+	// does not skip it.
 	Checks map[string]func(name string, body []byte) error
 	// Coverage returns the index of the site's own addresses.
 	Coverage func() (*coverage.Index, error)
@@ -102,8 +105,8 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	}
 	out = compare(r.Kind, old, text)
 	out.From = newest.GetVersion()
-	// List the sites that would lose the document. An error in the request's terms (its roll-out conditions) is ignored
-	// here, because checking and issuing report it.
+	// List the sites that would lose the document. An error in the request's terms is ignored here, because it is
+	// reported when the request is checked or issued.
 	out.DroppedSites, _ = e.Rollouts.DroppedSites(ctx, r)
 	if r.Kind == policy.KindRuleset {
 		out.Mistakes = e.ruleErrors(out.Changes)
@@ -117,7 +120,8 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	return out, cmp.Or(err, ctx.Err())
 }
 
-// ruleErrors compiles the new rules together, and then checks only the refused ones individually.
+// ruleErrors returns the errors in the new rules. It compiles all of them together to find the refused ones. It then
+// checks each refused rule alone, which gives the detailed errors.
 func (e *Editor) ruleErrors(changes []api.PolicyChange) (list []api.RuleMistake) {
 	var text strings.Builder
 	for _, c := range changes {
@@ -135,9 +139,10 @@ func (e *Editor) ruleErrors(changes []api.PolicyChange) (list []api.RuleMistake)
 	return list
 }
 
-// findVersions finds two versions of a document. If to is 0, the newer one is the newest. If from is 0, the older one
-// is the latest before it that differs, or nil if none does. Identical versions are skipped because a change of keys
-// reissues every document.
+// findVersions returns the versions numbered from and to of a document, as older and newer.
+//
+// If to is 0, newer is the newest version. If from is 0, older is the latest version before newer that differs from it,
+// or nil if none does. Identical versions are skipped because a change of the signing keys reissues every document.
 func (e *Editor) findVersions(key issue.Key, from, to uint64) (older, newer *wire.StoredDocument, err error) {
 	list, err := e.versions(key)
 	if err != nil {
@@ -166,8 +171,8 @@ func (e *Editor) findVersions(key issue.Key, from, to uint64) (older, newer *wir
 	return older, newer, nil
 }
 
-// Changes compares two versions. If issuer is empty, it uses the nearest site that has issued a document with that
-// name.
+// Changes compares two versions of a document; see findVersions for from and to. If issuer is empty, it uses the
+// nearest site, this one or one above, that has issued a document with that name.
 func (e *Editor) Changes(
 	_ context.Context, issuer, kind, name string, from, to uint64,
 ) (out api.PolicyChanges, err error) {
@@ -176,7 +181,8 @@ func (e *Editor) Changes(
 		return out, err
 	}
 	key := issue.Key{Issuer: e.Rollouts.Site, Kind: kind, Name: name}
-	// The documents are sorted by the issuer's site code, so the last match is that of the nearest site.
+	// The documents are sorted by the issuer's site code, which puts higher sites first. The last match is therefore
+	// that of the nearest site.
 	for _, d := range all {
 		if k := issue.KeyOf(d.GetHeader()); k.Kind == kind && k.Name == name {
 			key = k
@@ -204,21 +210,21 @@ func (e *Editor) Changes(
 	return out, err
 }
 
-// versionsDiffer reports whether two versions differ in content, targets or terms (roll-out conditions). It ignores how the
-// roll-out is divided into waves of sites.
+// versionsDiffer reports whether two versions differ in content, targets or terms. It ignores how the roll-out is
+// divided into waves.
 func versionsDiffer(a, b *wire.Document) bool {
 	x := rollout.PolicyOf(a)
 	y := rollout.PolicyOf(b)
 	return x.Digest != y.Digest || !slices.Equal(x.Targets, y.Targets) || !reflect.DeepEqual(x.Terms, y.Terms)
 }
 
-// Rollback issues the content, targets and terms of an earlier version as a new version, because version numbers never
-// decrease. r.To names the earlier version.
+// Rollback restores an earlier version. Because version numbers never decrease, it issues that version's content,
+// targets and terms as a new version. r.To names the earlier version.
 //
 // If r.To is 0 and a roll-out is in progress, Rollback restores the roll-out's base, which is the version that the
 // remaining sites still have. A version whose roll-out never finished is restored only if r.To names it.
 func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.RollbackRequest) (noPolicy api.Policy, err error) {
-	// OwnPolicy fails if r.Replaces is set and is no longer the newest version.
+	// OwnPolicy loads this site's document. It fails if r.Replaces names a version that is no longer the newest.
 	d, err := e.Rollouts.OwnPolicy(kind, name, r.Replaces)
 	if err != nil {
 		return noPolicy, err

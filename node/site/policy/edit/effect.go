@@ -28,6 +28,8 @@ func isList(kind string) bool {
 	return kind == policy.KindBlocklist || kind == policy.KindIndicators || kind == policy.KindSuppress
 }
 
+// parseListEntry parses one line of a list. ok is false if the line has no entry. Comments are ignored. An indicator is
+// a type and a value, and is compared in lower case, except for the value of a URL.
 func parseListEntry(kind, line string) (e listEntry, ok bool) {
 	if kind == policy.KindBlocklist {
 		e.prefix, e.site = policy.BlocklistEntry(line)
@@ -65,7 +67,8 @@ func (e *Editor) ownAddressesBlocked(kind, text string) (*api.Coverage, error) {
 	return ownAddresses.Check(entries), nil
 }
 
-// changeIndex maps a list entry to the changes that it covers: those with the same entry, or with a network inside it.
+// changeIndex maps a list entry to the indexes of the changes that it covers. An entry covers a change to the same
+// entry. A network also covers a change to a network inside it.
 type changeIndex map[listEntry][]int
 
 func newChangeIndex(kind string, changes []api.PolicyChange) changeIndex {
@@ -78,7 +81,8 @@ func newChangeIndex(kind string, changes []api.PolicyChange) changeIndex {
 		if ok {
 			index[entry] = append(index[entry], i)
 		}
-		// Index a network under every wider prefix too, because a line with that prefix covers it.
+		// Index a network under every wider prefix too, because a line with that prefix covers it. For an entry that is
+		// not a network, Bits is -1 and the loop does not run.
 		for bits := entry.prefix.Bits() - 1; bits > 0; bits-- {
 			wider := listEntry{prefix: netip.PrefixFrom(entry.prefix.Addr(), bits).Masked()}
 			index[wider] = append(index[wider], i)
@@ -121,8 +125,8 @@ func (e *Editor) markCoveredElsewhere(
 	editedKey := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}
 	now := time.Now()
 	index := newChangeIndex(r.Kind, changes)
-	// recordCovered adds the list by and the site to each change that the list covers there. found is the result of
-	// findIn for that list.
+	// recordCovered finds the changes that coveringList covers at the site, and records the list and the site in each
+	// of them. found is the result of findIn for that list.
 	recordCovered := func(site string, coveringList issue.Key, found map[string][]int) {
 		for _, i := range slices.Concat(found[""], found[site]) {
 			c := &changes[i]
@@ -146,7 +150,8 @@ func (e *Editor) markCoveredElsewhere(
 	foundByVersion := map[version]map[string][]int{}
 	for _, site := range sites {
 		recordCovered(site, editedKey, foundInDraft)
-		// Find the versions of each list of this kind that may be enforced at the site now.
+		// Find the lists of this kind that may be enforced at the site now. Each result holds one list's key and its
+		// eligible versions, newest first.
 		otherLists, err := e.Rollouts.Store.EvaluateTerms(issue.Place{
 			Site: identity.Site(site),
 			Tree: e.Rollouts.Tree,
@@ -179,8 +184,8 @@ func (e *Editor) markCoveredElsewhere(
 	return nil
 }
 
-// replacesDefault reports whether this site's document, own, replaces the document s. That is the case if s has the
-// same name, and a site above issued it as a default, which lower sites may override.
+// replacesDefault reports whether this site's list, own, replaces the other list. That is the case if the other list
+// has the same name, and a site above issued it as a default, which lower sites may override.
 func (e *Editor) replacesDefault(own issue.Key, other issue.Standing) bool {
 	return other.Name == own.Name && e.Rollouts.Tree.Above(other.Issuer, own.Issuer) &&
 		issue.TermsOf(other.Versions[0].GetHeader()).Default

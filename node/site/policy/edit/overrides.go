@@ -20,13 +20,16 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-// overridesName is the policy that holds a site's overrides, unless another is named.
+// overridesName is the name of the policy that holds a site's overrides, unless a request names another. An override
+// changes detection rules without editing their source, for example by disabling a rule or setting its level. An
+// override policy, also called an override list, has one override per line.
 const overridesName = "local"
 
 // SortOverrides sorts override policies into the order in which they apply. In a conflict, the last one wins.
 //
-// The policies of a site come after those of the sites above it, so the nearest site wins. Mandatory policies come
-// after all others and in the reverse order, so among them the highest site wins.
+// The policies of a site come after those of the sites above it, so the nearest site wins. A mandatory policy is
+// binding on the sites below its issuer. Mandatory policies come after all others and in the reverse order, so among
+// them the highest site wins.
 func SortOverrides(docs []policy.Document, store issue.Store, tree *topology.Lineage) {
 	rank := map[policy.Key]int{}
 	for _, d := range docs {
@@ -38,7 +41,7 @@ func SortOverrides(docs []policy.Document, store issue.Store, tree *topology.Lin
 			}
 		}
 		history, err := store.DocumentInfo(issue.Key{Issuer: issuer, Kind: d.Kind, Name: d.Name})
-		// a draft is not stored, so it is not mandatory
+		// A draft has no stored version, and so does not count as mandatory.
 		if err == nil && issue.TermsOf(history.Version(d.Version).GetHeader()).Mandatory {
 			// This moves mandatory policies after all others, and reverses their order.
 			rank[d.Key] = 2*len(docs) - rank[d.Key]
@@ -75,6 +78,7 @@ func (e *Editor) ruleSets() (sets []ruleSet, err error) {
 			})
 		}
 	}
+	// Builtin returns the built-in signatures and the built-in Sigma rules.
 	builtin, _ := e.Builtin()
 	for _, s := range builtin {
 		sets = append(sets, ruleSet{Source: s, name: s.Name})
@@ -103,7 +107,8 @@ func (e *Editor) inForce(ctx context.Context, kind string) (docs []policy.Docume
 	return docs, nil
 }
 
-// sigmaFiles lists the built-in Sigma rules and those in force, except for one document.
+// sigmaFiles lists the built-in Sigma rules and those in force, except for the document without. The zero key excludes
+// nothing.
 func (e *Editor) sigmaFiles(ctx context.Context, without policy.Key) ([]sigma.File, error) {
 	docs, err := e.inForce(ctx, policy.KindSigma)
 	_, files := e.Builtin()
@@ -118,11 +123,12 @@ func (e *Editor) sigmaFiles(ctx context.Context, without policy.Key) ([]sigma.Fi
 	return files, err
 }
 
-// layer holds the site's overrides and their effects on its signatures.
+// layer holds the overrides in force, as a layer on top of the rule sets. changes are the parsed overrides, and effects
+// says how each affected signature was changed. options are the compile options after the overrides.
 type layer struct {
-	cacheKey string // the versions for which it was computed
+	cacheKey string // identifies the versions of the rule sets and overrides from which it was computed
 	changes  []override.Change
-	list     []api.RuleOverride // one for each change
+	list     []api.RuleOverride // the API form of changes, in the same order
 	effects  map[override.Place]override.Effect
 	options  signature.Options
 }
@@ -198,6 +204,7 @@ func (e *Editor) Overrides(ctx context.Context) ([]api.RuleOverride, error) {
 		return nil, err
 	}
 	list := append([]api.RuleOverride{}, l.list...)
+	// The layer has counts only for signatures. Overrides of Sigma rules, if there are any, are counted below.
 	if !slices.ContainsFunc(l.changes, override.Change.ForSigma) {
 		return list, nil
 	}
@@ -221,6 +228,7 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 	if len(added)+len(r.Remove) == 0 {
 		return out, api.Problemf(api.CodeBadRequest, "", "there is no override to add or to remove")
 	}
+	// If this site has no such list yet, the document is nil and the text is empty.
 	current, text, err := e.newestOwn(policy.KindOverrides, r.Name)
 	if err != nil {
 		return out, err
@@ -255,6 +263,7 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 	if len(added) == 0 {
 		return out, nil
 	}
+	// Report each added override with the number of rules that it selects.
 	all, err := e.Overrides(ctx)
 	key := policy.Key{Issuer: out.Policy.Issuer, Name: r.Name}
 	inForceByText := map[string]api.RuleOverride{}

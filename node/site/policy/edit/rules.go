@@ -32,7 +32,7 @@ func hasSID(text string, sid uint32) bool {
 }
 
 // Rules searches the built-in signatures and the newest version of every rule set that this site holds, with the
-// overrides applied.
+// overrides applied. An override is a policy that enables, disables or modifies rules without editing their rule set.
 func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, error) {
 	out := api.RuleList{Rules: []api.TrafficRule{}}
 	sets, err := e.ruleSets()
@@ -53,6 +53,7 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 	}
 	var toCompile []signature.Source
 	for i, set := range sets {
+		// The same row is reused for all lines of a rule set, so that its Group carries over. It is copied when listed.
 		row := api.TrafficRule{Issuer: set.issuer, Name: set.name, Version: set.version, Builtin: set.issuer == ""}
 		for l := range lines(policy.KindRuleset, set.Text) {
 			// A special comment line names the file that the following rules came from. That file is their group.
@@ -66,6 +67,7 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 			} else {
 				row.Off = !l.isActive()
 			}
+			// Total counts all enabled rules. On and Off count only the rules that match the search.
 			if !row.Off {
 				out.Total++
 			}
@@ -83,7 +85,8 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 				row.SID = sidOf(text)
 				row.Text = text
 				row.Commented = !l.isActive()
-				// A silent rule is disabled, but still runs because of the bits that it sets.
+				// A silent rule is disabled, but still runs without alerting, because other rules test the flowbits
+				// that it sets.
 				row.Silent = effect.Silent
 				row.Overrides = nil
 				for _, n := range effect.Changes {
@@ -113,11 +116,13 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 }
 
 // PutRule issues the next version of one of this site's rule sets, with one rule added or replaced. The rest of the
-// text is unchanged.
+// text is unchanged. edit.SID identifies the rule to replace, and is 0 to add one. The new text may have a different
+// sid.
 func (e *Editor) PutRule(ctx context.Context, edit api.RuleEdit) (noPolicy api.Policy, err error) {
 	text := dryrun.OneLine(edit.Text)
 	newSID := sidOf(text)
-	// check the syntax, except when switching a rule off: that must work for an invalid rule too
+	// Check the syntax; Refusal returns the first error. The check is skipped when a rule with a readable sid is
+	// switched off, because that must work for an invalid rule too.
 	if !edit.Off || newSID == 0 {
 		if err := e.Runner.Refusal(edit.Text); err != nil {
 			return noPolicy, err
@@ -172,7 +177,7 @@ func (e *Editor) PutRule(ctx context.Context, edit api.RuleEdit) (noPolicy api.P
 }
 
 // replaceRule replaces the rule sid with text, preferring an active rule to a commented-out copy. If sid is 0, it
-// appends text.
+// appends text. It returns the new text of the rule set, and false if the set has no rule with that sid.
 func replaceRule(setText string, sid uint32, text string) (string, bool) {
 	if sid == 0 {
 		if setText != "" && !strings.HasSuffix(setText, "\n") {

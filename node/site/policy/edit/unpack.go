@@ -28,7 +28,11 @@ func inputsOf(files []api.PolicyFile) (inputs []rulefile.Input) {
 }
 
 // Refusal returns the reason why this site would refuse to sign and issue the policy in r, or "" if it would accept the
-// policy. It does not check whether the policy has shrunk, because that only needs the user's confirmation.
+// policy. A policy is a signed document that distributes rules or settings to sites. r.Force skips the check of whether
+// this node can apply the policy.
+//
+// Refusal does not check whether the new version removes half or more of the entries, because such a version only needs
+// the user's confirmation. CheckShrink does that.
 func (e *Editor) Refusal(ctx context.Context, r api.PolicyRequest) (string, error) {
 	err := e.Rollouts.CheckEditable(r.Kind, r.Name)
 	if err == nil && !r.Force {
@@ -95,7 +99,8 @@ func (e *Editor) SkipRefused(
 	return kept, skipped, err
 }
 
-// skipSignatures comments the refused rules out.
+// skipSignatures comments out the signature rules in body that this node would refuse, and calls skip with the reason
+// for each. It fails if body has more rules than a node compiles.
 func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte, skip func(string)) ([]byte, error) {
 	if reasonByKey := policy.RefuseExcessRules([]policy.Document{{Key: key, Body: body}}); len(reasonByKey) > 0 {
 		return nil, api.Problemf(api.CodeBadRequest, "", "%s", reasonByKey[key])
@@ -133,6 +138,7 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 			reason = strings.TrimPrefix(refusals[0].Keyword+": "+refusals[0].Reason, ": ")
 			refusals = refusals[1:]
 		}
+		// Blank lines and comments are copied.
 		if !l.isActive() {
 			out.WriteString(strings.ToValidUTF8(raw, "?"))
 			continue
@@ -153,7 +159,8 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 	return out.Bytes(), ctx.Err()
 }
 
-// skipSigma leaves out the files that have a refused rule, and then the files that depend on them.
+// skipSigma removes from body the Sigma files that have a refused rule, and calls skip with the reason for each.
+// Removing a file can break the files that depend on it, so compilation is repeated until a round removes nothing.
 func (e *Editor) skipSigma(ctx context.Context, key policy.Key, body []byte, skip func(string)) ([]byte, error) {
 	others, err := e.sigmaFiles(ctx, key)
 	if err != nil {
@@ -162,6 +169,7 @@ func (e *Editor) skipSigma(ctx context.Context, key policy.Key, body []byte, ski
 	files := sigma.Unbundle(key.Name, body)
 	for removedAny := true; removedAny && ctx.Err() == nil; {
 		_, refused := sigma.Compile(slices.Concat(others, files), sigmarule.Options{Values: e.Values})
+		// reasons holds the first reason for refusal in each file, by file name.
 		reasons := map[string]string{}
 		for _, f := range refused {
 			reasons[f.File] = cmp.Or(reasons[f.File], f.Error())
