@@ -21,10 +21,10 @@ import (
 )
 
 const (
-	notesMax   = 20
-	errorsMax  = 100 // reading stops at this number of errors
-	remarkMax  = 120 // characters
-	reasonsMax = 3
+	notesMax               = 20
+	errorsMax              = 100 // reading stops at this number of errors
+	remarkMax              = 120 // characters
+	errorsShownWhenStopped = 3
 )
 
 // Format describes how to read the files of one kind of policy.
@@ -58,12 +58,12 @@ type Reading struct {
 	Format  Format
 	Columns table.Mapping
 
-	files   []Source
-	current string // name of the current file, which prefixes messages if there are several
-	report  api.PolicyImportReport
-	summary *table.Summary
-	guessed *table.Summary // for the first file that has no known headings: a guess at its headings
-	errs    []string
+	files          []Source
+	currentFile    string // name of the current file, which prefixes messages if there are several
+	report         api.PolicyImportReport
+	summary        *table.Summary
+	guessedSummary *table.Summary // for the first file that has no known headings: a guess at its headings
+	errs           []string
 }
 
 // Read builds the body of a policy. Even on error the result describes the table, so that its columns can be corrected.
@@ -87,11 +87,11 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 	body := f.Convert(r)
 	result := Result{Report: &r.report, Table: r.summary}
 	if r.summary == nil && len(r.errs) > 0 {
-		result.Table = r.guessed
+		result.Table = r.guessedSummary
 	}
 	switch {
 	case r.Stopped():
-		return result, errors.New(policy.JoinReasons(r.errs[:reasonsMax]) + "; and many more")
+		return result, errors.New(policy.JoinReasons(r.errs[:errorsShownWhenStopped]) + "; and many more")
 	case len(r.errs) > 0:
 		return result, errors.New(policy.JoinReasons(r.errs))
 	case r.report.Entries == 0 && r.report.Skipped > 0:
@@ -105,7 +105,7 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 func (r *Reading) Files(yield func(Source) bool) {
 	for _, s := range r.files {
 		if len(r.files) > 1 {
-			r.current = s.Name
+			r.currentFile = s.Name
 		}
 		if r.Stopped() || !yield(s) {
 			return
@@ -124,8 +124,8 @@ func (r *Reading) Table(s Source) (t *table.Table, lines []byte) {
 	if err == nil {
 		return t, nil
 	}
-	if t != nil && r.guessed == nil {
-		r.guessed = &t.Summary
+	if t != nil && r.guessedSummary == nil {
+		r.guessedSummary = &t.Summary
 	}
 	if errors.Is(err, table.ErrNoHeader) && len(r.Columns) == 0 {
 		lines = s.Text
@@ -253,9 +253,9 @@ func (r *Reading) Stopped() bool { return len(r.errs) >= errorsMax }
 
 func (r *Reading) formatMessage(place, format string, args []any) string {
 	text := fmt.Sprintf(format, args...)
-	for _, before := range []string{place, r.current} {
-		if before != "" {
-			text = before + ": " + text
+	for _, prefix := range []string{place, r.currentFile} {
+		if prefix != "" {
+			text = prefix + ": " + text
 		}
 	}
 	return text
