@@ -50,10 +50,14 @@ type Source struct {
 type Result struct {
 	Body   []byte
 	Report *api.PolicyImportReport // nil for canonical text
-	Table  *table.Summary          // of the first file that is a table
+	Table  *table.Summary          // summary of the first file that is a table
 }
 
-// Reading holds the state of a conversion in progress, and collects its notes and errors.
+// Reading holds the state of a conversion in progress, and collects its notes and errors. Columns is the user's mapping
+// from headings to fields, and may be empty.
+//
+// Several methods take a place, which is a position in the current file such as "line 3". It prefixes the message, and
+// may be empty.
 type Reading struct {
 	Format  Format
 	Columns table.Mapping
@@ -127,6 +131,7 @@ func (r *Reading) Table(s Source) (t *table.Table, lines []byte) {
 	if t != nil && r.guessedSummary == nil {
 		r.guessedSummary = &t.Summary
 	}
+	// A file without known headings is read as plain lines, unless the user has mapped columns and so expects a table.
 	if errors.Is(err, table.ErrNoHeader) && len(r.Columns) == 0 {
 		lines = s.Text
 		err = nil
@@ -161,7 +166,8 @@ func (r *Reading) onlySheet(content []byte) ([]byte, error) {
 	return workbook.Text(), nil
 }
 
-// ValidRows yields the valid rows of a table, and counts all rows.
+// ValidRows yields the valid rows of a table, records an error for each invalid row, and counts all rows. The summary
+// of the first table becomes Result.Table. Of later tables, only the notes are kept.
 func (r *Reading) ValidRows(t *table.Table) func(yield func(table.Row) bool) {
 	if r.summary == nil {
 		r.summary = &t.Summary
