@@ -52,8 +52,8 @@ func overrideRemoveCommand() command.Command {
 			action := f.String("action", "", "only the override with this action")
 			name := overridesFlag(f)
 			return func(ctx context.Context, c *api.Client) error {
-				selector := strings.TrimSpace(*action + " " + strings.Join(f.Args, " "))
-				return changeOverrides(ctx, c, f, api.OverrideRequest{Name: *name, Remove: []string{selector}})
+				actionAndSelector := strings.TrimSpace(*action + " " + strings.Join(f.Args, " "))
+				return changeOverrides(ctx, c, f, api.OverrideRequest{Name: *name, Remove: []string{actionAndSelector}})
 			}
 		})
 }

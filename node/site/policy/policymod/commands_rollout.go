@@ -43,13 +43,13 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 	mandatory := f.Bool("mandatory", false, "no site may hold it")
 	isDefault := f.Bool("default", false, "a nearer site's own replaces it")
 	plan := WaveFlags(f)
-	const want = "a kind, a name and at least one file"
+	const wantedArgs = "a kind, a name and at least one file"
 	const minArgs, noMaxArgs = 2, -1
-	switch err := f.ParseArgs(args, minArgs, noMaxArgs, want); {
+	switch err := f.ParseArgs(args, minArgs, noMaxArgs, wantedArgs); {
 	case err != nil:
 		return r, err
 	case len(f.Args) == 2 && !r.Empty:
-		return r, command.Usagef("want %s", want)
+		return r, command.Usagef("want %s", wantedArgs)
 	case *mandatory && *isDefault:
 		return r, command.Usagef("a document is --mandatory or --default, not both")
 	case *mandatory:
@@ -210,19 +210,19 @@ func policyResumeCommand() command.Command {
 }
 
 func policyWithdrawCommand() command.Command {
-	c := policyActionCommand("withdraw", "withdrawn", "withdraw a policy from all sites",
+	cmd := policyActionCommand("withdraw", "withdrawn", "withdraw a policy from all sites",
 		`It is also withdrawn at sites that hold it. "policy rollback" brings it back.`)
-	c.Args = "KIND NAME [--yes] [--json]"
-	return c
+	cmd.Args = "KIND NAME [--yes] [--json]"
+	return cmd
 }
 
 func policyHoldCommand() command.Command {
-	c := policyActionCommand("hold", "held", "keep this site on its current version of a policy", "")
-	c.Args = "KIND NAME --reason TEXT [--version N] [--issuer SITE] [--json]"
-	c.Help = `--version pins an earlier one. Later versions are kept and passed on, but not applied here; the issuer sees the reason. A mandatory version ends the hold.
+	cmd := policyActionCommand("hold", "held", "keep this site on its current version of a policy", "")
+	cmd.Args = "KIND NAME --reason TEXT [--version N] [--issuer SITE] [--json]"
+	cmd.Help = `--version pins an earlier one. Later versions are kept and passed on, but not applied here; the issuer sees the reason. A mandatory version ends the hold.
 
     fengsui policy hold ruleset base --reason "election week"` + command.NodeFlagsHelp
-	return c
+	return cmd
 }
 
 func policyReleaseCommand() command.Command {
