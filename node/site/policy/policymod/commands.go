@@ -78,7 +78,8 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 	if err != nil || len(names) == 0 {
 		return err
 	}
-	// Most kinds are joined into one body here. These three may be tables, so their files are sent separately.
+	// Block lists, calendars and website lists may be given as tables, which the node must convert, so their files are
+	// sent separately. The files of every other kind are joined into one body here.
 	if !slices.Contains([]string{policy.KindBlocklist, policy.KindCalendar, policy.KindWebsites}, r.Kind) {
 		r.Body, err = joinBody(e, r.Kind, names, inputs)
 		return err
@@ -101,8 +102,9 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 
 // joinBody joins files into the body of one policy.
 func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Input) ([]byte, error) {
-	// A vulnerability catalog is reduced to the data that nodes use. That requires all its inputs to be plain files,
-	// not folders, archives or standard input.
+	// A vulnerability catalog is first reduced to the data that nodes use. That is possible only if all its inputs are
+	// plain files, not folders, archives or standard input. Otherwise the inputs are joined like those of any other
+	// kind.
 	isFolderOrArchive := func(in rulefile.Input) bool { return in.Content == nil || rulefile.IsArchive(in.Content) }
 	if kind == policy.KindCatalog && !slices.ContainsFunc(inputs, isFolderOrArchive) && !slices.Contains(names, "-") {
 		return compactCatalogBody(e, names) // compactCatalogBody reports the entries that could not be read
@@ -114,7 +116,7 @@ func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Inpu
 				strings.Join(unknown, ", "))
 		}
 	}
-	if len(body) > compressAboveBytes && kind != policy.KindSigma { // nodes accept a body that is compressed with gzip
+	if len(body) > compressAboveBytes && kind != policy.KindSigma { // except for Sigma rules, a large body is sent with gzip
 		body = Gzip(body)
 	}
 	return body, err
@@ -166,8 +168,8 @@ func issueWithShrinkPrompt(
 	return nil
 }
 
-// printConversionSummary prints how a table or a free-form list was converted to policy entries. report is the
-// conversion report, which the API calls an account. It is nil if nothing was converted.
+// printConversionSummary prints how a table or a free-form list was converted to policy entries. report is nil if
+// nothing was converted.
 func printConversionSummary(e command.Env, report *api.PolicyImportReport, tableSummary *table.Summary) {
 	if report == nil {
 		return
@@ -287,6 +289,8 @@ func policyListCommand() command.Command {
 			if err != nil {
 				return err
 			}
+			// A trailing ">" aligns a column to the right. rollouttext.Terms describes the policy's targets, and
+			// returns "" if it simply applies to all sites below.
 			return command.PrintAll(f, all,
 				[]string{"kind", "name", "version>", "issuer", "created", "targets", "states"},
 				func(p api.Policy) []any {
@@ -386,8 +390,8 @@ func compactCatalogBody(e command.Env, names []string) ([]byte, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	// A package accompanies a warning. It lists vulnerabilities, with the rules and indicators that detect attacks on
-	// them.
+	// The files may hold a package instead of a general catalog. A package accompanies one security warning. It lists
+	// vulnerabilities, with the rules and indicators that detect attacks on them.
 	case len(merged.Packages) > 0 && len(names) > 1:
 		return nil, command.Usagef("a warning's package must be issued as a separate document")
 	case len(merged.Packages) > 0:

@@ -13,6 +13,8 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
+// overrideAddCommand returns the "override add" command. An override is a local change to detection rules that survives
+// updates of those rules. It consists of an action, such as "disable", and a selector that picks the rules.
 func overrideAddCommand() command.Command {
 	// The numbers are the minimum and maximum count of arguments, where -1 means no limit.
 	return command.ForNode("override add", "ACTION SELECTOR [VALUE…] [--reason TEXT] [--name NAME] [--json]", 2, -1,
@@ -39,6 +41,8 @@ SELECTOR  2019401,2019402 | 2019400-2019499 | group:FILE | classtype:NAME | "met
 		})
 }
 
+// overridesFlag declares --name, which selects the policy document that holds the overrides. The default is the
+// document named "local".
 func overridesFlag(f *command.Flags) *string {
 	return f.String("name", "", "the policy of overrides; without it, local")
 }
@@ -72,6 +76,7 @@ name holds overrides as "override list" prints them. If a line cannot be read, n
 				if err != nil {
 					return err
 				}
+				// Convert the files into one list of overrides.
 				list, err := rulefile.Join(policy.KindOverrides, inputs)
 				if err != nil {
 					return err
@@ -84,6 +89,7 @@ name holds overrides as "override list" prints them. If a line cannot be read, n
 		})
 }
 
+// changeOverrides sends the request, and prints the effect of each added override and the new version of the policy.
 func changeOverrides(ctx context.Context, c *api.Client, f *command.Flags, r api.OverrideRequest) error {
 	out, err := ChangeOverrides.Call(ctx, c, api.BodyOf(r))
 	return command.Present(f, out, err, func(out api.OverrideResult) string {
@@ -98,8 +104,8 @@ func changeOverrides(ctx context.Context, c *api.Client, f *command.Flags, r api
 	})
 }
 
-// overrideEffect describes how many rules an override matches. It also counts the matched rules that stay active
-// without alerting because other rules depend on them (Kept), and those that could not be changed (Failed).
+// overrideEffect describes how many rules an override matches. It also mentions two groups of matched rules. Kept rules
+// stay active without alerting, because other rules depend on them. Failed rules could not be changed.
 func overrideEffect(f *command.Flags, o api.RuleOverride) string {
 	effect := f.Sprintf("%d rules", o.Matched)
 	switch o.Matched {

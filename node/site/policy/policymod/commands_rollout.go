@@ -141,7 +141,8 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 			}
 			PrintSkipped(e, out.Changes.Skipped)
 			if *f.JSON {
-				// Rows names the member of the JSON output that holds the list of rows.
+				// Rows names the member of the JSON output that holds the list of rows. With --nodes, the second call
+				// overrides the first.
 				f.Rows("sites")
 				return errors.Join(command.PrintJSON(e.Stdout, out), rollouttext.CheckError(out))
 			}
@@ -172,7 +173,7 @@ roll-out was stopped, a site has refused, or no site is targeted.
 				return err
 			}
 			var s api.PolicyStatus
-			// With --wait, Poll repeats the request for as long as it returns a description of pending work.
+			// With --wait, Poll calls the function again for as long as it returns a description of pending work.
 			if err := command.Poll(ctx, e, *wait, func() (_ string, err error) {
 				s, err = c.PolicyStatus(ctx, *issuer, f.Args[0], f.Args[1])
 				return rollouttext.Pending(s), err
@@ -230,7 +231,8 @@ func policyReleaseCommand() command.Command {
 		"The newest version comes into force.")
 }
 
-// policyActionCommand returns the command `policy VERB KIND NAME`, which performs one action on a policy.
+// policyActionCommand returns the command `policy VERB KIND NAME`, which performs one action on a policy. To hold a
+// policy is to keep this site on one version of it, and to release it ends that hold.
 func policyActionCommand(verb, pastTense, summary, help string) command.Command {
 	return command.Command{
 		Name:    "policy " + verb,
@@ -308,12 +310,13 @@ without it the command fails when anything is untrue or stray.
 			}
 			var sites []string
 			for _, finding := range d.Findings {
-				// "untrue" means that a node does not run the version that it reported, and "stray" that it runs one
-				// that it should not.
+				// Without --repair, a serious finding makes the command fail. "untrue" means that a node does not run
+				// the version that it reported, and "stray" that it runs a version that it should not.
 				if !*repair && (finding.Finding == "untrue" || finding.Finding == "stray") {
 					return errors.New("not everything is as it was reported: try --repair")
 				}
-				// "unknown" means that the node did not answer.
+				// With --repair, collect the sites to repair. Skip "unknown" findings, which mean that the node did not
+				// answer.
 				if *repair && finding.Finding != "unknown" {
 					sites = append(sites, finding.Site)
 				}

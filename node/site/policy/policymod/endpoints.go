@@ -5,7 +5,9 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// PolicyChangesInput is the input of [PolicyChanges].
+// PolicyChangesInput is the input of [PolicyChanges]. A policy is a versioned document, such as a set of detection
+// rules, that a site issues to itself and to the sites below. Kind and Name identify the policy. Issuer is the issuing
+// site, and is needed only if several sites have issued a policy of that kind and name.
 type PolicyChangesInput struct {
 	Kind   string `path:"kind"`
 	Name   string `path:"name"`
@@ -14,8 +16,11 @@ type PolicyChangesInput struct {
 	To     uint64 `query:"to" doc:"absent: the newest"`
 }
 
-// PolicyChanges compares two versions of a policy. If to is 0, the newest version is used. If from is 0, the last
+// PolicyChanges compares two versions of a policy. If To is 0, the newest version is used. If From is 0, the last
 // earlier version with different content is used.
+//
+// In each endpoint, Need is the right that the caller must have. Approval names a class of calls that need a second
+// person's approval if the site's rules require it.
 var PolicyChanges = api.Endpoint[PolicyChangesInput, api.PolicyChanges]{
 	Method:  "GET",
 	Path:    RoutePolicyChanges,
@@ -93,7 +98,7 @@ var PolicyDrift = api.Endpoint[api.NoInput, api.PolicyDrift]{
 	Summary: "Ask every node what it runs, and compare",
 }
 
-// RepairPolicies makes sites apply their policies again.
+// RepairPolicies makes sites apply their policies again, which corrects the differences that PolicyDrift finds.
 var RepairPolicies = api.Endpoint[api.Body[api.PolicyRepair], struct{}]{
 	Method:  "POST",
 	Path:    RoutePolicyRepair,
@@ -103,7 +108,7 @@ var RepairPolicies = api.Endpoint[api.Body[api.PolicyRepair], struct{}]{
 	Summary: "Have sites put their documents into force anew",
 }
 
-// PolicyLabels lists the labels that this site has assigned to sites.
+// PolicyLabels lists the labels that this site has assigned. A label is a name for a group of sites.
 var PolicyLabels = api.Endpoint[api.NoInput, []api.PolicyLabel]{
 	Method:  "GET",
 	Path:    RoutePolicyLabels,
@@ -112,7 +117,7 @@ var PolicyLabels = api.Endpoint[api.NoInput, []api.PolicyLabel]{
 	Summary: "The labels that this site has given",
 }
 
-// LabelSites assigns a label to exactly the given sites.
+// LabelSites sets the sites that have a label, replacing the previous set. An empty set deletes the label.
 var LabelSites = api.Endpoint[api.Body[api.PolicyLabel], struct{}]{
 	Method:   "POST",
 	Path:     RoutePolicyLabels,
@@ -129,10 +134,11 @@ type ActionInput struct {
 	Body api.PolicyAction
 }
 
-// actionEndpoint returns the endpoint of an action on a policy, which the summaries call a document. verb is one of:
+// actionEndpoint returns the endpoint of an action on a policy. The summaries call a policy a document. A roll-out
+// delivers a policy to the sites in stages, called waves.
 //
-// "pause" and "resume", which stop and continue a staged roll-out; "withdraw", which revokes the policy at all sites;
-// "hold" and "release", which pin this site to one version and unpin it.
+// The verb "pause" stops a roll-out from starting further waves. "resume" continues it, regardless of why it stopped.
+// "withdraw" revokes the policy at all sites. "hold" pins this site to one version, and "release" unpins it.
 func actionEndpoint(verb string) api.Endpoint[ActionInput, api.Policy] {
 	endpoint := api.Endpoint[ActionInput, api.Policy]{
 		Method: "POST",

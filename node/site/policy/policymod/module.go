@@ -1,5 +1,6 @@
-// Package policymod is the module that issues policies. It also applies the policies that target this site, using the
-// builders that other modules register.
+// Package policymod is the module that issues policies, and applies those that target this site. A policy is a signed,
+// versioned document, such as a rule set or a block list. Other modules register one builder for each kind of policy,
+// which compiles all policies of that kind into the form that the node uses.
 package policymod
 
 import (
@@ -35,7 +36,9 @@ type Module struct {
 
 	Reporter *issue.Reporter
 
-	// These fields are set once all modules are open.
+	// These fields are set once all modules are open. Applier runs the builders. Reconciler keeps the site's policies
+	// in force on this node, and reports their state through Reporter. Editor converts and checks policies before they
+	// are issued.
 	Applier    *policy.Applier
 	Reconciler *reconciler.Manager
 	Editor     *edit.Editor
@@ -52,7 +55,7 @@ type Module struct {
 type Hooks struct {
 	// detectionmod sets these.
 	EnforcementProblem func(kind string) string            // why this node does not enforce policies of a kind, or ""
-	NewRunner          func(kind string) reconciler.Runner // for dry runs of a kind of policy
+	NewRunner          func(kind string) reconciler.Runner // creates the runner that tries a kind of policy without applying it
 	Trials             *dryrun.Runner                      // tests drafts of rules
 	BuiltinRules       func() ([]signature.Source, []sigma.File)
 	SigmaValues        map[string][]string // may be nil
@@ -108,8 +111,8 @@ func (m *Module) ready() error {
 	log := m.Log.With("part", "documents")
 	m.Applier = policy.New(m.builders, log)
 	m.Applier.Now = m.ExpiryClock
-	// New applies the policies that are already in the ledger, so that they are in force before the first packet is
-	// read.
+	// reconciler.New applies the policies that are already in the ledger, the site's replicated database. They are
+	// therefore in force before the first packet is read.
 	m.Reconciler = reconciler.New(context.Background(), reconciler.Config{
 		Site:      m.Site,
 		Node:      m.Config.Node,
@@ -144,6 +147,10 @@ func (m *Module) ready() error {
 	m.rollouts.Reconciler = m.Reconciler
 	// Services start in ascending Order and stop in reverse, and Why gives the reason for that position. Budget is the
 	// time that a service gets to stop.
+	//
+	// The roll-outs must stop before the links to other sites close. They would otherwise mistake the closed links for
+	// failing sites. The reconciler ("documents") must keep the detection rules in force until the last packet is
+	// inspected.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name: "roll-outs", Order: 250, Budget: 3 * time.Second, Run: m.rollouts.Run, Restart: true,
@@ -174,11 +181,13 @@ func (m *Module) Coverage() (*coverage.Index, error) {
 	return coverage.New(cfg), nil
 }
 
-// ExpiryClock returns the time against which the entries of block lists expire. That is normally this node's clock. If
-// the parent's clock, as last measured, is more than reparent.OffsetMax behind and gives an earlier time, that time is
-// used instead. Otherwise a local clock that is hours ahead would expire new entries at once.
+// ExpiryClock returns the time against which the entries of block lists expire. That is normally this node's clock.
+//
+// A local clock that is hours ahead would expire new entries at once. ExpiryClock therefore returns the parent site's
+// time if the parent's clock is behind by more than reparent.OffsetMax. It never returns a time later than this node's
+// clock.
 func (m *Module) ExpiryClock() time.Time {
-	offset, _ := m.tree.Up.Offset() // while the link is down, this is the last measurement
+	offset, _ := m.tree.Up.Offset() // the parent's clock minus the system clock, as last measured
 	now := m.Clock.Now()
 	parentTime := time.Now().Add(offset)
 	if offset < -reparent.OffsetMax && parentTime.Before(now) {
@@ -229,6 +238,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 		return api.Policy{}, api.Problemf(api.CodeBadRequest, "nothing was signed", "%s %s would be refused: %s",
 			r.Kind, r.Name, unpacked.Refusal)
 	}
+	// r.Empty confirms that a policy without entries is intended.
 	if !r.Empty && policy.Empty(r.Body) {
 		return api.Policy{}, api.Problemf(api.CodeBadRequest,
 			`check the file; to clear the existing content under this name, add --empty (in the API "empty": true)`,
@@ -243,7 +253,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 		return api.Policy{}, err
 	}
 	issued, err := m.rollouts.Issue(ctx, r)
-	// Tell the caller how the body was produced. Account is the report on the conversion.
+	// Tell the caller how the body was produced: the rules that were skipped, and the results of any conversion.
 	issued.Skipped = unpacked.Skipped
 	issued.ImportReport = unpacked.ImportReport
 	issued.Table = unpacked.Table
