@@ -89,7 +89,7 @@ func (e *Editor) ruleSets() (sets []ruleSet, err error) {
 // inForce loads the documents of a kind that apply to this site.
 func (e *Editor) inForce(ctx context.Context, kind string) (docs []policy.Document, err error) {
 	// A head lists the usable versions of one policy, the newest first.
-	heads, err := e.Rollouts.Reconciler.Heads()
+	heads, err := e.Rollouts.Reconciler.EligibleVersions()
 	if err != nil {
 		return nil, err
 	}

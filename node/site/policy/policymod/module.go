@@ -125,12 +125,12 @@ func (m *Module) ready() error {
 		Fault:     m.Hooks.EnforcementProblem,
 		NewRunner: m.Hooks.NewRunner,
 		Traffic:   m.Hooks.Traffic,
-		Blob:      m.tree.Blobs.Bytes,
+		FetchBlob: m.tree.Blobs.Bytes,
 		Mask:      m.Hooks.MaskTraffic,
 		// Disclose writes an audit entry.
-		Disclose: m.AuditDisclosure,
-		Clock:    m.Clock,
-		Failing:  func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
+		AuditDryRun: m.AuditDisclosure,
+		Clock:       m.Clock,
+		Failing:     func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
 	})
 	// Answer other sites' queries about this node's policies, and pass the remaining queries to the previous searcher.
 	m.tree.Hooks.Searcher = reconciler.Searcher{Manager: m.Reconciler, Next: m.tree.Hooks.Searcher}

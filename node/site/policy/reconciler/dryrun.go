@@ -32,7 +32,7 @@ type Runner struct {
 // CheckDraft builds a draft together with the other policies in force, as if it had been issued. It changes nothing on
 // the node.
 func (mgr *Manager) CheckDraft(
-	ctx context.Context, key issue.Key, body []byte, dryRun bool,
+	ctx context.Context, key issue.Key, body []byte, withDryRun bool,
 ) (out api.SiteCheck, err error) {
 	refuse := func(reason string) (api.SiteCheck, error) {
 		return api.SiteCheck{State: "refuses", Reason: reason}, nil
@@ -65,8 +65,8 @@ func (mgr *Manager) CheckDraft(
 	if _, err = install(ctx); err == nil && runner.Cost != nil {
 		out.Cost, err = runner.Cost(ctx)
 	}
-	if err == nil && dryRun {
-		out.DryRun, err = mgr.dryRun(ctx, key, before, runner)
+	if err == nil && withDryRun {
+		out.DryRun, err = mgr.replayTraffic(ctx, key, before, runner)
 	}
 	return out, err
 }
@@ -85,28 +85,28 @@ func (mgr *Manager) AcceptsAlone(key issue.Key, text []byte) bool {
 // issued.
 func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before, after []policy.Document, err error) {
 	// Each verdict describes one policy on this node. InForce is the version in force, or 0 if there is none.
-	for _, v := range mgr.cfg.Applier.Summary().Verdicts {
-		if v.Kind != key.Kind || v.InForce == 0 {
+	for _, status := range mgr.cfg.Applier.Summary().Verdicts {
+		if status.Kind != key.Kind || status.InForce == 0 {
 			continue
 		}
-		other := issue.Key{Issuer: identity.Site(v.Issuer), Kind: v.Kind, Name: v.Name}
-		d, err := mgr.cfg.Store.DocumentInfo(other)
+		other := issue.Key{Issuer: identity.Site(status.Issuer), Kind: status.Kind, Name: status.Name}
+		history, err := mgr.cfg.Store.DocumentInfo(other)
 		if err != nil {
 			return nil, nil, err
 		}
-		body, err := mgr.cfg.Store.Body(d.Version(v.InForce))
+		body, err := mgr.cfg.Store.Body(history.Version(status.InForce))
 		if err != nil {
 			return nil, nil, err
 		}
 		text, _ := policy.Text(body) // cannot fail, because the policy is in force
 		doc := policy.Document{
-			Key:     v.Key,
-			Version: v.InForce,
-			Body:    policy.Unexpired(v.Key, []byte(text), mgr.cfg.Applier.Now()),
+			Key:     status.Key,
+			Version: status.InForce,
+			Body:    policy.Unexpired(status.Key, []byte(text), mgr.cfg.Applier.Now()),
 		}
 		// The draft replaces a default policy of the same name from a site above.
-		overridden := v.Name == key.Name && mgr.cfg.Tree.Above(other.Issuer, key.Issuer) &&
-			issue.TermsOf(d.Version(v.InForce).GetHeader()).Default
+		overridden := status.Name == key.Name && mgr.cfg.Tree.Above(other.Issuer, key.Issuer) &&
+			issue.TermsOf(history.Version(status.InForce).GetHeader()).Default
 		before = append(before, doc)
 		if other != key && !overridden {
 			after = append(after, doc)
@@ -117,9 +117,9 @@ func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before,
 	return before, after, nil
 }
 
-// dryRun replays the same recent traffic against the policies in force and against the draft.
-func (mgr *Manager) dryRun(
-	ctx context.Context, key issue.Key, inForce []policy.Document, draft Runner,
+// replayTraffic replays the same recent traffic against the policies in force and against the draft.
+func (mgr *Manager) replayTraffic(
+	ctx context.Context, key issue.Key, inForce []policy.Document, draftRunner Runner,
 ) (*api.DryRun, error) {
 	traffic := mgr.cfg.Traffic()
 	// A site above has requested this dry run, so mask the personal data in the traffic.
@@ -131,8 +131,8 @@ func (mgr *Manager) dryRun(
 	if traffic.Kept == 0 {
 		return out, nil
 	}
-	current := mgr.cfg.NewRunner(key.Kind)
-	if install, refused := current.Builder.Build(inForce); len(refused) == 0 {
+	currentRunner := mgr.cfg.NewRunner(key.Kind)
+	if install, refused := currentRunner.Builder.Build(inForce); len(refused) == 0 {
 		if _, err := install(ctx); err != nil {
 			return nil, err
 		}
@@ -140,13 +140,13 @@ func (mgr *Manager) dryRun(
 	// A hit is an alert, named by the list entry or the rule that raised it. Each pair below has the hits before and
 	// after the draft is applied.
 	const before, after = 0, 1
-	frames := map[int][2][]string{}
-	for i, runner := range []Runner{before: current, after: draft} {
+	hitsByFrame := map[int][2][]string{}
+	for i, runner := range []Runner{before: currentRunner, after: draftRunner} {
 		record := func(frame int, a *alert.Alert) {
 			name := cmp.Or(a.Indicator, fmt.Sprintf("sid %d %s", a.SID, a.Msg))
-			raised := frames[frame]
+			raised := hitsByFrame[frame]
 			raised[i] = append(raised[i], fmt.Sprintf("%.100s", name))
-			frames[frame] = raised
+			hitsByFrame[frame] = raised
 		}
 		if err := dryrun.Replay(ctx, traffic, runner.NewInspector, record); err != nil {
 			return nil, err
@@ -154,7 +154,7 @@ func (mgr *Manager) dryRun(
 	}
 	// counts holds the hits of each rule or list entry: [0] currently, [1] with the draft.
 	counts := map[string][2]uint64{}
-	for _, raised := range frames {
+	for _, raised := range hitsByFrame {
 		// The other kinds are lists, which report only their first matching entry.
 		if key.Kind != policy.KindRuleset {
 			attributeToExisting(raised[before], raised[after])

@@ -52,7 +52,7 @@ func TestADryRunShowsOnlyEntriesThatChangeWhatIsDropped(t *testing.T) {
 		if _, err := install(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		run, err := k.dryRun(t.Context(), issue.Key{Kind: policy.KindBlocklist}, lists(present), draft)
+		run, err := k.replayTraffic(t.Context(), issue.Key{Kind: policy.KindBlocklist}, lists(present), draft)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -44,10 +44,10 @@ type Config struct {
 	Traffic func() recent.Traffic
 	// Mask masks the personal data in traffic before a dry run (a test of a draft policy on recent packets) that a site
 	// above has requested.
-	Mask     func(recent.Traffic) recent.Traffic
-	Disclose func(ctx context.Context, object, what, why string) error // records a dry run in the audit log
-	// Blob fetches the body of a draft that is to be checked.
-	Blob func(context.Context, blob.Ref) ([]byte, error)
+	Mask        func(recent.Traffic) recent.Traffic
+	AuditDryRun func(ctx context.Context, object, what, why string) error // records a dry run in the audit log
+	// FetchBlob fetches the body of a draft that is to be checked.
+	FetchBlob func(context.Context, blob.Ref) ([]byte, error)
 }
 
 // Manager keeps a site's policies in force on one node.
@@ -86,13 +86,13 @@ func New(ctx context.Context, cfg Config) *Manager {
 		mgr.repairRequests[kind] = make(chan struct{}, 1)
 	}
 	mgr.wakes.signalAll()
-	for again := true; again; { // repeat until no more dependencies become satisfied
-		again = false
+	for appliedAny := true; appliedAny; { // repeat until no more dependencies become satisfied
+		appliedAny = false
 		for _, kind := range policy.Kinds() {
 			select {
 			case <-mgr.wakes[kind]:
 				mgr.apply(ctx, kind)
-				again = true
+				appliedAny = true
 			default:
 			}
 		}
@@ -195,22 +195,22 @@ func (mgr *Manager) apply(ctx context.Context, kind string) (list []outcome) {
 	}
 	mgr.mu.Lock()
 	defer mgr.mu.Unlock()
-	for _, s := range all {
-		v := policy.VerdictOn(verdicts, keyOf(s.Key))
+	for _, state := range all {
+		verdict := policy.VerdictOn(verdicts, keyOf(state.Key))
 		// A zero State means that the policy's terms (targets, validity period and dependencies) allow its newest
 		// version here. The outcome then depends on v, which says whether the Applier could build that version.
-		if s.State == 0 && !v.Applied {
-			s.State = wire.StateRefused
-			s.Reason = v.Reason
+		if state.State == 0 && !verdict.Applied {
+			state.State = wire.StateRefused
+			state.Reason = verdict.Reason
 		}
-		s.State = cmp.Or(s.State, wire.StateApplied)
-		list = append(list, outcome{Standing: s, inForce: v.InForce})
+		state.State = cmp.Or(state.State, wire.StateApplied)
+		list = append(list, outcome{Standing: state, inForce: verdict.InForce})
 		// Raise the satisfied version to the one in force, but never above v.Version, the newest version that the
 		// Applier was given.
-		satisfied := max(mgr.satisfiedVersions[s.Key], v.InForce)
-		satisfied = min(satisfied, v.Version)
-		if satisfied != mgr.satisfiedVersions[s.Key] { // policies that depend on this one must be evaluated again
-			mgr.satisfiedVersions[s.Key] = satisfied
+		satisfied := max(mgr.satisfiedVersions[state.Key], verdict.InForce)
+		satisfied = min(satisfied, verdict.Version)
+		if satisfied != mgr.satisfiedVersions[state.Key] { // policies that depend on this one must be evaluated again
+			mgr.satisfiedVersions[state.Key] = satisfied
 			mgr.wakes.signalAll()
 		}
 	}
@@ -237,20 +237,20 @@ func (mgr *Manager) policyStates(wanted func(kind string) bool) ([]issue.Standin
 	}, wanted)
 }
 
-// Heads lists the policies that should be in force. Each policy.DocumentVersions names one policy and the versions of
+// EligibleVersions lists the policies that should be in force. Each policy.DocumentVersions names one policy and the versions of
 // it that may be used, newest first.
-func (mgr *Manager) Heads() ([]policy.DocumentVersions, error) {
+func (mgr *Manager) EligibleVersions() ([]policy.DocumentVersions, error) {
 	all, err := mgr.policyStates(policy.Known)
 	return mgr.candidateVersions(all), err
 }
 
-func (mgr *Manager) candidateVersions(all []issue.Standing) (heads []policy.DocumentVersions) {
+func (mgr *Manager) candidateVersions(all []issue.Standing) (candidates []policy.DocumentVersions) {
 	for _, s := range all {
 		history := issue.DocumentInfo{Versions: s.Versions}
-		h := policy.DocumentVersions{Key: keyOf(s.Key), Load: func(_ context.Context, version uint64) ([]byte, error) {
+		candidate := policy.DocumentVersions{Key: keyOf(s.Key), Load: func(_ context.Context, version uint64) ([]byte, error) {
 			return mgr.cfg.Store.Body(history.Version(version))
 		}}
-		h.Until = map[uint64]time.Time{}
+		candidate.Until = map[uint64]time.Time{}
 		var until time.Time
 		for _, v := range s.Versions {
 			version := v.GetHeader().GetVersion()
@@ -259,14 +259,14 @@ func (mgr *Manager) candidateVersions(all []issue.Standing) (heads []policy.Docu
 				// Versions are listed newest first. The expiry of a version also ends all earlier versions.
 				until = policy.EarlierEnd(until, time.Unix(0, notAfter))
 			}
-			h.Versions = append(h.Versions, version)
-			h.Until[version] = until
+			candidate.Versions = append(candidate.Versions, version)
+			candidate.Until[version] = until
 		}
-		if len(h.Versions) > 0 {
-			heads = append(heads, h)
+		if len(candidate.Versions) > 0 {
+			candidates = append(candidates, candidate)
 		}
 	}
-	return heads
+	return candidates
 }
 
 // InForce returns the version of a policy that this node runs, or 0 if there is none.

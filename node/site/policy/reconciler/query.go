@@ -109,20 +109,20 @@ func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
 	}
 	// A verdict is the result of applying one policy on this node. Its InForce is the version in force, or 0 if there
 	// is none.
-	for _, v := range mgr.cfg.Applier.Summary().Verdicts {
-		key := issue.Key{Issuer: identity.Site(v.Issuer), Kind: v.Kind, Name: v.Name}
-		if v.InForce == 0 || !mgr.cfg.Tree.Contains(key.Issuer, asker) {
+	for _, verdict := range mgr.cfg.Applier.Summary().Verdicts {
+		key := issue.Key{Issuer: identity.Site(verdict.Issuer), Kind: verdict.Kind, Name: verdict.Name}
+		if verdict.InForce == 0 || !mgr.cfg.Tree.Contains(key.Issuer, asker) {
 			continue
 		}
-		d, err := mgr.cfg.Store.DocumentInfo(key)
+		info, err := mgr.cfg.Store.DocumentInfo(key)
 		if err != nil {
 			return nil, err
 		}
 		list = append(list, Running{
 			Document:          key.String(),
-			Version:           v.InForce,
-			Digest:            d.Version(v.InForce).GetHeader().GetBodyDigest(),
-			IneffectiveReason: ineffectiveReasons[v.Kind],
+			Version:           verdict.InForce,
+			Digest:            info.Version(verdict.InForce).GetHeader().GetBodyDigest(),
+			IneffectiveReason: ineffectiveReasons[verdict.Kind],
 		})
 	}
 	return list, nil
@@ -130,25 +130,25 @@ func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
 
 // check evaluates a draft. Compiling a draft cannot be interrupted, so check hands that work to the goroutine of Run.
 // check itself can then return when ctx ends, and the answer does not miss its deadline.
-func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (zero api.SiteCheck, err error) {
+func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (empty api.SiteCheck, err error) {
 	if q.Draft.Size > wire.DocumentBodyBytesMax {
-		return zero, wire.Refuse(wire.CodeTooLarge, "a draft of %d bytes", q.Draft.Size)
+		return empty, wire.Refuse(wire.CodeTooLarge, "a draft of %d bytes", q.Draft.Size)
 	}
-	body, err := mgr.cfg.Blob(ctx, q.Draft)
+	body, err := mgr.cfg.FetchBlob(ctx, q.Draft)
 	if err != nil {
-		return zero, wire.Refuse(wire.CodeUnavailable, "the draft did not reach it: %w", err)
+		return empty, wire.Refuse(wire.CodeUnavailable, "the draft did not reach it: %w", err)
 	}
-	d, err := mgr.cfg.Store.DocumentInfo(key)
+	info, err := mgr.cfg.Store.DocumentInfo(key)
 	if err != nil {
-		return zero, err
+		return empty, err
 	}
 	if q.DryRun {
 		// A dry run tests the draft on this node's recent packets, and so reveals data to the querying site. Disclose
 		// records that in the audit trail first.
 		reason := fmt.Sprintf("asked by %s for a draft with the SM3 digest %x", key.Issuer, gmcrypto.SM3(body))
-		if err := mgr.cfg.Disclose(ctx, fmt.Sprintf("%.120s", key), "dry run on the recent packets of "+mgr.cfg.Node,
+		if err := mgr.cfg.AuditDryRun(ctx, fmt.Sprintf("%.120s", key), "dry run on the recent packets of "+mgr.cfg.Node,
 			reason); err != nil {
-			return zero, wire.Refuse(wire.CodeUnavailable, "the dry run cannot be written to its audit: %w", err)
+			return empty, wire.Refuse(wire.CodeUnavailable, "the dry run cannot be written to its audit: %w", err)
 		}
 	}
 	var out api.SiteCheck
@@ -156,25 +156,25 @@ func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (zero api
 	job := func() {
 		var err error
 		out, err = mgr.CheckDraft(ctx, key, body, q.DryRun)
-		if fault := mgr.cfg.Fault(key.Kind); out.Reason == "" && fault != "" {
+		if ineffectiveReason := mgr.cfg.Fault(key.Kind); out.Reason == "" && ineffectiveReason != "" {
 			out.State = "refuses"
-			out.Reason = fault
-		} else if out.Reason == "" && d.Hold != nil {
+			out.Reason = ineffectiveReason
+		} else if out.Reason == "" && info.Hold != nil {
 			// A hold pins this site to an earlier version, so the draft would not come into force.
 			out.State = "holds"
-			out.Reason = d.Hold.Why
+			out.Reason = info.Hold.Why
 		}
 		done <- err
 	}
 	select {
 	case mgr.jobs <- job:
 	case <-ctx.Done():
-		return zero, ctx.Err()
+		return empty, ctx.Err()
 	}
 	select {
 	case err := <-done:
 		return out, err
 	case <-ctx.Done():
-		return zero, ctx.Err()
+		return empty, ctx.Err()
 	}
 }

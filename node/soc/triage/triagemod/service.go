@@ -55,7 +55,7 @@ func (m *Module) openTriage() error {
 	adapter := &Adapter{
 		m: m,
 		rules: &forensics.Rules{
-			ListPolicies: func() ([]policy.DocumentVersions, error) { return m.policy.Reconciler.Heads() },
+			ListPolicies: func() ([]policy.DocumentVersions, error) { return m.policy.Reconciler.EligibleVersions() },
 			Options:      m.detection.Rules.Options,
 		},
 	}
