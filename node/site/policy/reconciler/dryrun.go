@@ -19,7 +19,9 @@ import (
 
 const maxHitsListed = 10
 
-// Runner builds policies of one kind for checks and dry runs, separately from the policies in force.
+// Runner builds policies of one kind, such as rule sets or block lists, for checks and dry runs. It works separately
+// from the policies in force. A dry run replays recent traffic against a draft, which is a policy that has not been
+// issued yet.
 type Runner struct {
 	Builder policy.Builder
 	// NewInspector returns an inspector that applies the policies that Builder has installed. If NewInspector is nil, a
@@ -30,7 +32,7 @@ type Runner struct {
 }
 
 // CheckDraft builds a draft together with the other policies in force, as if it had been issued. It changes nothing on
-// the node.
+// the node. If withDryRun is set, it also compares the alerts with and without the draft.
 func (mgr *Manager) CheckDraft(
 	ctx context.Context, key issue.Key, body []byte, withDryRun bool,
 ) (out api.SiteCheck, err error) {
@@ -49,6 +51,8 @@ func (mgr *Manager) CheckDraft(
 	if err != nil {
 		return out, err
 	}
+	// Build returns a function that activates the policies in the builder, and a reason for each policy that it
+	// refuses. keyOf converts an issue.Key to the policy.Key that builders use.
 	install, refused := runner.Builder.Build(after)
 	if reason, draftRefused := refused[keyOf(key)]; draftRefused {
 		return refuse(reason)
@@ -99,12 +103,14 @@ func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before,
 			return nil, nil, err
 		}
 		text, _ := policy.Text(body) // cannot fail, because the policy is in force
+		// Unexpired removes the lines of the policy that have expired.
 		doc := policy.Document{
 			Key:     status.Key,
 			Version: status.InForce,
 			Body:    policy.Unexpired(status.Key, []byte(text), mgr.cfg.Applier.Now()),
 		}
-		// The draft replaces a default policy of the same name from a site above.
+		// A site above may issue a policy as a default, which lower sites can override. The draft overrides such a
+		// policy if it has the same name.
 		overridden := status.Name == key.Name && mgr.cfg.Tree.Above(other.Issuer, key.Issuer) &&
 			issue.TermsOf(history.Version(status.InForce).GetHeader()).Default
 		before = append(before, doc)
@@ -117,7 +123,8 @@ func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before,
 	return before, after, nil
 }
 
-// replayTraffic replays the same recent traffic against the policies in force and against the draft.
+// replayTraffic performs a dry run. It replays the same recent traffic against the policies in force and against the
+// draft. draftRunner must already have the draft installed.
 func (mgr *Manager) replayTraffic(
 	ctx context.Context, key issue.Key, inForce []policy.Document, draftRunner Runner,
 ) (*api.DryRun, error) {
@@ -132,6 +139,7 @@ func (mgr *Manager) replayTraffic(
 		return out, nil
 	}
 	currentRunner := mgr.cfg.NewRunner(key.Kind)
+	// If the policies in force cannot be built, the current runner stays empty.
 	if install, refused := currentRunner.Builder.Build(inForce); len(refused) == 0 {
 		if _, err := install(ctx); err != nil {
 			return nil, err
@@ -152,10 +160,10 @@ func (mgr *Manager) replayTraffic(
 			return nil, err
 		}
 	}
-	// counts holds the hits of each rule or list entry: [0] currently, [1] with the draft.
+	// counts holds the number of hits of each rule or list entry.
 	counts := map[string][2]uint64{}
 	for _, raised := range hitsByFrame {
-		// The other kinds are lists, which report only their first matching entry.
+		// Every kind but a rule set is a list, which reports only its first matching entry.
 		if key.Kind != policy.KindRuleset {
 			attributeToExisting(raised[before], raised[after])
 		}
@@ -182,9 +190,9 @@ func (mgr *Manager) replayTraffic(
 	return out, nil
 }
 
-// attributeToExisting renames the draft's hits on one frame to the existing entries that already match that frame. A
-// list reports only its first matching entry, so a new entry that precedes an existing one would otherwise seem to
-// remove the existing one's hits.
+// attributeToExisting adjusts the names of the hits on one frame. A list reports only its first matching entry. If the
+// draft adds an entry ahead of an existing one that matches the same frame, the existing entry would seem to lose its
+// hit. Each hit that is only in after is therefore renamed, in place, to a hit that is only in before.
 func attributeToExisting(before, after []string) {
 	unmatched := slices.Clone(before)
 	newHits := []int{}

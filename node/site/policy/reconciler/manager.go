@@ -50,7 +50,9 @@ type Config struct {
 	FetchBlob func(context.Context, blob.Ref) ([]byte, error)
 }
 
-// Manager keeps a site's policies in force on one node.
+// Manager keeps a site's policies in force on one node. A policy is a signed document with rules or settings. For each
+// policy, the node writes a report to the ledger, the site's replicated state. The report says which version is in
+// force, or why the newest is not.
 type Manager struct {
 	cfg   Config
 	wakes wakeChannels
@@ -86,7 +88,7 @@ func New(ctx context.Context, cfg Config) *Manager {
 		mgr.repairRequests[kind] = make(chan struct{}, 1)
 	}
 	mgr.wakes.signalAll()
-	for appliedAny := true; appliedAny; { // repeat until no more dependencies become satisfied
+	for appliedAny := true; appliedAny; { // applying one kind may satisfy a dependency, which wakes all kinds again
 		appliedAny = false
 		for _, kind := range policy.Kinds() {
 			select {
@@ -145,7 +147,8 @@ func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
 		changed := mgr.cfg.Store.Ledger.WatchTopic(issue.TopicDocuments)
 		treeChanged := mgr.cfg.Tree.Changed()
 		outcomes := mgr.apply(ctx, kind)
-		// Wake up when a policy's state is next due to change (o.Next), or when an entry of a policy expires.
+		// Wake up when a policy's state is next due to change (o.Next), or when an entry of a policy expires. If
+		// neither will happen, recheck stays nil and never fires.
 		var recheck <-chan time.Time
 		wait := clockCheckInterval
 		for _, o := range outcomes {
@@ -173,8 +176,8 @@ func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
 	}
 }
 
-// outcome is the result of applying a policy on this node. The embedded Standing holds the policy's state at this site
-// and the versions that may be in force. inForce is the version that the node runs, or 0.
+// outcome is the result of applying a policy on this node. The embedded Standing holds the policy's state at this site,
+// its newest version, and the versions that may be in force. inForce is the version that the node runs, or 0.
 type outcome struct {
 	issue.Standing
 	inForce uint64
@@ -198,14 +201,15 @@ func (mgr *Manager) apply(ctx context.Context, kind string) (list []outcome) {
 	for _, state := range all {
 		verdict := policy.VerdictOn(verdicts, keyOf(state.Key))
 		// A zero State means that the policy's terms (targets, validity period and dependencies) allow its newest
-		// version here. The outcome then depends on v, which says whether the Applier could build that version.
+		// version here. The outcome then depends on the verdict, which says whether the Applier could build that
+		// version.
 		if state.State == 0 && !verdict.Applied {
 			state.State = wire.StateRefused
 			state.Reason = verdict.Reason
 		}
 		state.State = cmp.Or(state.State, wire.StateApplied)
 		list = append(list, outcome{Standing: state, inForce: verdict.InForce})
-		// Raise the satisfied version to the one in force, but never above v.Version, the newest version that the
+		// Raise the satisfied version to the one in force, but never above verdict.Version, the newest version that the
 		// Applier was given.
 		satisfied := max(mgr.satisfiedVersions[state.Key], verdict.InForce)
 		satisfied = min(satisfied, verdict.Version)
@@ -237,13 +241,15 @@ func (mgr *Manager) policyStates(wanted func(kind string) bool) ([]issue.Standin
 	}, wanted)
 }
 
-// EligibleVersions lists the policies that should be in force. Each policy.DocumentVersions names one policy and the versions of
-// it that may be used, newest first.
+// EligibleVersions lists the policies that should be in force. Each policy.DocumentVersions names one policy and the
+// versions of it that may be used, newest first.
 func (mgr *Manager) EligibleVersions() ([]policy.DocumentVersions, error) {
 	all, err := mgr.policyStates(policy.Known)
 	return mgr.candidateVersions(all), err
 }
 
+// candidateVersions converts the states of policies into the Applier's input: each policy's eligible versions, their
+// expiry times, and a function that loads a version's body. Policies without an eligible version are left out.
 func (mgr *Manager) candidateVersions(all []issue.Standing) (candidates []policy.DocumentVersions) {
 	for _, s := range all {
 		history := issue.DocumentInfo{Versions: s.Versions}

@@ -15,8 +15,9 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// These are the values of Query.Ask. AskVitals requests the node's health under the current version of a policy.
-// AskRunning requests the policies in force on the node. AskCheck requests a check of a draft.
+// These are the values of Query.Ask. AskVitals requests the node's rates under the current version of a policy, with
+// its usual rates for comparison. AskRunning requests the policies in force on the node. AskCheck asks whether the node
+// would accept a draft, which is a policy that has not been issued yet.
 const (
 	AskVitals  = "vitals"
 	AskRunning = "runs"
@@ -24,9 +25,13 @@ const (
 	AskRepair  = "repair" // apply all policies again
 )
 
-// Query is a request about a node's policies. It is sent as JSON in the expression of a query to the pseudo-store
-// query.StoreNodes, which every live node answers. Query and Reply are sent between sites that may run different
-// releases, so fields may only be added.
+// Query is a request about a node's policies. It travels inside an ordinary search query, as JSON in place of the
+// search expression. That search names the pseudo-store query.StoreNodes, which every live node answers.
+//
+// Draft and DryRun apply to AskCheck. Draft refers to the draft's body. DryRun also tests the draft on the node's
+// recent packets.
+//
+// Query and Reply are sent between sites that may run different releases, so fields may only be added.
 type Query struct {
 	Ask    string   `json:"ask"`
 	Kind   string   `json:"kind,omitempty"` // with Name, identifies a policy
@@ -35,7 +40,7 @@ type Query struct {
 	DryRun bool     `json:"dry_run,omitempty"`
 }
 
-// Reply is one node's row in the answer.
+// Reply is one node's row in the answer. Besides Node, only the field that corresponds to Query.Ask is set.
 type Reply struct {
 	Node   string        `json:"node"`
 	Vitals Vitals        `json:"vitals,omitzero"`
@@ -43,7 +48,7 @@ type Reply struct {
 	Check  api.SiteCheck `json:"check,omitzero"`
 }
 
-// Running describes a policy as it is loaded in the engine or the firewall.
+// Running describes a policy that is in force on a node, for example in its detection engine or firewall.
 type Running struct {
 	Document string `json:"document"`
 	Version  uint64 `json:"version"`
@@ -105,6 +110,7 @@ func (mgr *Manager) answer(ctx context.Context, asker identity.Site, q Query) (r
 func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
 	ineffectiveReasons := map[string]string{}
 	for _, kind := range policy.Kinds() {
+		// Fault returns why policies of a kind have no effect on this node, or "" if they have.
 		ineffectiveReasons[kind] = mgr.cfg.Fault(kind)
 	}
 	// A verdict is the result of applying one policy on this node. Its InForce is the version in force, or 0 if there
@@ -128,8 +134,9 @@ func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
 	return list, nil
 }
 
-// check evaluates a draft. Compiling a draft cannot be interrupted, so check hands that work to the goroutine of Run.
-// check itself can then return when ctx ends, and the answer does not miss its deadline.
+// check reports whether this node would accept a draft. Compiling a draft cannot be interrupted, so check hands that
+// work to the goroutine of Manager.Run. check itself can then return as soon as ctx ends, and the reply does not miss
+// its deadline.
 func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (empty api.SiteCheck, err error) {
 	if q.Draft.Size > wire.DocumentBodyBytesMax {
 		return empty, wire.Refuse(wire.CodeTooLarge, "a draft of %d bytes", q.Draft.Size)
@@ -156,6 +163,8 @@ func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (empty ap
 	job := func() {
 		var err error
 		out, err = mgr.CheckDraft(ctx, key, body, q.DryRun)
+		// An empty out.Reason means that CheckDraft found no objection. Two things can still keep the draft from taking
+		// effect: policies of its kind may be ineffective here, or the site may have a hold.
 		if ineffectiveReason := mgr.cfg.Fault(key.Kind); out.Reason == "" && ineffectiveReason != "" {
 			out.State = "refuses"
 			out.Reason = ineffectiveReason
