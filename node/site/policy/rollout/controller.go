@@ -42,7 +42,7 @@ func (svc *Service) Run(ctx context.Context) error {
 	c := controller{Service: svc, unhealthySince: map[issue.Key]time.Time{}}
 	for {
 		changed := svc.Store.Ledger.WatchTopic(issue.TopicDocuments)
-		elected := svc.LeaderChanged()
+		leaderChanged := svc.LeaderChanged()
 		var nextPoll <-chan time.Time
 		if !svc.IsLeader() {
 			clear(c.unhealthySince)
@@ -53,7 +53,7 @@ func (svc *Service) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-changed:
-		case <-elected:
+		case <-leaderChanged:
 		case <-nextPoll:
 		}
 	}
@@ -115,21 +115,21 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 		return true, err
 	}
 	// The empty name excludes no measure, so failed holds all readings that are over their limits.
-	failed := failuresExcept(readings, "")
-	if len(failed) == 0 {
+	failedReadings := failuresExcept(readings, "")
+	if len(failedReadings) == 0 {
 		delete(c.unhealthySince, key)
 	} else if c.unhealthySince[key].IsZero() {
 		c.unhealthySince[key] = time.Now()
 	}
 	// measureUnhealthy fails the gate only after a grace period. Any other measure fails it at once.
 	failsAtOnce := len(failuresExcept(readings, measureUnhealthy)) > 0
-	gracePeriodOver := len(failed) > 0 && time.Since(c.unhealthySince[key]) >= unhealthyGracePeriod
+	gracePeriodOver := len(failedReadings) > 0 && time.Since(c.unhealthySince[key]) >= unhealthyGracePeriod
 	switch {
 	case failsAtOnce || gracePeriodOver:
-		log.Warn("a roll-out has failed its gate", "measure", failed[0].Measure, "value", failed[0].Value,
-			"limit", failed[0].Limit, "sites", failed[0].Sites)
+		log.Warn("a roll-out has failed its gate", "measure", failedReadings[0].Measure, "value", failedReadings[0].Value,
+			"limit", failedReadings[0].Limit, "sites", failedReadings[0].Sites)
 		progress.Paused = true
-	case len(failed) > 0 || !ready:
+	case len(failedReadings) > 0 || !ready:
 		return true, nil
 	default:
 		log.Info("a wave has passed its gate")
@@ -156,32 +156,32 @@ func (svc *Service) readGate(
 	reader = reader.withSites(slices.DeleteFunc(reader.sites, func(site api.TopologySite) bool {
 		return site.ThirdParty
 	}))
-	st, err := reader.status(history)
+	status, err := reader.status(history)
 	if err != nil {
 		return nil, false, err
 	}
-	h := history.Newest()
+	newest := history.Newest()
 	g := gate{
-		version:  h.Version,
-		plan:     issue.TermsOf(h).Rollout,
+		version:  newest.Version,
+		plan:     issue.TermsOf(newest).Rollout,
 		progress: history.Current(),
-		nodes:    st.Nodes,
+		nodes:    status.Nodes,
 		now:      time.Now(),
 	}
 	var openSites []string
-	for _, site := range st.Sites {
+	for _, site := range status.Sites {
 		// Waves count from 1. Those that have passed are open, and so is the next one.
 		if site.Wave <= len(g.progress.Passed)+1 {
 			g.sites = append(g.sites, site)
 			openSites = append(openSites, site.Site)
 		}
 	}
-	g.replies, _, err = svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskVitals, Kind: h.Kind, Name: h.Name},
+	g.replies, _, err = svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskVitals, Kind: newest.Kind, Name: newest.Name},
 		openSites, queryTimeout)
 	if err != nil {
 		return nil, false, err
 	}
-	readings, ready = g.read()
+	readings, ready = g.computeReadings()
 	return readings, ready, ctx.Err() // after cancellation, missing replies do not mean failed sites
 }
 

@@ -18,9 +18,9 @@ import (
 )
 
 const (
-	defaultWatchPeriod = 5 * time.Minute
-	maxWatchPeriod     = 7 * 24 * time.Hour
-	maxYearsAhead      = 100 // limited because times are stored in nanoseconds
+	defaultObservationPeriod = 5 * time.Minute
+	maxObservationPeriod     = 7 * 24 * time.Hour
+	maxYearsAhead            = 100 // limited because times are stored in nanoseconds
 )
 
 // tiers returns the names of the tiers, which issue.Tier numbers from 1.
@@ -150,7 +150,7 @@ func (svc *Service) buildTerms(key issue.Key, terms api.PolicyTerms, labels map[
 		if labels[label] == nil {
 			return nil, api.Problemf(api.CodeBadRequest, "see: fengsui policy label", "no site has the label %q", label)
 		}
-		t.Sites = distinct(append(t.Sites, labels[label]...))
+		t.Sites = sortedUnique(append(t.Sites, labels[label]...))
 	}
 	validFrom := time.Now()
 	if horizon := validFrom.AddDate(maxYearsAhead, 0, 0); terms.From.After(horizon) || terms.Until.After(horizon) {
@@ -185,12 +185,12 @@ func (svc *Service) buildTerms(key issue.Key, terms api.PolicyTerms, labels map[
 		}
 		t.Needs = append(t.Needs, &wire.DocumentVersion{Issuer: h.Issuer, Kind: kind, Name: name, Version: h.Version})
 	}
-	return t, svc.checkNeeds(key, t)
+	return t, svc.checkDependencies(key, t)
 }
 
-// checkNeeds refuses terms that would make some policy wait forever, through a dependency cycle or a dependency on a
+// checkDependencies refuses terms that would make some policy wait forever, through a dependency cycle or a dependency on a
 // withdrawn policy.
-func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
+func (svc *Service) checkDependencies(key issue.Key, t *wire.Terms) error {
 	all, err := svc.Store.Documents()
 	if err != nil {
 		return err
@@ -213,11 +213,11 @@ func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 		// Deleting the entry marks the policy as already walked.
 		delete(needs, from)
 		for _, n := range next {
-			longer := path + " needs " + n.Kind + "/" + n.Name
+			extendedPath := path + " needs " + n.Kind + "/" + n.Name
 			if issue.KeyOf(n) == key {
-				return badRequestf("a circle of dependencies: %s", longer)
+				return badRequestf("a circle of dependencies: %s", extendedPath)
 			}
-			if err := walk(issue.KeyOf(n), longer); err != nil {
+			if err := walk(issue.KeyOf(n), extendedPath); err != nil {
 				return err
 			}
 		}
@@ -235,12 +235,12 @@ func (svc *Service) planWaves(
 	plan := &wire.Rollout{
 		// The low bit keeps the ID from being zero.
 		Id:       rand.Uint64() | 1,
-		Watch:    int64(cmp.Or(r.ObservationPeriod, defaultWatchPeriod)),
+		Watch:    int64(cmp.Or(r.ObservationPeriod, defaultObservationPeriod)),
 		RollBack: r.OnFailure == "rollback",
 		Limits:   defaultLimits(),
 	}
-	if w := time.Duration(plan.Watch); w < time.Second || w > maxWatchPeriod {
-		return nil, badRequestf("a wave is watched for %s: want 1s to %s", w, maxWatchPeriod)
+	if w := time.Duration(plan.Watch); w < time.Second || w > maxObservationPeriod {
+		return nil, badRequestf("a wave is watched for %s: want 1s to %s", w, maxObservationPeriod)
 	}
 	for measure, limit := range r.Limits {
 		if _, known := plan.Limits[measure]; !known || limit < 0 {
@@ -251,39 +251,39 @@ func (svc *Service) planWaves(
 	}
 	var canaries []string
 	for _, name := range r.Canaries {
-		before := len(canaries)
+		countBefore := len(canaries)
 		for _, s := range sites {
 			if !s.ThirdParty && (s.Site == name || slices.Contains(labels[name], s.Site)) {
 				canaries = append(canaries, s.Site)
 			}
 		}
-		if len(canaries) == before {
+		if len(canaries) == countBefore {
 			return nil, badRequestf(
 				"canary %.40q is no site in the subtree of %s that this document is meant for, and no label of one",
 				name, svc.Site)
 		}
 	}
-	canaries = distinct(canaries)
+	canaries = sortedUnique(canaries)
 	if len(canaries) > 0 {
 		plan.Waves = append(plan.Waves, &wire.Wave{Sites: canaries})
 	}
 	queue := svc.waveOrder(sites, canaries)
-	reached := len(canaries)
-	previousShare := 0
-	for _, share := range r.Shares {
-		if share <= previousShare || share > 100 {
+	assigned := len(canaries)
+	previousPercent := 0
+	for _, percent := range r.Shares {
+		if percent <= previousPercent || percent > 100 {
 			return nil, badRequestf("shares are per cent of all sites, each more than the one before: %v", r.Shares)
 		}
 		// Shares are cumulative, so a wave gets the sites that are still needed to reach its share, rounded up. The
 		// last wave takes the rest.
-		sitesForShare := (len(sites)*share + 99) / 100
-		n := min(sitesForShare-reached, len(queue))
-		if n > 0 && share < 100 {
-			plan.Waves = append(plan.Waves, &wire.Wave{Sites: distinct(queue[:n]), Share: uint32(share)})
+		sitesForPercent := (len(sites)*percent + 99) / 100
+		n := min(sitesForPercent-assigned, len(queue))
+		if n > 0 && percent < 100 {
+			plan.Waves = append(plan.Waves, &wire.Wave{Sites: sortedUnique(queue[:n]), Share: uint32(percent)})
 			queue = queue[n:]
-			reached += n
+			assigned += n
 		}
-		previousShare = share
+		previousPercent = percent
 	}
 	plan.Waves = append(plan.Waves, &wire.Wave{Share: 100})
 	return plan, nil

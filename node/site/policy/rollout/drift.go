@@ -25,29 +25,29 @@ func (svc *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) 
 	// Read the nodes' status reports before asking what they run. A node that applies a version in between then does
 	// not appear to have sent a false report.
 	statuses := map[*issue.DocumentInfo]api.PolicyStatus{}
-	if err := reader.eachPolicy(func(history *issue.DocumentInfo, st api.PolicyStatus) {
-		if policy.Known(st.Policy.Kind) {
-			statuses[history] = st
+	if err := reader.eachPolicy(func(doc *issue.DocumentInfo, status api.PolicyStatus) {
+		if policy.Known(status.Policy.Kind) {
+			statuses[doc] = status
 		}
 	}); err != nil {
 		return out, err
 	}
-	replies, missing, err := svc.querySites(ctx, reconciler.Query{Ask: reconciler.AskRunning}, reader.sites,
+	replies, unreachable, err := svc.querySites(ctx, reconciler.Query{Ask: reconciler.AskRunning}, reader.sites,
 		queryTimeout)
 	out.Findings = []api.DriftFinding{}
-	for site, reason := range missing {
+	for site, reason := range unreachable {
 		out.Findings = append(out.Findings, api.DriftFinding{Site: site, Finding: "unknown", Detail: reason})
 	}
 	for site, nodes := range replies {
 		for _, node := range nodes {
 			out.Nodes++
-			for history, st := range statuses {
+			for doc, status := range statuses {
 				f := api.DriftFinding{
 					Site:     site,
 					Node:     wire.Clip(node.Node),
-					Document: issue.KeyOf(history.Newest()).String(),
+					Document: issue.KeyOf(doc.Newest()).String(),
 				}
-				f.Finding, f.Detail = findDrift(history, st, site, node)
+				f.Finding, f.Detail = findDrift(doc, status, site, node)
 				if f.Finding != "" {
 					out.Findings = append(out.Findings, f)
 				}
@@ -72,20 +72,20 @@ func firstMatch[T any](list []T, matches func(T) bool) (item T) {
 // "untrue" if the node's report does not match the policy's real effect, "stray" if the node runs a version that it
 // should not have, or "behind" if it lacks the newest version.
 func findDrift(
-	history *issue.DocumentInfo, st api.PolicyStatus, site string, node reconciler.Reply,
+	doc *issue.DocumentInfo, status api.PolicyStatus, site string, reply reconciler.Reply,
 ) (finding, detail string) {
-	name := issue.KeyOf(history.Newest()).String()
-	newest := st.Policy.Version
-	running := firstMatch(node.Runs, func(r reconciler.Running) bool { return r.Document == name })
-	reported := firstMatch(st.Nodes, func(policy api.PolicyState) bool {
-		return policy.Site == site && policy.Node == node.Node && policy.Version == newest
+	name := issue.KeyOf(doc.Newest()).String()
+	newest := status.Policy.Version
+	running := firstMatch(reply.Runs, func(r reconciler.Running) bool { return r.Document == name })
+	reported := firstMatch(status.Nodes, func(policy api.PolicyState) bool {
+		return policy.Site == site && policy.Node == reply.Node && policy.Version == newest
 	})
-	targeted := slices.ContainsFunc(st.Sites, func(s api.PolicySite) bool { return s.Site == site })
+	targeted := slices.ContainsFunc(status.Sites, func(s api.PolicySite) bool { return s.Site == site })
 	runsText := "runs no version"
 	if running.Version > 0 {
 		runsText = fmt.Sprintf("runs version %d", running.Version)
 	}
-	issued := history.Version(running.Version)
+	issued := doc.Version(running.Version)
 	contentDiffers := issued != nil && !bytes.Equal(issued.Header.BodyDigest, running.Digest)
 	switch {
 	case running.IneffectiveReason != "":
@@ -95,7 +95,7 @@ func findDrift(
 		return "stray", runsText + ", which is not one that this site knows"
 	// A site that the newest version does not target must run no version. The exception is the newest version's Base:
 	// the earlier version that stays in force wherever the newest one has to wait.
-	case !targeted && running.Version > 0 && running.Version != issue.TermsOf(history.Newest()).Base:
+	case !targeted && running.Version > 0 && running.Version != issue.TermsOf(doc.Newest()).Base:
 		return "stray", runsText + ", and is no longer meant"
 	case !targeted:
 		// The node runs nothing, or the base version, so there is no drift.
@@ -118,10 +118,10 @@ func (svc *Service) Repair(ctx context.Context, r api.PolicyRepair) error {
 			return err
 		}
 	}
-	_, missing, err := svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskRepair}, r.Sites, queryTimeout)
-	if site := firstMatch(r.Sites, func(s string) bool { return missing[s] != "" }); site != "" {
-		return api.Problemf(api.CodeRefused, "", "%d of %d sites could not be notified; %s: %s", len(missing),
-			len(r.Sites), site, missing[site])
+	_, unreachable, err := svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskRepair}, r.Sites, queryTimeout)
+	if site := firstMatch(r.Sites, func(s string) bool { return unreachable[s] != "" }); site != "" {
+		return api.Problemf(api.CodeRefused, "", "%d of %d sites could not be notified; %s: %s", len(unreachable),
+			len(r.Sites), site, unreachable[site])
 	}
 	return err
 }

@@ -84,9 +84,9 @@ func (g *gate) isExcused(measure, site string) bool {
 // isInLatestWave reports whether a site belongs to the most recently opened wave.
 func (g *gate) isInLatestWave(s api.PolicySite) bool { return s.Wave == len(g.progress.Passed)+1 }
 
-// vitals returns the rates of the site's nodes that run the version. In each, Now holds the current rates, Usual the
+// nodeVitals returns the rates of the site's nodes that run the version. In each, Now holds the current rates, Usual the
 // baseline, and For the time since the version came into force.
-func (g *gate) vitals(site string) (list []reconciler.Vitals) {
+func (g *gate) nodeVitals(site string) (list []reconciler.Vitals) {
 	for _, r := range g.replies[site] {
 		if r.Vitals.Version == g.version {
 			list = append(list, r.Vitals)
@@ -95,9 +95,9 @@ func (g *gate) vitals(site string) (list []reconciler.Vitals) {
 	return list
 }
 
-// read computes all measures. The wave may pass if it is ready, meaning that it waits for no site, and no measure
+// computeReadings computes all measures. The wave may pass if it is ready, meaning that it waits for no site, and no measure
 // fails.
-func (g *gate) read() (readings []*wire.Reading, ready bool) {
+func (g *gate) computeReadings() (readings []*wire.Reading, ready bool) {
 	readings = []*wire.Reading{
 		g.alertRate(),
 		g.maxIncrease(measureDrops, (*wire.Usual).GetDrops),
@@ -105,13 +105,13 @@ func (g *gate) read() (readings []*wire.Reading, ready bool) {
 		g.countSites(measureRefused, func(s api.PolicySite) bool { return s.State == "refused" }),
 		g.countSites(measureUnhealthy, g.isUnhealthy),
 	}
-	awaited := g.pendingSites()
+	pending := g.pendingSites()
 	waitingSince := timeOf(max(g.progress.Changed, g.plan.Begins))
 	overdue := g.now.Sub(waitingSince) > time.Duration(g.plan.Watch)+stallTimeout
-	if len(awaited.Sites) > 0 && overdue {
-		readings = append(readings, awaited)
+	if len(pending.Sites) > 0 && overdue {
+		readings = append(readings, pending)
 	}
-	return readings, len(awaited.Sites) == 0
+	return readings, len(pending.Sites) == 0
 }
 
 // countSites returns a reading that counts and lists the matching sites, other than those excused from the measure.
@@ -132,7 +132,7 @@ func (g *gate) maxIncrease(measure string, rate func(*wire.Usual) float64) *wire
 	worst := 0.0
 	r := g.countSites(measure, func(s api.PolicySite) bool {
 		siteIncrease := 0.0
-		for _, v := range g.vitals(s.Site) {
+		for _, v := range g.nodeVitals(s.Site) {
 			siteIncrease = max(siteIncrease, clampReading(rate(v.Now)-rate(v.Usual)))
 		}
 		worst = max(worst, siteIncrease)
@@ -146,25 +146,25 @@ func (g *gate) maxIncrease(measure string, rate func(*wire.Usual) float64) *wire
 // burst in the first second does not. It sums over the sites, because an attack on one site of a hundred says nothing
 // about the version.
 func (g *gate) alertRate() *wire.Reading {
-	var allSeen, allBaselines []float64
+	var alertCounts, allBaselines []float64
 	r := g.countSites(measureAlerts, func(s api.PolicySite) bool {
-		var seen, baseline, minBaseline float64
-		for _, v := range g.vitals(s.Site) {
+		var alertCount, baseline, minBaseline float64
+		for _, v := range g.nodeVitals(s.Site) {
 			span := max(v.For, time.Duration(g.plan.Watch))
-			seen += clampReading(v.Now.GetAlerts()) * max(v.For, time.Second).Seconds()
+			alertCount += clampReading(v.Now.GetAlerts()) * max(v.For, time.Second).Seconds()
 			baseline += clampReading(v.Usual.GetAlerts()) * span.Seconds()
 			minBaseline = max(minBaseline, minBaselineAlerts*float64(span)/float64(g.plan.Watch))
 		}
 		if minBaseline > 0 { // the site runs the version
-			allSeen = append(allSeen, seen)
+			alertCounts = append(alertCounts, alertCount)
 			allBaselines = append(allBaselines, max(baseline, minBaseline))
 		}
-		return seen > g.plan.Limits[measureAlerts]*max(baseline, minBaseline)
+		return alertCount > g.plan.Limits[measureAlerts]*max(baseline, minBaseline)
 	})
 	if len(allBaselines) > 0 { // a site with a high baseline, real or claimed, must not hide a flood at the others
 		median := slices.Sorted(slices.Values(allBaselines))[(len(allBaselines)-1)/2]
-		uncapped := ratioToBaseline(allSeen, allBaselines, math.Inf(1))
-		capped := ratioToBaseline(allSeen, allBaselines, maxSiteWeight*median)
+		uncapped := ratioToBaseline(alertCounts, allBaselines, math.Inf(1))
+		capped := ratioToBaseline(alertCounts, allBaselines, maxSiteWeight*median)
 		r.Value = max(uncapped, capped)
 	}
 	return r
@@ -172,20 +172,20 @@ func (g *gate) alertRate() *wire.Reading {
 
 // ratioToBaseline returns the sum of seen divided by the sum of baselines. A site whose baseline exceeds maxBaseline is
 // scaled down to that.
-func ratioToBaseline(seen, baselines []float64, maxBaseline float64) float64 {
-	var sumSeen, sumBaselines float64
+func ratioToBaseline(alertCounts, baselines []float64, maxBaseline float64) float64 {
+	var sumAlerts, sumBaselines float64
 	for i := range baselines {
 		scale := min(maxBaseline/baselines[i], 1)
-		sumSeen += scale * seen[i]
+		sumAlerts += scale * alertCounts[i]
 		sumBaselines += scale * baselines[i]
 	}
-	return sumSeen / sumBaselines
+	return sumAlerts / sumBaselines
 }
 
 // isUnhealthy reports whether a site has a newly failing node. A missing reply counts only in the latest wave, because
 // sites that have already passed lose their links for other reasons.
 func (g *gate) isUnhealthy(s api.PolicySite) bool {
-	vitals, applied := g.vitals(s.Site), 0
+	vitals, applied := g.nodeVitals(s.Site), 0
 	for _, n := range g.nodes {
 		if n.Site == s.Site && n.Version == g.version && n.State == "applied" {
 			applied++
@@ -206,10 +206,10 @@ func (g *gate) pendingSites() *wire.Reading {
 	// excused.
 	isFinalWave := len(g.progress.Passed)+1 == len(g.plan.Waves)
 	tried := isFinalWave || slices.ContainsFunc(g.sites, func(s api.PolicySite) bool {
-		return g.isInLatestWave(s) && (len(g.vitals(s.Site)) > 0 || g.isExcused("", s.Site))
+		return g.isInLatestWave(s) && (len(g.nodeVitals(s.Site)) > 0 || g.isExcused("", s.Site))
 	})
 	return g.countSites(measureStalled, func(s api.PolicySite) bool {
 		return g.isInLatestWave(s) &&
-			(!tried || isPending(s.State) || slices.ContainsFunc(g.vitals(s.Site), watchedTooBriefly))
+			(!tried || isPending(s.State) || slices.ContainsFunc(g.nodeVitals(s.Site), watchedTooBriefly))
 	})
 }

@@ -32,10 +32,10 @@ func (svc *Service) queryNodes(
 	ctx context.Context, nodeQuery reconciler.Query, sites []string, timeout time.Duration,
 ) (map[string][]reconciler.Reply, map[string]string, error) {
 	replies := map[string][]reconciler.Reply{}
-	missing := map[string]string{}
+	failures := map[string]string{}
 	expr, err := json.Marshal(nodeQuery)
 	if err != nil || len(sites) == 0 {
-		return replies, missing, err
+		return replies, failures, err
 	}
 	q := &wire.Query{
 		Id:          make([]byte, wire.IDBytes),
@@ -62,36 +62,36 @@ func (svc *Service) queryNodes(
 	}
 	for _, site := range sites {
 		if len(replies[site]) == 0 {
-			missing[site] = "it gave no answer that can be read"
+			failures[site] = "it gave no answer that can be read"
 		}
 	}
 	for _, s := range answer.Sites {
 		if s.Code == wire.CodeDeadline {
-			missing[s.Site] = "no answer in " + timeout.String()
+			failures[s.Site] = "no answer in " + timeout.String()
 		} else if s.Completeness != wire.Answered {
-			missing[s.Site] = cmp.Or(s.Text, "no answer")
+			failures[s.Site] = cmp.Or(s.Text, "no answer")
 		}
 	}
-	return replies, missing, nil
+	return replies, failures, nil
 }
 
 // querySites is like queryNodes, but the sites may include third-party platforms, which cannot be queried.
 func (svc *Service) querySites(
 	ctx context.Context, q reconciler.Query, sites []api.TopologySite, timeout time.Duration,
 ) (map[string][]reconciler.Reply, map[string]string, error) {
-	var native []string
+	var ownPlatformSites []string
 	for _, s := range sites {
 		if !s.ThirdParty {
-			native = append(native, s.Site)
+			ownPlatformSites = append(ownPlatformSites, s.Site)
 		}
 	}
-	replies, missing, err := svc.queryNodes(ctx, q, native, timeout)
+	replies, failures, err := svc.queryNodes(ctx, q, ownPlatformSites, timeout)
 	for _, s := range sites {
 		if s.ThirdParty && err == nil {
-			missing[s.Site] = "a platform of another maker cannot be asked"
+			failures[s.Site] = "a platform of another maker cannot be asked"
 		}
 	}
-	return replies, missing, err
+	return replies, failures, err
 }
 
 // Check asks every target site to evaluate a draft. Nothing is signed or changed.
@@ -108,7 +108,7 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 	if err != nil {
 		return out, err
 	}
-	replies, missing, err := svc.querySites(ctx, reconciler.Query{
+	replies, failures, err := svc.querySites(ctx, reconciler.Query{
 		Ask:    reconciler.AskCheck,
 		Kind:   r.Kind,
 		Name:   r.Name,
@@ -119,7 +119,7 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 	for _, s := range sites {
 		// Each site's state starts as "accepts". It becomes "unknown", "holds" or "refuses" below.
 		siteCheck := api.SiteCheck{Site: s.Site, State: "accepts"}
-		if reason := missing[s.Site]; reason != "" {
+		if reason := failures[s.Site]; reason != "" {
 			siteCheck.State = "unknown"
 			siteCheck.Reason = reason
 		}
@@ -127,11 +127,11 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 			// If any node refuses the draft, the site refuses it. A node answers "holds" if the site is pinned to an
 			// earlier version. That answer becomes the site's state only if the site would otherwise accept, and the
 			// policy is not mandatory.
-			c := reply.Check
-			holdCounts := c.State == "holds" && siteCheck.State == "accepts" && !draft.Terms.Mandatory
-			if c.State == "refuses" || holdCounts {
-				siteCheck.State = c.State
-				siteCheck.Reason = wire.Clip(c.Reason)
+			nodeCheck := reply.Check
+			holdApplies := nodeCheck.State == "holds" && siteCheck.State == "accepts" && !draft.Terms.Mandatory
+			if nodeCheck.State == "refuses" || holdApplies {
+				siteCheck.State = nodeCheck.State
+				siteCheck.Reason = wire.Clip(nodeCheck.Reason)
 			}
 			// Cost is the number of evaluation steps per packet. The site reports that of its most expensive node.
 			siteCheck.Cost = max(siteCheck.Cost, reply.Check.Cost)
@@ -158,17 +158,17 @@ func (svc *Service) RefusedByAll(ctx context.Context, r api.PolicyRequest, reaso
 }
 
 // addDryRuns adds b to a. Either may be nil.
-func addDryRuns(a, b *api.DryRun) *api.DryRun {
-	if a == nil || b == nil {
-		return cmp.Or(a, b)
+func addDryRuns(sum, other *api.DryRun) *api.DryRun {
+	if sum == nil || other == nil {
+		return cmp.Or(sum, other)
 	}
-	a.Packets += b.Packets
-	a.Before += b.Before
-	a.After += b.After
-	a.Hits = reconciler.MostChanged(append(a.Hits, b.Hits...))
-	if a.PerDay != nil && b.PerDay != nil {
-		*a.PerDay += *b.PerDay
+	sum.Packets += other.Packets
+	sum.Before += other.Before
+	sum.After += other.After
+	sum.Hits = reconciler.MostChanged(append(sum.Hits, other.Hits...))
+	if sum.PerDay != nil && other.PerDay != nil {
+		*sum.PerDay += *other.PerDay
 	}
-	a.PerDay = cmp.Or(a.PerDay, b.PerDay)
-	return a
+	sum.PerDay = cmp.Or(sum.PerDay, other.PerDay)
+	return sum
 }

@@ -97,7 +97,7 @@ func TestTheGate(t *testing.T) {
 	} {
 		g := wellCanaries()
 		c.change(g, &g.replies["b"][0].Vitals)
-		readings, ripe := g.read()
+		readings, ripe := g.computeReadings()
 		got := map[bool]string{true: "passes", false: "waits"}[ripe]
 		for _, r := range failuresExcept(readings, "") {
 			got = fmt.Sprint(r.Measure, r.Sites)
@@ -107,7 +107,7 @@ func TestTheGate(t *testing.T) {
 		}
 		g.progress.Readings = readings
 		excuseFailures(g.progress)
-		if readings, _ = g.read(); len(failuresExcept(readings, "")) > 0 {
+		if readings, _ = g.computeReadings(); len(failuresExcept(readings, "")) > 0 {
 			t.Errorf("%s: it fails again after it was resumed: %v", name, readings)
 		}
 	}

@@ -56,24 +56,24 @@ func badRequestf(format string, args ...any) error {
 // Issue signs and commits a policy. Unless r.Shrink is set, it fails if the policy would stop applying at some of its
 // current sites. Unless r.Force is set, it fails if this node would refuse the policy or find it too expensive to
 // evaluate.
-func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (none api.Policy, err error) {
+func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (noPolicy api.Policy, err error) {
 	draft, _, err := svc.buildDraft(ctx, r)
 	if err != nil {
-		return none, err
+		return noPolicy, err
 	}
 	if !r.Shrink {
 		switch dropped, err := svc.droppedSites(ctx, draft); {
 		case err != nil:
-			return none, err
+			return noPolicy, err
 		case len(dropped) > 0:
-			return none, api.Problemf(api.CodeShrinks,
+			return noPolicy, api.Problemf(api.CodeShrinks,
 				`if that is meant, add --shrink (in the API "shrink": true); to try it at some sites first, use --canary`,
 				"%s %s would no longer apply at %d of its sites, such as %s", r.Kind, r.Name, len(dropped), dropped[0])
 		}
 	}
 	if !r.Force {
 		if err := svc.CheckLocally(ctx, r); err != nil {
-			return none, err
+			return noPolicy, err
 		}
 	}
 	return svc.publish(ctx, draft)
@@ -81,21 +81,21 @@ func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (none api.Po
 
 // CheckLocally returns an error for a policy that this node would refuse, or that is too expensive to evaluate.
 func (svc *Service) CheckLocally(ctx context.Context, r api.PolicyRequest) error {
-	local, err := svc.Reconciler.CheckDraft(ctx, svc.key(r.Kind, r.Name), r.Body, false /* dryRun */)
+	localCheck, err := svc.Reconciler.CheckDraft(ctx, svc.key(r.Kind, r.Name), r.Body, false /* dryRun */)
 	switch {
 	case err != nil:
 		return err
-	case local.Reason != "":
+	case localCheck.Reason != "":
 		hint := "nothing was signed"
 		if svc.mayApplyElsewhere(ctx, r) {
 			hint += `; where other sites differ from this one, add --force (in the API "force": true)`
 		}
 		return api.Problemf(api.CodeBadRequest, hint, "%s %s would be refused: %s%s", r.Kind, r.Name,
-			wire.Clip(local.Reason), widePunctuationHint(r))
-	case local.Cost > dryrun.CostMax:
+			wire.Clip(localCheck.Reason), widePunctuationHint(r))
+	case localCheck.Cost > dryrun.CostMax:
 		return api.Problemf(api.CodeBadRequest,
 			"`fengsui rules profile` names the costly rules; --force signs it all the same",
-			"with %s %s the rules would cost %d steps a packet, over the limit of %d", r.Kind, r.Name, local.Cost,
+			"with %s %s the rules would cost %d steps a packet, over the limit of %d", r.Kind, r.Name, localCheck.Cost,
 			dryrun.CostMax)
 	}
 	return nil
@@ -185,20 +185,20 @@ func (svc *Service) isKnownOnlyBelow(kind, name string) bool {
 // Act performs an action on a policy. verb is pause or resume for a roll-out, withdraw, hold (pin this site to a
 // version) or release (end the hold).
 func (svc *Service) Act(
-	ctx context.Context, verb, kind, name string, act api.PolicyAction,
-) (none api.Policy, err error) {
+	ctx context.Context, verb, kind, name string, action api.PolicyAction,
+) (noPolicy api.Policy, err error) {
 	if verb == "hold" || verb == "release" {
-		return svc.setHold(ctx, verb == "hold", kind, name, act)
+		return svc.setHold(ctx, verb == "hold", kind, name, action)
 	}
 	// After this site was restored from a backup, only the sites below may still have the policy. It can be withdrawn
 	// nevertheless.
-	withdrawsAnyVersion := verb == "withdraw" && act.Version == 0
+	withdrawsAnyVersion := verb == "withdraw" && action.Version == 0
 	if withdrawsAnyVersion && svc.CheckEditable(kind, name) == nil && svc.isKnownOnlyBelow(kind, name) {
 		return svc.publish(ctx, issue.Draft{Kind: kind, Name: name, Terms: &wire.Terms{Withdrawn: true}})
 	}
-	history, err := svc.OwnPolicy(kind, name, act.Version)
+	history, err := svc.OwnPolicy(kind, name, action.Version)
 	if err != nil {
-		return none, err
+		return noPolicy, err
 	}
 	if verb == "withdraw" {
 		return svc.Restore(ctx, history, nil)
@@ -206,7 +206,7 @@ func (svc *Service) Act(
 	progress := history.Current()
 	pause := verb == "pause"
 	if !issue.Unfinished(history.Newest(), progress) {
-		return none, api.Problemf(api.CodeConflict, "see: fengsui policy status",
+		return noPolicy, api.Problemf(api.CodeConflict, "see: fengsui policy status",
 			"%s %s version %d is not rolling out", kind, name, history.Newest().Version)
 	}
 	if progress.Paused != pause {
@@ -224,11 +224,11 @@ func (svc *Service) Act(
 // policy.
 func (svc *Service) Restore(
 	ctx context.Context, history *issue.DocumentInfo, earlier *wire.StoredDocument,
-) (none api.Policy, err error) {
+) (noPolicy api.Policy, err error) {
 	newest := history.Newest()
 	body, err := svc.Store.Body(earlier)
 	if err != nil {
-		return none, err
+		return noPolicy, err
 	}
 	var draft issue.Draft
 	if earlier == nil {
@@ -248,9 +248,9 @@ func (svc *Service) Restore(
 	}
 	// Refuse terms that would leave some policy waiting forever for a dependency. An unfinished roll-out is exempt, so
 	// that it can always be rolled back.
-	err = svc.checkNeeds(issue.KeyOf(newest), draft.Terms)
+	err = svc.checkDependencies(issue.KeyOf(newest), draft.Terms)
 	if err != nil && !issue.Unfinished(newest, history.Progress) {
-		return none, err
+		return noPolicy, err
 	}
 	draft.Replaces = newest.Version
 	return svc.publish(ctx, draft)
@@ -259,24 +259,24 @@ func (svc *Service) Restore(
 // setHold pins this site to one version of a policy or, if on is false, ends the pin. Version 0 means the version that
 // is now in force.
 func (svc *Service) setHold(
-	ctx context.Context, on bool, kind, name string, act api.PolicyAction,
-) (none api.Policy, err error) {
+	ctx context.Context, on bool, kind, name string, action api.PolicyAction,
+) (noPolicy api.Policy, err error) {
 	if err := svc.CheckEditable(kind, name); err != nil {
-		return none, err
+		return noPolicy, err
 	}
-	history, err := svc.find(act.Issuer, kind, name)
+	history, err := svc.find(action.Issuer, kind, name)
 	if err != nil {
-		return none, err
+		return noPolicy, err
 	}
 	key := issue.KeyOf(history.Newest())
 	out := PolicyOf(history.Newest())
 	var hold *issue.Hold
 	if on {
-		if strings.TrimSpace(act.Why) == "" {
-			return none, badRequestf("a hold needs its reason: the issuer reads it")
+		if strings.TrimSpace(action.Why) == "" {
+			return noPolicy, badRequestf("a hold needs its reason: the issuer reads it")
 		}
-		hold = &issue.Hold{Version: act.Version, Why: act.Why}
-		if act.Version == 0 {
+		hold = &issue.Hold{Version: action.Version, Why: action.Why}
+		if action.Version == 0 {
 			hold.Version = svc.Reconciler.InForce(key)
 		}
 		out.Hold = &api.PolicyAction{Version: hold.Version, Why: hold.Why}
@@ -313,10 +313,10 @@ func (svc *Service) SetLabel(ctx context.Context, l api.PolicyLabel) error {
 			return err
 		}
 	}
-	return svc.committedOrRefused(ctx, svc.Store.SetLabel(ctx, l.Label, distinct(l.Sites)))
+	return svc.committedOrRefused(ctx, svc.Store.SetLabel(ctx, l.Label, sortedUnique(l.Sites)))
 }
 
-func distinct(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
+func sortedUnique(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
 
 // parseSubtreeSite parses a site code, which must be in this site's subtree.
 func (svc *Service) parseSubtreeSite(fieldName, code string) (identity.Site, error) {

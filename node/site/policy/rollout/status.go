@@ -132,14 +132,14 @@ func (svc *Service) Policy(issuer, kind, name string) (out api.Policy, err error
 }
 
 // Status returns the state of a policy at every site and node.
-func (svc *Service) Status(ctx context.Context, issuer, kind, name string) (none api.PolicyStatus, err error) {
+func (svc *Service) Status(ctx context.Context, issuer, kind, name string) (empty api.PolicyStatus, err error) {
 	history, err := svc.find(issuer, kind, name)
 	if err != nil {
-		return none, err
+		return empty, err
 	}
 	s, err := svc.statusReader(ctx)
 	if err != nil {
-		return none, err
+		return empty, err
 	}
 	return s.status(history)
 }
@@ -164,7 +164,7 @@ type statusReader struct {
 	// These indexes avoid scanning all sites for each policy, because there may be one policy per site.
 	nonReporting map[string]bool // sites that cannot currently report policy states
 	// for each site, the indexes (into sites) of the sites that may be below it
-	below map[identity.Site][]int
+	siteIndexesBelow map[identity.Site][]int
 }
 
 func (svc *Service) statusReader(ctx context.Context) (s statusReader, err error) {
@@ -180,12 +180,12 @@ func (svc *Service) statusReader(ctx context.Context) (s statusReader, err error
 func (s statusReader) withSites(sites []api.TopologySite) statusReader {
 	s.sites = sites
 	s.nonReporting = map[string]bool{}
-	s.below = map[identity.Site][]int{}
+	s.siteIndexesBelow = map[identity.Site][]int{}
 	topo := s.Tree.Document()
 	for i, site := range s.sites {
 		s.nonReporting[site.Site] = !canReportPolicies(site)
 		for _, above := range topo.Ancestors(identity.Site(site.Site)) {
-			s.below[above] = append(s.below[above], i)
+			s.siteIndexesBelow[above] = append(s.siteIndexesBelow[above], i)
 		}
 	}
 	return s
@@ -201,7 +201,7 @@ func (s statusReader) candidates(doc *wire.Document) (list []api.TopologySite) {
 		if identity.Site(target).Prefix() == "" { // the whole country
 			return s.sites
 		}
-		positions = append(positions, s.below[identity.Site(target)]...)
+		positions = append(positions, s.siteIndexesBelow[identity.Site(target)]...)
 	}
 	slices.Sort(positions)
 	for _, i := range slices.Compact(positions) {
@@ -244,14 +244,14 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 		out.Versions = append(out.Versions, PolicyOf(v.GetHeader()))
 	}
 	states, err := s.Store.States(issue.KeyOf(newest))
-	reports := map[string][]*wire.DocumentState{}
+	reportsBySite := map[string][]*wire.DocumentState{}
 	for _, st := range states {
-		reports[st.Site] = append(reports[st.Site], st)
+		reportsBySite[st.Site] = append(reportsBySite[st.Site], st)
 	}
 	for _, st := range states {
 		// A state without a node says only that the site has received the policy, so it is left out once the site's
 		// nodes have reported.
-		superseded := st.Node == "" && len(reports[st.Site]) > 1
+		superseded := st.Node == "" && len(reportsBySite[st.Site]) > 1
 		if superseded || s.isDeparted(st.Site, st.Node) {
 			continue
 		}
@@ -287,7 +287,7 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 	plan := issue.TermsOf(newest).Rollout
 	for _, site := range s.targetSites(newest, s.candidates(newest)) {
 		siteStatus := siteState(site, newest.Version,
-			slices.DeleteFunc(reports[site.Site], func(st *wire.DocumentState) bool {
+			slices.DeleteFunc(reportsBySite[site.Site], func(st *wire.DocumentState) bool {
 				return s.isDeparted(st.Site, st.Node)
 			}))
 		addHealth(&siteStatus, site, newest)
@@ -306,43 +306,43 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentState) api.PolicySite {
 	out := api.PolicySite{Site: site.Site, Name: site.Name, State: "issued"}
 	// order lists the states from the furthest behind to the furthest ahead.
-	order := []wire.State{
+	statesWorstFirst := []wire.State{
 		wire.StateRefused, wire.StateHeld, wire.StateWaiting, wire.StateReceived, wire.StateEnded, wire.StateApplied,
 	}
 	isWorse := func(a, b *wire.DocumentState) bool {
 		if a.State == b.State {
 			return a.At > b.At
 		}
-		return slices.Index(order, a.State) < slices.Index(order, b.State)
+		return slices.Index(statesWorstFirst, a.State) < slices.Index(statesWorstFirst, b.State)
 	}
 	var worst *wire.DocumentState
 	reported := map[string]bool{}
-	for _, s := range reports {
+	for _, report := range reports {
 		// Ignore the report of a dead node. The list of nodes is used for this only while the site is reachable.
-		isDeadReporter := func(n api.TopologyNode) bool { return n.Name == s.Node && !n.Alive }
+		isDeadReporter := func(n api.TopologyNode) bool { return n.Name == report.Node && !n.Alive }
 		if isReachable(site) && slices.ContainsFunc(site.Nodes, isDeadReporter) {
 			continue
 		}
 		// Find the highest version that any node has in force. It is the site's version in force, unless the worst
 		// report names one (see below).
-		out.VersionInForce = max(out.VersionInForce, s.InForce)
-		if s.State == wire.StateApplied { // third-party platforms and older releases do not report InForce
-			out.VersionInForce = max(out.VersionInForce, s.Version)
+		out.VersionInForce = max(out.VersionInForce, report.InForce)
+		if report.State == wire.StateApplied { // third-party platforms and older releases do not report InForce
+			out.VersionInForce = max(out.VersionInForce, report.Version)
 		}
 		// Ignore reports on other versions, and unknown states.
-		if s.Version != version || !slices.Contains(order, s.State) {
+		if report.Version != version || !slices.Contains(statesWorstFirst, report.State) {
 			continue
 		}
 		switch {
 		// This report is the site's receipt of the version, not the state of a node.
-		case s.Node == "" && s.State == wire.StateReceived:
+		case report.Node == "" && report.State == wire.StateReceived:
 			out.State = "received"
-			out.Received = timeOf(s.At)
+			out.Received = timeOf(report.At)
 		default:
-			reported[s.Node] = true
+			reported[report.Node] = true
 			// The worst report is the one whose state comes first in order. Among equal states it is the latest.
-			if worst == nil || isWorse(s, worst) {
-				worst = s
+			if worst == nil || isWorse(report, worst) {
+				worst = report
 			}
 		}
 	}
@@ -394,11 +394,11 @@ func aheadNotice(s api.PolicyStatus, site string) string {
 // rolloutOf returns the roll-out of the newest version, or the roll-out that the newest version interrupted. It returns
 // nil if there is neither. A roll-out delivers a version in waves of sites, and each wave must pass a health check,
 // called the gate.
-func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
-	rolledOut := d
-	if issue.TermsOf(d.Newest()).Rollout == nil {
-		rolledOut = &issue.DocumentInfo{Versions: d.Versions[1:], Progress: d.Progress}
-		if !issue.Unfinished(rolledOut.Newest(), d.Progress) {
+func rolloutOf(history *issue.DocumentInfo) *api.Rollout {
+	rolledOut := history
+	if issue.TermsOf(history.Newest()).Rollout == nil {
+		rolledOut = &issue.DocumentInfo{Versions: history.Versions[1:], Progress: history.Progress}
+		if !issue.Unfinished(rolledOut.Newest(), history.Progress) {
 			return nil
 		}
 	}
@@ -425,17 +425,17 @@ func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 			Passed: timeOf(times[i+1]),
 		})
 	}
-	interrupted := rolledOut != d
+	interrupted := rolledOut != history
 	switch {
 	// An interruption is a rollback if the newest version withdraws the policy, or restores the content of the base
 	// version, which is the version from before the roll-out.
 	case interrupted &&
-		(issue.TermsOf(d.Newest()).Withdrawn ||
-			bytes.Equal(d.Newest().BodyDigest, d.Version(terms.Base).GetHeader().GetBodyDigest())):
+		(issue.TermsOf(history.Newest()).Withdrawn ||
+			bytes.Equal(history.Newest().BodyDigest, history.Version(terms.Base).GetHeader().GetBodyDigest())):
 		out.State = "rolled-back"
 	case interrupted:
 		out.State = "replaced"
-	case !issue.Unfinished(d.Newest(), progress):
+	case !issue.Unfinished(history.Newest(), progress):
 		out.State = "finished"
 	case progress.Paused:
 		out.State = "paused"
