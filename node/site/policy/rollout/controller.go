@@ -18,6 +18,7 @@ const (
 	maxFinishedIDs       = 16          // finished roll-outs to remember; more than the number of versions that are kept
 )
 
+// publishProgress stores p as the progress of a policy's roll-out. history holds the policy's stored versions.
 func (svc *Service) publishProgress(ctx context.Context, history *issue.DocumentInfo, p *wire.Progress) error {
 	p.Changed = time.Now().UnixNano()
 	draft, err := history.Advance(p)
@@ -28,7 +29,9 @@ func (svc *Service) publishProgress(ctx context.Context, history *issue.Document
 }
 
 // controller drives roll-outs. A roll-out delivers a new version of a policy in waves, each of which is a group of
-// sites. A wave must pass a health check, called the gate, before the next wave opens.
+// sites. A wave is open once its sites may receive the version. It must pass a health check, called the gate, before
+// the next wave opens. The gate yields readings, each of which is the value of one health measure together with its
+// limit.
 //
 // The controller holds the leader's in-memory state between polls. A new leader starts without that state, which only
 // restarts the grace periods.
@@ -93,14 +96,14 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	if err != nil || !issue.Unfinished(history.Newest(), history.Progress) {
 		return false, err
 	}
+	// The terms say where and when the version applies, and include the plan of its roll-out.
 	terms := issue.TermsOf(history.Newest())
 	progress := history.Current()
 	log := c.Logger.With("document", key.String(), "version", history.Newest().Version, "wave", len(progress.Passed)+1)
 	if progress.Paused { // a failure is first stored as a pause, so that its reason survives a change of leader
 		delete(c.unhealthySince, key)
-		// Each reading is the value of one health measure, with its limit. If the roll-out is configured to roll back,
-		// do so when any measure has failed, unless the only failure is that sites took too long (measureStalled). Base
-		// is the version from before the roll-out.
+		// If the roll-out is configured to roll back, do so when any measure has failed. The exception is
+		// measureStalled, which only means that sites took too long. Base is the version from before the roll-out.
 		if terms.Rollout.RollBack && len(failuresExcept(progress.Readings, measureStalled)) > 0 {
 			log.Warn("a roll-out is rolled back", "to", terms.Base)
 			_, err = c.Restore(ctx, history, history.Version(terms.Base))
@@ -128,6 +131,7 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	case failsAtOnce || gracePeriodOver:
 		log.Warn("a roll-out has failed its gate", "measure", failedReadings[0].Measure, "value", failedReadings[0].Value,
 			"limit", failedReadings[0].Limit, "sites", failedReadings[0].Sites)
+		// The next step finds the roll-out paused, and rolls it back if that is configured.
 		progress.Paused = true
 	case len(failedReadings) > 0 || !ready:
 		return true, nil

@@ -23,11 +23,12 @@ const (
 	maxYearsAhead            = 100 // limited because times are stored in nanoseconds
 )
 
-// tiers returns the names of the tiers, which issue.Tier numbers from 1.
+// tiers returns the names of the tiers, which are the levels of the tree of sites. issue.Tier numbers them from 1.
 func tiers() []string { return []string{"province", "city", "county"} }
 
-// buildDraft converts a request to the draft that is signed, and lists its target sites. The draft's terms say where
-// and when the policy applies, and which other policies it needs.
+// buildDraft converts a request to the draft that is signed, and lists its target sites. A draft is a new version of a
+// policy, such as a rule set, that this site issues to the sites of its subtree. The draft's terms say where and when
+// the policy applies, and which other policies it depends on (Needs).
 func (svc *Service) buildDraft(
 	ctx context.Context, r api.PolicyRequest,
 ) (draft issue.Draft, sites []api.TopologySite, err error) {
@@ -51,6 +52,7 @@ func (svc *Service) buildDraft(
 	if err != nil {
 		return draft, nil, err
 	}
+	// The header holds the draft's targets and terms, which together select the sites.
 	header, err := draft.Header(svc.Site)
 	if err != nil {
 		return draft, nil, badRequestf("%v", err)
@@ -119,9 +121,10 @@ func (svc *Service) droppedSites(ctx context.Context, draft issue.Draft) (droppe
 	return dropped, err
 }
 
-// baseFor returns the base version for a new version with the terms t. The base stays in force at a site while the new
-// version waits for its wave, its start time or its dependencies. It is the newest version that has been released to
-// all its targets and whose start time has come. baseFor returns 0 if the terms involve no waiting.
+// baseFor returns the base version for a new version with the terms t. A new version may have to wait at a site: for
+// the site's turn in a gradual roll-out, for its start time, or for its dependencies. The base is the version that
+// stays in force meanwhile. It is the newest version whose roll-out has finished and whose start time has come. baseFor
+// returns 0 if the terms involve no waiting, or if there is no such version.
 func baseFor(t *wire.Terms, history *issue.DocumentInfo, now time.Time) uint64 {
 	if t.Rollout == nil && t.NotBefore <= now.UnixNano() && len(t.Needs) == 0 {
 		return 0
@@ -188,8 +191,8 @@ func (svc *Service) buildTerms(key issue.Key, terms api.PolicyTerms, labels map[
 	return t, svc.checkDependencies(key, t)
 }
 
-// checkDependencies refuses terms that would make some policy wait forever, through a dependency cycle or a dependency on a
-// withdrawn policy.
+// checkDependencies refuses terms that would make some policy wait forever. That happens if they withdraw a policy that
+// another one needs, or if they create a dependency cycle.
 func (svc *Service) checkDependencies(key issue.Key, t *wire.Terms) error {
 	all, err := svc.Store.Documents()
 	if err != nil {
@@ -207,6 +210,7 @@ func (svc *Service) checkDependencies(key issue.Key, t *wire.Terms) error {
 		}
 	}
 	needs[key] = t.Needs
+	// Follow the dependencies depth first. Reaching key again means a cycle, which path describes.
 	var walk func(from issue.Key, path string) error
 	walk = func(from issue.Key, path string) error {
 		next := needs[from]
@@ -227,8 +231,8 @@ func (svc *Service) checkDependencies(key issue.Key, t *wire.Terms) error {
 }
 
 // planWaves distributes the sites among the waves of a roll-out. A wave is a group of sites that get the new version
-// together, and are then watched for a period before the next wave starts. The canary sites, if there are any, form the
-// first wave.
+// together. They are observed for a period (Watch) before the next wave starts. The canary sites, if there are any,
+// form the first wave.
 func (svc *Service) planWaves(
 	r *api.RolloutPlan, sites []api.TopologySite, labels map[string][]string,
 ) (*wire.Rollout, error) {
@@ -242,6 +246,7 @@ func (svc *Service) planWaves(
 	if w := time.Duration(plan.Watch); w < time.Second || w > maxObservationPeriod {
 		return nil, badRequestf("a wave is watched for %s: want 1s to %s", w, maxObservationPeriod)
 	}
+	// The limits are thresholds for the measurements that are taken while a wave is observed.
 	for measure, limit := range r.Limits {
 		if _, known := plan.Limits[measure]; !known || limit < 0 {
 			return nil, badRequestf("limit %.20q=%v: want alerts, drops, cpu, refused or ailing, and 0 or more",
@@ -250,6 +255,7 @@ func (svc *Service) planWaves(
 		plan.Limits[measure] = limit
 	}
 	var canaries []string
+	// Each name is a site code or a label, and must select at least one target site.
 	for _, name := range r.Canaries {
 		countBefore := len(canaries)
 		for _, s := range sites {
@@ -274,8 +280,8 @@ func (svc *Service) planWaves(
 		if percent <= previousPercent || percent > 100 {
 			return nil, badRequestf("shares are per cent of all sites, each more than the one before: %v", r.Shares)
 		}
-		// Shares are cumulative, so a wave gets the sites that are still needed to reach its share, rounded up. The
-		// last wave takes the rest.
+		// Each of r.Shares is a cumulative percentage of all sites. A wave gets the sites that are still needed to
+		// reach its percentage, rounded up.
 		sitesForPercent := (len(sites)*percent + 99) / 100
 		n := min(sitesForPercent-assigned, len(queue))
 		if n > 0 && percent < 100 {
@@ -285,6 +291,7 @@ func (svc *Service) planWaves(
 		}
 		previousPercent = percent
 	}
+	// The last wave lists no sites, because every site that no other wave lists belongs to it.
 	plan.Waves = append(plan.Waves, &wire.Wave{Share: 100})
 	return plan, nil
 }

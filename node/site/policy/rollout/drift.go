@@ -15,8 +15,9 @@ import (
 	"fengsui/node/site/policy/reconciler"
 )
 
-// Drift asks every node which policies its engine and firewall hold, and compares them with the issued versions and the
-// node's reports.
+// Drift finds the nodes whose policies differ from those they should run. A policy, such as a rule set or a block list,
+// is issued as a versioned document. Drift asks every node which versions its detection engine and firewall hold, and
+// compares them with the issued versions and with the node's own status reports.
 func (svc *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) {
 	reader, err := svc.statusReader(ctx)
 	if err != nil {
@@ -34,6 +35,7 @@ func (svc *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) 
 	}
 	replies, unreachable, err := svc.querySites(ctx, reconciler.Query{Ask: reconciler.AskRunning}, reader.sites,
 		queryTimeout)
+	// An error from querySites is returned at the end, together with the findings for any replies.
 	out.Findings = []api.DriftFinding{}
 	for site, reason := range unreachable {
 		out.Findings = append(out.Findings, api.DriftFinding{Site: site, Finding: "unknown", Detail: reason})
@@ -68,14 +70,19 @@ func firstMatch[T any](list []T, matches func(T) bool) (item T) {
 	return item
 }
 
-// findDrift compares one policy on one node with its expected state. The finding is "" if they agree. Otherwise it is
-// "untrue" if the node's report does not match the policy's real effect, "stray" if the node runs a version that it
-// should not have, or "behind" if it lacks the newest version.
+// findDrift compares one policy on one node with its expected state. doc holds the policy's issued versions, status
+// holds the nodes' reports, and reply says what the node really runs.
+//
+// The finding is "" if there is no drift. It is "untrue" if the node's report does not match the policy's real effect.
+// It is "stray" if the node runs a version that it should not have. It is "behind" if the node lacks the newest
+// version.
 func findDrift(
 	doc *issue.DocumentInfo, status api.PolicyStatus, site string, reply reconciler.Reply,
 ) (finding, detail string) {
 	name := issue.KeyOf(doc.Newest()).String()
 	newest := status.Policy.Version
+	// running.Version is 0 if the node runs no version. reported.State is "" if the node has not reported on the newest
+	// version.
 	running := firstMatch(reply.Runs, func(r reconciler.Running) bool { return r.Document == name })
 	reported := firstMatch(status.Nodes, func(policy api.PolicyState) bool {
 		return policy.Site == site && policy.Node == reply.Node && policy.Version == newest
@@ -93,8 +100,8 @@ func findDrift(
 			wire.Clip(running.IneffectiveReason))
 	case running.Version > newest || contentDiffers:
 		return "stray", runsText + ", which is not one that this site knows"
-	// A site that the newest version does not target must run no version. The exception is the newest version's Base:
-	// the earlier version that stays in force wherever the newest one has to wait.
+	// A site that the newest version does not target must run no version. The exception is the newest version's Base,
+	// an earlier version that stays in force at the sites that the roll-out has not reached yet.
 	case !targeted && running.Version > 0 && running.Version != issue.TermsOf(doc.Newest()).Base:
 		return "stray", runsText + ", and is no longer meant"
 	case !targeted:

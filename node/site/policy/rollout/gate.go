@@ -10,8 +10,9 @@ import (
 	"fengsui/node/site/policy/reconciler"
 )
 
-// These are the measures that a gate checks. A gate is the health check that a wave of sites must pass before the next
-// wave gets the version.
+// These are the measures that a gate checks. A roll-out gives a policy version to the sites in successive groups,
+// called waves. A gate is the health check that a wave must pass before the next wave is opened, that is, gets the
+// version. The baseline of a measure is its value before the version came into force.
 const (
 	measureAlerts  = "alerts"  // alerts of all sites that run the version, as a multiple of the baseline
 	measureDrops   = "drops"   // increase at the worst node, in per cent of its packets
@@ -24,8 +25,8 @@ const (
 )
 
 const (
-	// minBaselineAlerts is the smallest baseline for one watch period (the time for which a wave is observed), so that
-	// a rise from one alert to three does not count as a flood.
+	// minBaselineAlerts is the smallest baseline for one watch period, so that a rise from one alert to three does not
+	// count as a flood. The watch period (wire.Rollout.Watch) is the time for which a wave is observed.
 	minBaselineAlerts = 10
 	maxSiteWeight     = 10               // cap on one site's baseline, as a multiple of the median site's
 	stallTimeout      = 15 * time.Minute // time after the watch period until a wave counts as stalled
@@ -68,7 +69,7 @@ type gate struct {
 	version  uint64
 	plan     *wire.Rollout
 	progress *wire.Progress
-	sites    []api.PolicySite // sites of the open waves
+	sites    []api.PolicySite // sites of all waves opened so far
 	nodes    []api.PolicyState
 	replies  map[string][]reconciler.Reply // by site
 	now      time.Time
@@ -81,11 +82,12 @@ func (g *gate) isExcused(measure, site string) bool {
 	})
 }
 
-// isInLatestWave reports whether a site belongs to the most recently opened wave.
+// isInLatestWave reports whether a site belongs to the most recently opened wave. Waves are numbered from 1, and
+// progress.Passed has one entry for each wave that has passed.
 func (g *gate) isInLatestWave(s api.PolicySite) bool { return s.Wave == len(g.progress.Passed)+1 }
 
-// nodeVitals returns the rates of the site's nodes that run the version. In each, Now holds the current rates, Usual the
-// baseline, and For the time since the version came into force.
+// nodeVitals returns the measurements of the site's nodes that run the version. In each, Now holds the current rates
+// and Usual holds the baseline; both are of type wire.Usual. For is the time since the version came into force.
 func (g *gate) nodeVitals(site string) (list []reconciler.Vitals) {
 	for _, r := range g.replies[site] {
 		if r.Vitals.Version == g.version {
@@ -95,8 +97,8 @@ func (g *gate) nodeVitals(site string) (list []reconciler.Vitals) {
 	return list
 }
 
-// computeReadings computes all measures. The wave may pass if it is ready, meaning that it waits for no site, and no measure
-// fails.
+// computeReadings returns a reading for each measure. ready means that the latest wave is not waiting for any site. The
+// wave may pass if it is ready and no reading exceeds its limit.
 func (g *gate) computeReadings() (readings []*wire.Reading, ready bool) {
 	readings = []*wire.Reading{
 		g.alertRate(),
@@ -106,6 +108,7 @@ func (g *gate) computeReadings() (readings []*wire.Reading, ready bool) {
 		g.countSites(measureUnhealthy, g.isUnhealthy),
 	}
 	pending := g.pendingSites()
+	// progress.Changed is when the roll-out was last paused or resumed, or when a wave last passed.
 	waitingSince := timeOf(max(g.progress.Changed, g.plan.Begins))
 	overdue := g.now.Sub(waitingSince) > time.Duration(g.plan.Watch)+stallTimeout
 	if len(pending.Sites) > 0 && overdue {
@@ -142,14 +145,19 @@ func (g *gate) maxIncrease(measure string, rate func(*wire.Usual) float64) *wire
 	return r
 }
 
-// alertRate compares the alerts so far with the baseline for a whole watch period, so that a flood fails at once but a
-// burst in the first second does not. It sums over the sites, because an attack on one site of a hundred says nothing
-// about the version.
+// alertRate returns a reading whose value is the number of alerts since the version came into force, as a multiple of
+// the baseline. It lists the sites that exceed the limit on their own.
+//
+// The baseline always covers at least a whole watch period. A flood therefore fails the gate at once, but a short burst
+// in the first second does not. The value is summed over all sites, because an attack on one site of a hundred says
+// nothing about the version.
 func (g *gate) alertRate() *wire.Reading {
 	var alertCounts, allBaselines []float64
+	// The callback also collects each site's totals, from which r.Value is computed afterwards.
 	r := g.countSites(measureAlerts, func(s api.PolicySite) bool {
 		var alertCount, baseline, minBaseline float64
 		for _, v := range g.nodeVitals(s.Site) {
+			// GetAlerts is a rate per second. Convert the current rate and the baseline rate to numbers of alerts.
 			span := max(v.For, time.Duration(g.plan.Watch))
 			alertCount += clampReading(v.Now.GetAlerts()) * max(v.For, time.Second).Seconds()
 			baseline += clampReading(v.Usual.GetAlerts()) * span.Seconds()
@@ -170,8 +178,9 @@ func (g *gate) alertRate() *wire.Reading {
 	return r
 }
 
-// ratioToBaseline returns the sum of seen divided by the sum of baselines. A site whose baseline exceeds maxBaseline is
-// scaled down to that.
+// ratioToBaseline returns the sum of alertCounts divided by the sum of baselines. If a site's baseline exceeds
+// maxBaseline, its baseline and its count are both scaled down by the same factor, so that the baseline equals
+// maxBaseline.
 func ratioToBaseline(alertCounts, baselines []float64, maxBaseline float64) float64 {
 	var sumAlerts, sumBaselines float64
 	for i := range baselines {
@@ -182,8 +191,9 @@ func ratioToBaseline(alertCounts, baselines []float64, maxBaseline float64) floa
 	return sumAlerts / sumBaselines
 }
 
-// isUnhealthy reports whether a site has a newly failing node. A missing reply counts only in the latest wave, because
-// sites that have already passed lose their links for other reasons.
+// isUnhealthy reports whether a site has a newly failing node. A missing reply counts as a failure only in the latest
+// wave. A site of an earlier wave has already passed with this version, so a lost link there probably has another
+// cause.
 func (g *gate) isUnhealthy(s api.PolicySite) bool {
 	vitals, applied := g.nodeVitals(s.Site), 0
 	for _, n := range g.nodes {
@@ -198,12 +208,14 @@ func (g *gate) isUnhealthy(s api.PolicySite) bool {
 	return slices.ContainsFunc(vitals, newlyFailing)
 }
 
-// pendingSites returns the sites for which the latest wave is still waiting. It does not wait for a site that is
-// offline or on hold, unless no site would then have tried the version.
+// pendingSites returns a reading that lists the sites for which the latest wave is still waiting. The wave waits for a
+// site that has not reported its final state, or has run the version for less than the watch period. It does not wait
+// for a site that is offline or pinned to an earlier version.
 func (g *gate) pendingSites() *wire.Reading {
 	watchedTooBriefly := func(v reconciler.Vitals) bool { return v.For < time.Duration(g.plan.Watch) }
-	// The version counts as tried in the roll-out's final wave, or once a site of the latest wave runs it or is
-	// excused.
+	// There is one exception: until the version has been tried, the wave waits for all its sites. The version counts as
+	// tried once a site of the latest wave runs it or is excused. In the roll-out's final wave it always counts as
+	// tried.
 	isFinalWave := len(g.progress.Passed)+1 == len(g.plan.Waves)
 	tried := isFinalWave || slices.ContainsFunc(g.sites, func(s api.PolicySite) bool {
 		return g.isInLatestWave(s) && (len(g.nodeVitals(s.Site)) > 0 || g.isExcused("", s.Site))

@@ -21,8 +21,8 @@ import (
 
 const (
 	queryTimeout = 5 * time.Second
-	// checkTimeout is long because a draft must be transferred and compiled. A retry does not transfer the same data
-	// again.
+	// checkTimeout limits Check. It is long because the draft (a policy that is not issued yet) must be transferred to
+	// the sites and compiled there. A retry does not transfer the same data again.
 	checkTimeout = time.Minute
 )
 
@@ -37,6 +37,8 @@ func (svc *Service) queryNodes(
 	if err != nil || len(sites) == 0 {
 		return replies, failures, err
 	}
+	// The query goes down this site's subtree, and Only restricts it to the given sites. The store StoreNodes yields
+	// one row for each node, whose payload is that node's reply.
 	q := &wire.Query{
 		Id:          make([]byte, wire.IDBytes),
 		Asker:       svc.Site.String(),
@@ -104,6 +106,7 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 	if r.DryRun && !slices.Contains([]string{policy.KindRuleset, policy.KindIndicators, policy.KindBlocklist}, r.Kind) {
 		return out, badRequestf("a dry run is on packets, so for a ruleset, indicators or a blocklist")
 	}
+	// The query carries only a reference to the draft's body, which is put into the blob store.
 	ref, err := svc.Blobs.Put(bytes.NewReader(r.Body))
 	if err != nil {
 		return out, err
@@ -157,7 +160,10 @@ func (svc *Service) RefusedByAll(ctx context.Context, r api.PolicyRequest, reaso
 	return out, err
 }
 
-// addDryRuns adds b to a. Either may be nil.
+// addDryRuns adds the counts of other to sum, and returns the total. Either may be nil.
+//
+// A dry run applies a draft to a sample of traffic. Before and After count the alerts without and with the draft. Hits
+// lists the rules whose counts change most. PerDay extrapolates After to a day, and is nil if the sample is too short.
 func addDryRuns(sum, other *api.DryRun) *api.DryRun {
 	if sum == nil || other == nil {
 		return cmp.Or(sum, other)

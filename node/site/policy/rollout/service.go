@@ -79,7 +79,8 @@ func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (noPolicy ap
 	return svc.publish(ctx, draft)
 }
 
-// CheckLocally returns an error for a policy that this node would refuse, or that is too expensive to evaluate.
+// CheckLocally returns an error for a policy that this node would refuse, or that is too expensive to evaluate. The
+// check's Reason is the reason for a refusal, or "" if the node would accept the policy.
 func (svc *Service) CheckLocally(ctx context.Context, r api.PolicyRequest) error {
 	localCheck, err := svc.Reconciler.CheckDraft(ctx, svc.key(r.Kind, r.Name), r.Body, false /* dryRun */)
 	switch {
@@ -116,6 +117,7 @@ func (svc *Service) mayApplyElsewhere(ctx context.Context, r api.PolicyRequest) 
 		// A mistyped punctuation mark, however, fails everywhere.
 		return widePunctuationHint(r) == ""
 	}
+	// For other kinds, another site may accept the policy if it is valid by itself, without this site's other policies.
 	return svc.Reconciler.AcceptsAlone(svc.key(r.Kind, r.Name), []byte(text))
 }
 
@@ -147,8 +149,8 @@ func (svc *Service) key(kind, name string) issue.Key {
 	return issue.Key{Issuer: svc.Site, Kind: kind, Name: name}
 }
 
-// OwnPolicy returns the version history of a policy that this site's users have issued. If version is not 0, it must be
-// the newest version.
+// OwnPolicy returns the version history of a policy that this site's users have issued. If version is not 0, OwnPolicy
+// fails unless it is the newest version.
 func (svc *Service) OwnPolicy(kind, name string, version uint64) (*issue.DocumentInfo, error) {
 	if err := svc.CheckEditable(kind, name); err != nil {
 		return nil, err
@@ -158,7 +160,7 @@ func (svc *Service) OwnPolicy(kind, name string, version uint64) (*issue.Documen
 	case err != nil:
 		return nil, err
 	case history.Newest() == nil && svc.isKnownOnlyBelow(kind, name):
-		_, err = svc.find(svc.Site.String(), kind, name) // called only for its error message
+		_, err = svc.find(svc.Site.String(), kind, name) // find explains why the policy is unavailable; it succeeds only if the policy was issued just now
 		return nil, cmp.Or(err, badRequestf("%s %s has just been issued: try again", kind, name))
 	case history.Newest() == nil:
 		return nil, api.Problemf(api.CodeNotFound, "see: fengsui policy list; one from above can only be held",
@@ -226,6 +228,7 @@ func (svc *Service) Restore(
 	ctx context.Context, history *issue.DocumentInfo, earlier *wire.StoredDocument,
 ) (noPolicy api.Policy, err error) {
 	newest := history.Newest()
+	// Body returns an empty body if earlier is nil.
 	body, err := svc.Store.Body(earlier)
 	if err != nil {
 		return noPolicy, err
@@ -284,7 +287,7 @@ func (svc *Service) setHold(
 	return out, svc.committedOrRefused(ctx, svc.Store.SetHold(ctx, key, hold))
 }
 
-// committedOrRefused is like Committed, for a command that the ledger may refuse.
+// committedOrRefused is like Committed, for a command that the ledger (the site's replicated state) may refuse.
 func (svc *Service) committedOrRefused(ctx context.Context, err error) error {
 	if refusal := new(ledger.Refusal); errors.As(err, &refusal) {
 		return api.Problemf(api.CodeRefused, "", "%s", refusal.Text)

@@ -163,7 +163,8 @@ type statusReader struct {
 
 	// These indexes avoid scanning all sites for each policy, because there may be one policy per site.
 	nonReporting map[string]bool // sites that cannot currently report policy states
-	// for each site, the indexes (into sites) of the sites that may be below it
+	// For each site code, this holds the indexes (into sites) of that site and of the sites that are or once were below
+	// it.
 	siteIndexesBelow map[identity.Site][]int
 }
 
@@ -191,7 +192,8 @@ func (s statusReader) withSites(sites []api.TopologySite) statusReader {
 	return s
 }
 
-// candidates lists the sites that a policy's targets may include, in the order of s.sites.
+// candidates lists the sites that a policy's targets may include, in the order of s.sites. It is a quick preselection,
+// which targetSites narrows down to the exact set.
 func (s statusReader) candidates(doc *wire.Document) (list []api.TopologySite) {
 	if len(doc.GetTargets()) == 0 {
 		return s.sites
@@ -230,6 +232,8 @@ func (s statusReader) eachPolicy(yield func(*issue.DocumentInfo, api.PolicyStatu
 	return err
 }
 
+// status returns the state of a policy's newest version at every node and site. It also counts the nodes
+// (Policy.States) and the sites (Policy.Sites) in each state.
 func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, error) {
 	newest := history.Newest()
 	out := api.PolicyStatus{Policy: PolicyOf(newest), Nodes: []api.PolicyState{}, Sites: []api.PolicySite{}}
@@ -249,8 +253,8 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 		reportsBySite[st.Site] = append(reportsBySite[st.Site], st)
 	}
 	for _, st := range states {
-		// A state without a node says only that the site has received the policy, so it is left out once the site's
-		// nodes have reported.
+		// A report without a node name says only that the site has received the policy. It is left out once the site's
+		// nodes have reported. So is the report of a node that has left its site.
 		superseded := st.Node == "" && len(reportsBySite[st.Site]) > 1
 		if superseded || s.isDeparted(st.Site, st.Node) {
 			continue
@@ -302,10 +306,13 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 	return out, err
 }
 
-// siteState combines the reports of a site's nodes into one state: that of the live node that is furthest behind.
+// siteState combines the reports of a site's nodes on one version into one state: that of the live node that is
+// furthest behind. Without any report the state is "issued", or "received" if only the site's receipt of the version is
+// known.
 func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentState) api.PolicySite {
 	out := api.PolicySite{Site: site.Site, Name: site.Name, State: "issued"}
-	// order lists the states from the furthest behind to the furthest ahead.
+	// statesWorstFirst lists the states from the furthest behind to the furthest ahead. StateHeld means that the site
+	// has pinned another version.
 	statesWorstFirst := []wire.State{
 		wire.StateRefused, wire.StateHeld, wire.StateWaiting, wire.StateReceived, wire.StateEnded, wire.StateApplied,
 	}
@@ -340,7 +347,7 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 			out.Received = timeOf(report.At)
 		default:
 			reported[report.Node] = true
-			// The worst report is the one whose state comes first in order. Among equal states it is the latest.
+			// The worst report is the one whose state is furthest behind. Among equal states it is the latest.
 			if worst == nil || isWorse(report, worst) {
 				worst = report
 			}
@@ -355,6 +362,7 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 		hasUnreportedNode := slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool {
 			return n.Alive && !reported[n.Name]
 		})
+		// The site has not reached a final state while one of its live nodes has yet to report.
 		if hasUnreportedNode && (worst.State == wire.StateApplied || worst.State == wire.StateEnded) {
 			out.State = "received"
 		}
@@ -395,6 +403,8 @@ func aheadNotice(s api.PolicyStatus, site string) string {
 // nil if there is neither. A roll-out delivers a version in waves of sites, and each wave must pass a health check,
 // called the gate.
 func rolloutOf(history *issue.DocumentInfo) *api.Rollout {
+	// rolledOut is the history whose newest version has the roll-out. If the policy's newest version has none, that is
+	// the history without it (Versions is ordered newest first).
 	rolledOut := history
 	if issue.TermsOf(history.Newest()).Rollout == nil {
 		rolledOut = &issue.DocumentInfo{Versions: history.Versions[1:], Progress: history.Progress}
