@@ -33,18 +33,18 @@ func Terms(printer i18n.Printer, p api.Policy) string {
 		return printer.T("withdrawn")
 	}
 	var parts []string
-	add := func(word string, values ...string) {
+	addTerm := func(prefix string, values ...string) {
 		if joined := strings.Join(values, " "); joined != "" && joined != "-" {
-			parts = append(parts, printer.T(word)+joined)
+			parts = append(parts, printer.T(prefix)+joined)
 		}
 	}
-	add("", p.Targets...)
-	add("tier ", p.Terms.Tiers...)
-	add("label ", p.Terms.Labels...)
-	add("", printer.T(p.Terms.Binding))
-	add("from ", command.FormatTime(p.Terms.From))
-	add("until ", command.FormatTime(p.Terms.Until))
-	add("needs ", p.Terms.Needs...)
+	addTerm("", p.Targets...)
+	addTerm("tier ", p.Terms.Tiers...)
+	addTerm("label ", p.Terms.Labels...)
+	addTerm("", printer.T(p.Terms.Binding))
+	addTerm("from ", command.FormatTime(p.Terms.From))
+	addTerm("until ", command.FormatTime(p.Terms.Until))
+	addTerm("needs ", p.Terms.Needs...)
 	return terminal.Clean(strings.Join(parts, ", "))
 }
 
@@ -106,7 +106,7 @@ func Status(w io.Writer, s api.PolicyStatus, nodes bool) error {
 		t := terminal.NewTable("site", "node", "version>", "state", "at", "reason…")
 		for _, n := range s.Nodes {
 			t.Row(n.Site, n.Node, n.Version, command.Word(n.State), command.FormatTime(n.At),
-				reason(w, n.State, n.Reason))
+				translateReason(w, n.State, n.Reason))
 		}
 		return t.Print(w)
 	}
@@ -114,14 +114,14 @@ func Status(w io.Writer, s api.PolicyStatus, nodes bool) error {
 	for _, site := range s.Sites {
 		t.Row(site.Site, orDash(site.Wave), orDash(site.VersionInForce), command.Word(site.State),
 			command.FormatTime(site.At),
-			command.Word(site.Health), reason(w, site.State, site.Reason))
+			command.Word(site.Health), translateReason(w, site.State, site.Reason))
 	}
 	return t.Print(w)
 }
 
-// reason translates a reason reported by a node. The states "held" and "holds" mean that a user has pinned the site to
+// translateReason translates a reason reported by a node. The states "held" and "holds" mean that a user has pinned the site to
 // an earlier version. The reason is then that user's text, and is not translated.
-func reason(w io.Writer, state, text string) string {
+func translateReason(w io.Writer, state, text string) string {
 	if state == "held" || state == "holds" {
 		return text
 	}
@@ -193,7 +193,7 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 		} else if dryRun {
 			row = append(row, "-", "-", "-", "-")
 		}
-		t.Row(append(row, reason(w, s.State, s.Reason))...)
+		t.Row(append(row, translateReason(w, s.State, s.Reason))...)
 	}
 	if err := t.Print(w); err != nil || len(hits) == 0 {
 		return err
