@@ -33,6 +33,7 @@ func Terms(printer i18n.Printer, p api.Policy) string {
 		return printer.T("withdrawn")
 	}
 	var parts []string
+	// addTerm omits a term that is not set. Its value is then empty, or "-" for a zero time.
 	addTerm := func(prefix string, values ...string) {
 		if joined := strings.Join(values, " "); joined != "" && joined != "-" {
 			parts = append(parts, printer.T(prefix)+joined)
@@ -41,6 +42,7 @@ func Terms(printer i18n.Printer, p api.Policy) string {
 	addTerm("", p.Targets...)
 	addTerm("tier ", p.Terms.Tiers...)
 	addTerm("label ", p.Terms.Labels...)
+	// Binding is "mandatory", "default" or empty. It limits how lower sites may deviate from the policy.
 	addTerm("", printer.T(p.Terms.Binding))
 	addTerm("from ", command.FormatTime(p.Terms.From))
 	addTerm("until ", command.FormatTime(p.Terms.Until))
@@ -79,8 +81,8 @@ func describeStage(r *api.Rollout) string {
 	return fmt.Sprintf("%s in wave %d of %d", strings.ReplaceAll(r.State, "-", " "), currentWave+1, len(r.Waves))
 }
 
-// gateFailures describes the measures that exceed their limits at the gate, the health check that a wave of sites must
-// pass.
+// gateFailures describes each measurement, such as the alert rate, that exceeds its limit at the gate. The gate is the
+// health check that a wave of sites must pass.
 func gateFailures(printer i18n.Printer, r *api.Rollout) (list []string) {
 	units := map[string]string{"alerts": " times the usual", "drops": " points more", "cpu": " points more"}
 	for _, g := range r.Gate {
@@ -119,8 +121,8 @@ func Status(w io.Writer, s api.PolicyStatus, nodes bool) error {
 	return t.Print(w)
 }
 
-// translateReason translates a reason reported by a node. The states "held" and "holds" mean that a user has pinned the site to
-// an earlier version. The reason is then that user's text, and is not translated.
+// translateReason translates a reason reported by a node. The states "held" and "holds" mean that a user has pinned the
+// site to an earlier version. The reason is then that user's text, and is not translated.
 func translateReason(w io.Writer, state, text string) string {
 	if state == "held" || state == "holds" {
 		return text
@@ -160,8 +162,11 @@ func Failure(s api.PolicyStatus) error {
 	return nil
 }
 
-// Check prints the result of checking a draft policy. With dryRun, it also compares the hits on sampled traffic under
-// the policy in force ("now") and under the draft ("then").
+// Check prints the result of checking a draft policy. The column "cost" is the number of steps per packet that the
+// draft's rules would take.
+//
+// With dryRun, Check also compares the hits on sampled traffic under the policy in force ("now") and under the draft
+// ("then"). The column "a day" scales the draft's hits to all traffic of one day.
 func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	changes, printer := c.Changes, translator(w)
 	if changes.Refusal == "" {
