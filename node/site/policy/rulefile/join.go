@@ -30,7 +30,8 @@ type Input struct {
 	Folder []File // named by their paths in the folder; nil for a file
 }
 
-// part is one input file of a policy.
+// part is one input file of a policy. A policy is a document that configures detection, such as a rule set or a list of
+// indicators. Its kind is one of the policy.Kind constants.
 type part struct {
 	File
 	container string // name of the archive or folder
@@ -71,6 +72,7 @@ func collectParts(kind string, inputs []Input) (all []part, err error) {
 			}
 		}
 		if !isContainer {
+			// For a file that is not an archive, unpack returns that file alone, decompressed if necessary.
 			all = append(all, part{File: files[0]})
 			continue
 		}
@@ -108,6 +110,7 @@ func Join(kind string, inputs []Input) ([]byte, error) {
 		return joinCatalog(all)
 	}
 	var body []byte
+	// The remaining kinds either concatenate their texts in body, or collect them in files to be bundled.
 	var files []sigma.File
 	for _, p := range all {
 		if kind == policy.KindIndicators {
@@ -164,8 +167,8 @@ func Files(kind string, inputs []Input) (files []File, err error) {
 // indicatorLine matches the start of a line such as "ip 203.0.113.7": a type and a value, separated by spaces or a tab.
 var indicatorLine = regexp.MustCompile(`^(?:[\w-]+ +[^\s,]|(?:ip|cidr|domain|url|ja3|ja4)\t\S*[.:\d])`)
 
-// Indicators decodes a list of indicators. It refuses a table, which may carry sharing markings and dates that only an
-// intelligence import honours.
+// Indicators decodes a list of indicators. It refuses a table, because a table may have columns with sharing markings
+// (such as TLP) and dates. A list would lose them, so a table must be imported as threat intelligence instead.
 func Indicators(f File) ([]byte, error) {
 	errTable := fmt.Errorf("%s is a table or a workbook, not a list of lines such as \"ip 203.0.113.7\": load it with `fengsui intel import`",
 		f.Name)
