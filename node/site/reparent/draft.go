@@ -108,47 +108,47 @@ func (d *draft) checkNoneAhead() error {
 // keys to those that their parents have on record. It reports whether any move progressed.
 func (d *draft) advance() (progressed bool) {
 	for _, site := range d.Sites() {
-		p := d.Places[site]
+		place := d.Places[site]
 		// Adopt the key that the parent reports, unless an operator has pinned one. A retired site, whose key is no
 		// longer accepted, returns only if its parent reports a new key.
-		key := d.reportFrom(site, p.Parent).GetKey()
-		keyChanged := d.hasCurrentTopology(p.Parent) && !bytes.Equal(key, p.Key)
-		staysRetired := p.Retired && len(key) == 0
-		if keyChanged && !p.Pinned && !staysRetired {
-			p.Key = key
-			p.Retired = false
-			d.notef("%s has another key of %s on record, or none", p.Parent, site)
+		key := d.reportFrom(site, place.Parent).GetKey()
+		keyChanged := d.hasCurrentTopology(place.Parent) && !bytes.Equal(key, place.Key)
+		staysRetired := place.Retired && len(key) == 0
+		if keyChanged && !place.Pinned && !staysRetired {
+			place.Key = key
+			place.Retired = false
+			d.notef("%s has another key of %s on record, or none", place.Parent, site)
 		}
-		canMove := p.Next != "" && len(p.Key) > 0 && d.hasCurrentTopology(p.Next)
-		bothParentsKnowOfMove := p.Former != "" && d.hasCurrentTopology(p.Parent) && d.hasCurrentTopology(p.Former)
+		canMove := place.Next != "" && len(place.Key) > 0 && d.hasCurrentTopology(place.Next)
+		bothParentsKnowOfMove := place.Former != "" && d.hasCurrentTopology(place.Parent) && d.hasCurrentTopology(place.Former)
 		switch {
 		// The site has connected to its next parent, so the former parent begins to hand over the site's records.
-		case canMove && d.reportFrom(site, p.Next).Live:
-			p.Former = p.Parent
+		case canMove && d.reportFrom(site, place.Next).Live:
+			place.Former = place.Parent
 			progressed = true
-			d.setParent(&p, p.Next)
-			d.notef("%s has moved from %s to %s", site, p.Former, p.Parent)
+			d.setParent(&place, place.Next)
+			d.notef("%s has moved from %s to %s", site, place.Former, place.Parent)
 			// The move ends when the former parent has forwarded all of the site's records. Owes lists the sites whose
 		// records it has yet to hand over.
-		case bothParentsKnowOfMove && !slices.Contains(d.bestReport(p.Former).GetOwes(), string(site)):
-			d.notef("%s has handed over all of %s", p.Former, site)
-			p.Former = ""
+		case bothParentsKnowOfMove && !slices.Contains(d.bestReport(place.Former).GetOwes(), string(site)):
+			d.notef("%s has handed over all of %s", place.Former, site)
+			place.Former = ""
 			progressed = true
 		}
-		d.Places[site] = p
+		d.Places[site] = place
 	}
 	return progressed
 }
 
-func (d *draft) setParent(p *topology.Place, parent identity.Site) {
-	p.Parent = parent
-	p.Next = ""
-	p.Pinned = false
+func (d *draft) setParent(place *topology.Place, parent identity.Site) {
+	place.Parent = parent
+	place.Next = ""
+	place.Pinned = false
 	// Direct lets the site send urgent data to the top site if no parent answers, so it is pointless if the top site is
 	// the parent. Likewise, the backup parent must differ from the parent.
-	p.Direct = p.Direct && parent != d.Top
-	if p.Backup == parent {
-		p.Backup = ""
+	place.Direct = place.Direct && parent != d.Top
+	if place.Backup == parent {
+		place.Backup = ""
 	}
 }
 
@@ -158,8 +158,8 @@ func (d *draft) finish() *topology.Document {
 	stations := map[identity.Site]topology.Station{}
 	for site := range d.Places {
 		// Add every site to which this one may connect its uplink.
-		for _, route := range d.UplinkTargets(site) {
-			stations[route.Site] = d.station(route.Site)
+		for _, target := range d.UplinkTargets(site) {
+			stations[target.Site] = d.station(target.Site)
 		}
 	}
 	if len(d.notes) == 0 && (len(stations) == 0 || reflect.DeepEqual(stations, d.Stations)) {

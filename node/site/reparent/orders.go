@@ -83,29 +83,29 @@ func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 }
 
 // checkCanBeParent returns an error if the site to cannot become a parent of site.
-func (d *draft) checkCanBeParent(to, site identity.Site, p *topology.Place) error {
-	parentReport, siteReport := d.bestReport(to), d.bestReport(site)
+func (d *draft) checkCanBeParent(newParent, site identity.Site, p *topology.Place) error {
+	parentReport, siteReport := d.bestReport(newParent), d.bestReport(site)
 	switch {
-	case to == "":
+	case newParent == "":
 		return wire.Refuse(wire.CodeMalformed, "say where %s is to go: --to SITE", site)
-	case parentReport.SiteState == nil || d.Places[to].Retired:
-		return wire.Refuse(wire.CodeNotFound, "no site %s is known here: see fengsui topology show", to)
+	case parentReport.SiteState == nil || d.Places[newParent].Retired:
+		return wire.Refuse(wire.CodeNotFound, "no site %s is known here: see fengsui topology show", newParent)
 	// Carries reports whether the data of the proposed parent may pass through site.
-	case d.Carries(site, to):
-		return wire.Refuse(wire.CodeForbidden, "%s is %s or below it: that would be a loop", to, site)
-	case !topology.Outranks(to, site):
-		return wire.Refuse(wire.CodeForbidden, "%s is not of a higher tier than %s", to, site)
-	case d.Places[to].Drained:
-		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: it is drained", to, site)
+	case d.Carries(site, newParent):
+		return wire.Refuse(wire.CodeForbidden, "%s is %s or below it: that would be a loop", newParent, site)
+	case !topology.Outranks(newParent, site):
+		return wire.Refuse(wire.CodeForbidden, "%s is not of a higher tier than %s", newParent, site)
+	case d.Places[newParent].Drained:
+		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: it is drained", newParent, site)
 	// Refuses is set if the proposed parent accepts no children from other parents, and gives the reason.
 	case parentReport.Refuses != "":
-		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: %s", to, site, parentReport.Refuses)
+		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: %s", newParent, site, parentReport.Refuses)
 	case !parentReport.Live:
-		return wire.Refuse(wire.CodeConflict, "%s cannot be reached now, and would not hear of %s", to, site)
+		return wire.Refuse(wire.CodeConflict, "%s cannot be reached now, and would not hear of %s", newParent, site)
 	// Certified is zero for a site that has not reported support for topology documents. Both sites need that support,
 	// except that site is exempt if the operator has supplied its key (Pinned).
 	case parentReport.Certified == 0:
-		return noTopologySupportError(to)
+		return noTopologySupportError(newParent)
 	case !p.Pinned && siteReport.SiteState != nil && siteReport.Certified == 0:
 		return noTopologySupportError(site)
 	case len(p.Key) == 0:

@@ -36,8 +36,8 @@ type Planner struct {
 	Logger           *slog.Logger
 
 	// allows one draft of a document at a time; conflicts between nodes are resolved by version
-	mu               sync.Mutex
-	refreshDebtUntil time.Time // rate limit: each refresh-only document moves this time forward by refreshInterval
+	mu                   sync.Mutex
+	refreshLimitClearsAt time.Time // rate limit: each refresh-only document moves this time forward by refreshInterval
 }
 
 // Every topology document costs every site a commit and a restart of its sessions. Documents that only refresh keys or
@@ -166,11 +166,11 @@ func (p *Planner) step(ctx context.Context) error {
 	next := d.finish()
 	// next is nil if nothing has changed. A changed document that advances no move counts against the rate limit.
 	if next != nil && !progressed {
-		debt := max(time.Until(p.refreshDebtUntil), 0)
-		if debt > refreshBurst*refreshInterval {
+		backlog := max(time.Until(p.refreshLimitClearsAt), 0)
+		if backlog > refreshBurst*refreshInterval {
 			return errors.New("sites tell of other keys or addresses all the time: " + next.Note)
 		}
-		p.refreshDebtUntil = time.Now().Add(debt + refreshInterval)
+		p.refreshLimitClearsAt = time.Now().Add(backlog + refreshInterval)
 	}
 	return p.publish(ctx, next)
 }

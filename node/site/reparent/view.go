@@ -22,25 +22,25 @@ const OffsetMax = 5 * time.Second
 // View builds a tree from the reports of the sites. Each site is used once, so a cycle in a child's report cannot cause
 // endless recursion.
 func View(root string, sites []*wire.SiteState, doc *topology.Document) api.TopologySite {
-	below := map[string][]*wire.SiteState{}
+	childrenOf := map[string][]*wire.SiteState{}
 	self := &wire.SiteState{Site: root}
 	for _, s := range sites {
 		if s.GetSite() == root {
 			self = s
 		} else {
-			below[s.GetParent()] = append(below[s.GetParent()], s)
+			childrenOf[s.GetParent()] = append(childrenOf[s.GetParent()], s)
 		}
 	}
 	used := map[string]bool{root: true}
-	var build func(s *wire.SiteState, above *api.TopologySite) api.TopologySite
-	build = func(s *wire.SiteState, above *api.TopologySite) api.TopologySite {
+	var build func(s *wire.SiteState, parent *api.TopologySite) api.TopologySite
+	build = func(s *wire.SiteState, parent *api.TopologySite) api.TopologySite {
 		out := describe(s, doc)
 		switch {
-		case above == nil:
+		case parent == nil:
 			out.Link = "self"
-		case !above.IsReachable(): // a link above this site is down, so its state has been unknown since then
+		case !parent.IsReachable(): // a link above this site is down, so its state has been unknown since then
 			out.Link = "unknown"
-			out.Since = above.Since
+			out.Since = parent.Since
 		case s.GetSince() == 0:
 			out.Link = "never"
 		case s.GetOnline():
@@ -48,7 +48,7 @@ func View(root string, sites []*wire.SiteState, doc *topology.Document) api.Topo
 		}
 		out.Health = sitehealth.View(register.DecodeHealth(s.GetHealth()), out.IsReachable())
 		out.ClockSkewed = out.IsReachable() && time.Duration(s.GetOffset()).Abs() > OffsetMax
-		for _, c := range below[s.GetSite()] {
+		for _, c := range childrenOf[s.GetSite()] {
 			if !used[c.GetSite()] {
 				used[c.GetSite()] = true
 				out.Children = append(out.Children, build(c, &out))
@@ -63,7 +63,7 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	site := identity.Site(s.GetSite())
 	// A site's Place is its entry in the topology document. The entry's Parent is empty if the document does not list
 	// the site.
-	p := doc.Place(site)
+	entry := doc.Place(site)
 	// The wire field Chart is the version of the topology document. Trouble is the reason why the site has not moved to
 	// the parent that the document assigns to it.
 	out := api.TopologySite{
@@ -83,8 +83,8 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 		MoveError:       s.GetTrouble(),
 		TooOld:          register.TooOld(s),
 	}
-	if p.Parent != "" {
-		out.Place = &p
+	if entry.Parent != "" {
+		out.Place = &entry
 		// Role is the role that the document gives to the site's present parent.
 		out.Role = doc.RoleOf(identity.Site(s.GetParent()), site)
 	}
