@@ -19,8 +19,9 @@ import (
 // addrsMax is the maximum number of addresses listed for one site. A site has at most seven nodes.
 const addrsMax = 7
 
-// draft is the next topology document under construction, together with the reports of the sites. A report is the state
-// of a site as one parent has it on record. It is Live if the site is connected to that parent.
+// draft is the next topology document (the description of the tree of sites) under construction at the top site,
+// together with the reports of the sites. A report is the state of a site as one parent has it on record. It is Live if
+// the site is connected to that parent.
 //
 // In the document, a Place is the position in the tree that an operator has assigned to a site: its parent, and during
 // a move its next or former parent. A Station holds the addresses and key by which a site is reached.
@@ -109,8 +110,8 @@ func (d *draft) checkNoneAhead() error {
 func (d *draft) advance() (progressed bool) {
 	for _, site := range d.Sites() {
 		place := d.Places[site]
-		// Adopt the key that the parent reports, unless an operator has pinned one. A retired site, whose key is no
-		// longer accepted, returns only if its parent reports a new key.
+		// Take over the key that the site's parent reports, unless an operator has fixed the key (Pinned). A retired
+		// site is one whose key is no longer accepted. It becomes active again only if its parent reports a new key.
 		key := d.reportFrom(site, place.Parent).GetKey()
 		keyChanged := d.hasCurrentTopology(place.Parent) && !bytes.Equal(key, place.Key)
 		staysRetired := place.Retired && len(key) == 0
@@ -152,8 +153,8 @@ func (d *draft) setParent(place *topology.Place, parent identity.Site) {
 	}
 }
 
-// finish fills in the addresses and keys of all sites that the document directs others to, and returns the document. It
-// returns nil if nothing has changed.
+// finish fills in the Station of every site to which another site may connect, and returns the document. It returns nil
+// if nothing has changed.
 func (d *draft) finish() *topology.Document {
 	stations := map[identity.Site]topology.Station{}
 	for site := range d.Places {

@@ -11,8 +11,8 @@ import (
 )
 
 // applyOrder applies an order to the draft. An order is an operator's request to change the tree of sites, and the
-// draft is the next version of the topology document. After an error the draft is discarded, so an order about many
-// sites is atomic.
+// draft is the next version of the topology document, which messages call a "chart". d.notef adds to the document's
+// description of the change. After an error the draft is discarded, so an order about many sites is atomic.
 func (d *draft) applyOrder(o topology.Order) error {
 	// BackUp sets a backup parent. With Children, it applies to each child of the site instead of the site itself.
 	if o.Verb == topology.BackUp && o.Children {
@@ -62,8 +62,8 @@ func (d *draft) applyToEach(sites []identity.Site, o topology.Order) error {
 }
 
 // placeFor returns the Place (the assigned position in the tree) of the site that an order concerns. If the document
-// has none, it builds one from the site's status report. A report whose SiteState is nil means that the site is
-// unknown.
+// has none, it builds one from the site's status report. bestReport returns that report, preferring one from a
+// connected site. Its SiteState is nil if the site is unknown.
 func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 	p, r := d.Places[o.Site], d.bestReport(o.Site)
 	switch {
@@ -71,6 +71,7 @@ func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 		return p, wire.Refuse(wire.CodeForbidden, "%s is the topmost site: it has no place to change", o.Site)
 	case p.Retired && o.Verb != topology.Retire:
 		return p, wire.Refuse(wire.CodeConflict, "%s is retired", o.Site)
+	// The document already has a Place for the site.
 	case p.Parent != "":
 		return p, nil
 	case r.SiteState == nil && o.Verb == topology.Move && o.Key != "" && o.Force:
@@ -82,7 +83,7 @@ func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 	return topology.Place{Name: r.Name, Key: r.Key, Parent: identity.Site(r.Parent)}, nil
 }
 
-// checkCanBeParent returns an error if the site to cannot become a parent of site.
+// checkCanBeParent returns an error if newParent cannot become a parent of site. p is the Place of site.
 func (d *draft) checkCanBeParent(newParent, site identity.Site, p *topology.Place) error {
 	parentReport, siteReport := d.bestReport(newParent), d.bestReport(site)
 	switch {
@@ -154,7 +155,7 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 	case o.To == p.Parent:
 	// Nothing to do: the site is already below that parent.
 	case o.To == p.Next && o.Key == "":
-		// The same move has already been ordered.
+		// Nothing to do: the same move has already been ordered.
 	case p.Former != "" && p.Former != o.To:
 		return wire.Refuse(wire.CodeConflict, "%s has not handed over all of %s yet: wait, or add --force", p.Former,
 			o.Site)
@@ -204,7 +205,9 @@ func (d *draft) drain(p *topology.Place, o topology.Order) error {
 	return d.applyToEach(toMove, topology.Order{Verb: topology.Move, To: o.To, Force: o.Force})
 }
 
-// removeReferences stops directing other sites to the order's site.
+// removeReferences removes the order's site from the places of all other sites: as their backup parent, and as the
+// target of a pending move. It stays a former parent, which still forwards data, unless the order is forced or retires
+// the site.
 func (d *draft) removeReferences(o topology.Order) {
 	for site, p := range d.Places {
 		if p.Backup == o.Site {

@@ -18,9 +18,9 @@ const (
 	// longer than a leader election among the parent's nodes.
 	unreachableAfter = wire.HeartbeatLost + time.Second
 	probeTimeout     = 4 * time.Second
-	// minBackupStay is how long the uplink stays with a less preferred site before it switches back. The delay avoids
-	// needless switches: each one requires a scan of this site's journal of records, and a parent that has just
-	// recovered may fail again.
+	// minBackupStay is how long the uplink stays with a less preferred site, such as a backup parent, before it
+	// switches back. The delay avoids needless switches. Each switch requires a scan of this site's journal of records,
+	// and a parent that has just recovered may fail again.
 	minBackupStay = 30 * time.Second
 )
 
@@ -39,8 +39,8 @@ type ParentSelector struct {
 	moveError string
 }
 
-// targets returns the sites that the uplink may connect to, most preferred first. Without a topology document, that is
-// the parent at which this site enrolled.
+// targets returns the sites that the uplink may connect to, most preferred first. They come from the topology document,
+// which describes the tree of sites. Without that document, the only target is the parent at which this site enrolled.
 func (p *ParentSelector) targets() []topology.UplinkTarget {
 	if targets := p.Tree.Document().UplinkTargets(p.Site); len(targets) > 0 {
 		return targets
@@ -94,6 +94,7 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarge
 			return
 		}
 		var poll <-chan time.Time
+		// With a single target there is nothing to probe, so wait only for a change of the tree.
 		if len(p.targets()) > 1 {
 			poll = time.After(pollInterval)
 		}
@@ -123,7 +124,8 @@ func candidates(
 	return list
 }
 
-// selectFirstAvailable chooses the first of the targets that would accept the uplink.
+// selectFirstAvailable chooses the first of the targets that would accept the uplink. If none would, the current target
+// stays chosen. It also updates the result of MoveError.
 func (p *ParentSelector) selectFirstAvailable(ctx context.Context, targets []topology.UplinkTarget) {
 	site, moveError := p.Current().Site, ""
 	for _, target := range targets {

@@ -28,6 +28,7 @@ type Planner struct {
 	Register *register.Server
 	Signer   register.Signer
 	Roots    register.Trust // the trusted root certificates, including earlier ones
+	// Self returns this site's own status report.
 	Self     func() *wire.SiteState
 	IsLeader func() bool
 	// ChildrenReported reports whether the children have had time to report since this node started.
@@ -37,7 +38,7 @@ type Planner struct {
 
 	// allows one draft of a document at a time; conflicts between nodes are resolved by version
 	mu                   sync.Mutex
-	refreshLimitClearsAt time.Time // rate limit: each refresh-only document moves this time forward by refreshInterval
+	refreshLimitClearsAt time.Time // rate limit: each refresh-only document adds refreshInterval
 }
 
 // Every topology document costs every site a commit and a restart of its sessions. Documents that only refresh keys or
@@ -100,7 +101,8 @@ func (p *Planner) ApplyOrder(ctx context.Context, o topology.Order) (topology.Do
 	defer p.mu.Unlock()
 	p.WaitApplied(ctx)
 	d, signedByCurrentRoot, err := p.beginDraft()
-	// checkNoneAhead fails if a child uses a later version of the document than this site.
+	// A document that was signed under an earlier root may come from a restored backup. checkNoneAhead fails if a child
+	// uses a later version of the document than this site.
 	if err == nil && !signedByCurrentRoot && !o.Force {
 		err = d.checkNoneAhead()
 	}
@@ -133,6 +135,7 @@ func (p *Planner) Check() error {
 // nil when ctx ends.
 func (p *Planner) Run(ctx context.Context) error {
 	if p.Site != p.Top {
+		// Other sites have nothing to do. Once ctx has ended, the loop below does not run.
 		<-ctx.Done()
 	}
 	for task.Sleep(ctx, pollInterval) {
@@ -144,6 +147,7 @@ func (p *Planner) Run(ctx context.Context) error {
 }
 
 func (p *Planner) step(ctx context.Context) error {
+	// Only the leader acts, and only once a first order has created a document.
 	if doc, err := p.Document(); err != nil || doc.Version == 0 || !p.IsLeader() {
 		return err
 	}
@@ -155,7 +159,7 @@ func (p *Planner) step(ctx context.Context) error {
 	}
 	// The root certificate has changed, so the document must be signed again. A document signed under the new root
 	// overrides all others, so it must be based on the latest version. Wait until the children have reported, and none
-	// of them has a later version.
+	// of them has a later version. Waiting is not an error, so err is normally nil here.
 	if !signedByCurrentRoot {
 		if reported, err := p.ChildrenReported(); !reported || d.checkNoneAhead() != nil {
 			return err
@@ -164,7 +168,8 @@ func (p *Planner) step(ctx context.Context) error {
 	}
 	progressed := d.advance()
 	next := d.finish()
-	// next is nil if nothing has changed. A changed document that advances no move counts against the rate limit.
+	// next is nil if nothing has changed. A changed document that advances no move only refreshes keys or addresses,
+	// and counts against the rate limit. It is refused while the backlog of earlier such documents exceeds the burst.
 	if next != nil && !progressed {
 		backlog := max(time.Until(p.refreshLimitClearsAt), 0)
 		if backlog > refreshBurst*refreshInterval {
@@ -175,7 +180,8 @@ func (p *Planner) step(ctx context.Context) error {
 	return p.publish(ctx, next)
 }
 
-// Export returns the signed topology document as text, for manual transfer to a site that has no link.
+// Export returns the signed topology document as text, for manual transfer to a site that has no link. Messages call
+// the document a "chart".
 func (p *Planner) Export() (string, error) {
 	_, signed, err := register.LoadTopology(p.Ledger)
 	if err != nil {

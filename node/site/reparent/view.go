@@ -21,6 +21,9 @@ const OffsetMax = 5 * time.Second
 
 // View builds a tree from the reports of the sites. Each site is used once, so a cycle in a child's report cannot cause
 // endless recursion.
+//
+// A site's Link is the state of its link to its parent: "online", "offline", "never" (it has never connected),
+// "unknown", or "self" for the root.
 func View(root string, sites []*wire.SiteState, doc *topology.Document) api.TopologySite {
 	childrenOf := map[string][]*wire.SiteState{}
 	self := &wire.SiteState{Site: root}
@@ -34,6 +37,8 @@ func View(root string, sites []*wire.SiteState, doc *topology.Document) api.Topo
 	used := map[string]bool{root: true}
 	var build func(s *wire.SiteState, parent *api.TopologySite) api.TopologySite
 	build = func(s *wire.SiteState, parent *api.TopologySite) api.TopologySite {
+		// describe sets Link to "offline", which stays if no case below applies. GetSince is the time at which the link
+		// entered its present state, or 0 if there has been no link.
 		out := describe(s, doc)
 		switch {
 		case parent == nil:
@@ -64,8 +69,8 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	// A site's Place is its entry in the topology document. The entry's Parent is empty if the document does not list
 	// the site.
 	entry := doc.Place(site)
-	// The wire field Chart is the version of the topology document. Trouble is the reason why the site has not moved to
-	// the parent that the document assigns to it.
+	// In the site's report, Chart is the version of its topology document. Trouble is the reason why the site has not
+	// moved to the parent that the document assigns to it.
 	out := api.TopologySite{
 		Site:            s.GetSite(),
 		Name:            s.GetName(),
@@ -101,7 +106,7 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 		})
 	}
 	// Counts holds the number of records that the site has produced, by class. The two classes of alerts are always
-	// present.
+	// present: ClassAlarm for the severe alerts, and ClassAlert for the others.
 	out.Counts = map[string]uint64{wire.ClassAlert.Word(): 0, wire.ClassAlarm.Word(): 0}
 	for _, c := range s.GetCounts() {
 		out.Counts[c.GetClass().Word()] = c.GetProduced()
