@@ -58,9 +58,9 @@ type Follower struct {
 
 	installation *upgrade.Installation // nil until it is loaded
 
-	staged    upgrade.Release
-	stagedFor int64 // ID of the order that staged belongs to
-	stagedAt  time.Time
+	unpacked        upgrade.Release
+	unpackedOrderID int64 // ID of the order that staged belongs to
+	unpackedAt      time.Time
 }
 
 // Run carries out orders until ctx ends. It returns upgrade.ErrSwitch when another program must be started.
@@ -82,14 +82,14 @@ func (f *Follower) Run(ctx context.Context) error {
 			f.Logger.Debug("the upgrade waits", "error", err)
 			pause = pollInterval
 		}
-		var again <-chan time.Time
+		var pauseEnded <-chan time.Time
 		if pause > 0 {
-			again = time.After(pause)
+			pauseEnded = time.After(pause)
 		}
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-again:
+		case <-pauseEnded:
 		}
 	}
 	return nil
@@ -119,8 +119,8 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if stage, detail := f.finalStage(o, state); stage != "" {
 		return 0, f.Site.ReportStage(ctx, o, stage, detail)
 	}
-	if f.stagedFor != o.ID {
-		return f.stageBundle(ctx, o)
+	if f.unpackedOrderID != o.ID {
+		return f.unpackBundle(ctx, o)
 	}
 	nodes, err := f.Site.Nodes(ctx, o)
 	if err != nil {
@@ -134,7 +134,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if reason := waitReason(f.Node, nodes); reason != "" {
 		// Pause for a fiftieth of the time waited so far, within the two bounds.
 		const waitedPerPause = 50
-		pause := min(max(time.Since(f.stagedAt)/waitedPerPause, pollInterval), maxPollInterval)
+		pause := min(max(time.Since(f.unpackedAt)/waitedPerPause, pollInterval), maxPollInterval)
 		return pause, f.Site.ReportStage(ctx, o, Ready, reason)
 	}
 	coverage, err := f.Coverage(ctx)
@@ -146,14 +146,14 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	// time and Within, the deadline of the trial.
 	extension := max(upgrade.MinHealthyFor-o.HealthyFor, 0)
 	trial := upgrade.Trial{
-		Release: f.staged, RequestID: o.ID, HealthyFor: o.HealthyFor + extension, HealthyDeadline: o.Within + extension,
+		Release: f.unpacked, RequestID: o.ID, HealthyFor: o.HealthyFor + extension, HealthyDeadline: o.Within + extension,
 		HealthBefore: map[string]int{}, Coverage: &coverage,
 	}
 	if err := f.Site.ReportStage(ctx, o, Trying, ""); err != nil {
 		return 0, err
 	}
-	for _, c := range f.Health(ctx) {
-		trial.HealthBefore[c.Name] = int(c.State)
+	for _, check := range f.Health(ctx) {
+		trial.HealthBefore[check.Name] = int(check.State)
 	}
 	if err := f.Dir.Begin(trial); err != nil {
 		return 0, f.Site.ReportStage(ctx, o, Failed, err.Error())
@@ -200,9 +200,9 @@ func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detai
 	return "", ""
 }
 
-// stageBundle fetches, verifies and unpacks the program. A failed fetch is retried. Any other failure is final until
+// unpackBundle fetches, verifies and unpacks the program. A failed fetch is retried. Any other failure is final until
 // the next order. Otherwise a node could unexpectedly restart days later, for example when its disk has space again.
-func (f *Follower) stageBundle(ctx context.Context, o *StoredOrder) (time.Duration, error) {
+func (f *Follower) unpackBundle(ctx context.Context, o *StoredOrder) (time.Duration, error) {
 	nodes, err := f.Site.Nodes(ctx, o)
 	i := slices.IndexFunc(nodes, func(p Progress) bool { return p.Node == f.Node })
 	switch {
@@ -226,15 +226,15 @@ func (f *Follower) stageBundle(ctx context.Context, o *StoredOrder) (time.Durati
 		if b.Version != o.Version {
 			return fmt.Errorf("the bundle holds %s, not %s", b.Version, o.Version)
 		}
-		f.staged, err = f.Dir.Stage(b)
+		f.unpacked, err = f.Dir.Stage(b)
 		return err
 	})
 	if err != nil {
 		f.Logger.Error("a bundle is refused", "version", o.Version, "error", err)
 		return 0, f.Site.ReportStage(ctx, o, Failed, err.Error())
 	}
-	f.stagedFor = o.ID
-	f.stagedAt = time.Now()
+	f.unpackedOrderID = o.ID
+	f.unpackedAt = time.Now()
 	return pollInterval, nil
 }
 
@@ -244,14 +244,14 @@ func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
 	healthySince := time.Now()
 	reason := "it was too slow"
 	for time.Since(began) < t.HealthyDeadline {
-		for _, c := range f.Health(ctx) {
-			before, known := t.HealthBefore[c.Name]
+		for _, check := range f.Health(ctx) {
+			before, known := t.HealthBefore[check.Name]
 			// A check is unhealthy if it is worse than before the upgrade, or if it is new and failing.
-			gotWorse := known && int(c.State) > before
-			newAndFailing := !known && c.State == telemetry.Failing
+			gotWorse := known && int(check.State) > before
+			newAndFailing := !known && check.State == telemetry.Failing
 			if gotWorse || newAndFailing {
 				healthySince = time.Now()
-				reason = c.Name + ": " + c.Detail
+				reason = check.Name + ": " + check.Detail
 				break
 			}
 		}

@@ -76,11 +76,11 @@ func (f *Follower) loadInstallation(s upgrade.State) error {
 		return f.saveInstallation(upgrade.Installation{Program: installed})
 	}
 	// The program is newly installed, so all orders that are already in the ledger predate it.
-	known, err := f.Site.OrderIDs()
+	existingOrders, err := f.Site.OrderIDs()
 	if err != nil {
 		return err
 	}
-	return f.saveInstallation(upgrade.Installation{Program: installed, Since: f.Started, OldOrders: known})
+	return f.saveInstallation(upgrade.Installation{Program: installed, Since: f.Started, OldOrders: existingOrders})
 }
 
 func (f *Follower) saveInstallation(record upgrade.Installation) error {
@@ -98,7 +98,7 @@ func (f *Follower) predatesInstallation(o *StoredOrder) (bool, error) {
 	if id, ok := record.OldOrders[o.Issuer]; ok && id == o.ID {
 		return true, nil
 	}
-	if !o.givenAt().Before(record.Since) {
+	if !o.issuedAt().Before(record.Since) {
 		return false, nil
 	}
 	oldOrders := map[string]int64{}
@@ -123,17 +123,17 @@ func (f *Follower) correctInstallationTime() error {
 	return f.saveInstallation(record)
 }
 
-// givenAt returns the earliest of an order's three timestamps: its ID, its creation time and its arrival time. The ID
+// issuedAt returns the earliest of an order's three timestamps: its ID, its creation time and its arrival time. The ID
 // is the time of issue, but it is raised above the IDs of all earlier orders. It is therefore too late if an earlier
 // order was dated in the future.
-func (o *StoredOrder) givenAt() time.Time {
-	given := o.ID
+func (o *StoredOrder) issuedAt() time.Time {
+	earliest := o.ID
 	for _, other := range []int64{o.header.GetCreated(), o.received} {
 		if other != 0 {
-			given = min(given, other)
+			earliest = min(earliest, other)
 		}
 	}
-	return time.Unix(0, given)
+	return time.Unix(0, earliest)
 }
 
 // isOrderOvertaken reports whether this node must ignore an order because its program was installed later. That also

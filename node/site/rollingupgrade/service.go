@@ -96,14 +96,14 @@ func (svc *Service) Receive(p Piece) (Received, error) {
 		return Received{}, err
 	}
 	defer func() { _ = os.Remove(f.Name()) }() // on failure, the next upload replaces the file
-	if _, err := svc.open(f, size); err != nil {
+	if _, err := svc.verifyBundle(f, size); err != nil {
 		return Received{}, refusef("%w", err)
 	}
 	ref, err := svc.Put(io.NewSectionReader(f, 0, size))
 	return Received{ref.String()}, err
 }
 
-func (svc *Service) open(r io.ReaderAt, size int64) (*bundle.Bundle, error) {
+func (svc *Service) verifyBundle(r io.ReaderAt, size int64) (*bundle.Bundle, error) {
 	b, err := bundle.Open(r, size, svc.Keys())
 	if errors.Is(err, bundle.ErrSigner) {
 		err = fmt.Errorf("%w; if that is the key of your releases, list it in upgrade.keys of %s/%s and reload", err,
@@ -120,7 +120,7 @@ func (svc *Service) Check(ref blob.Ref, use func(*bundle.Bundle) error) error {
 		return err
 	}
 	defer func() { _ = f.Close() }() // the file is read-only
-	b, err := svc.open(f, ref.Size)
+	b, err := svc.verifyBundle(f, ref.Size)
 	if err != nil {
 		return err
 	}
@@ -206,10 +206,10 @@ func (svc *Service) publish(ctx context.Context, o Order, targets []string) (Sta
 	// orders of higher sites that this site knows. The new order supersedes exactly those.
 	o.ID = time.Now().UnixNano()
 	knownOrderIDs := map[string]int64{}
-	for _, k := range known {
-		o.ID = max(o.ID, k.ID+1)
-		if !k.own {
-			knownOrderIDs[k.Issuer] = k.ID
+	for _, order := range known {
+		o.ID = max(o.ID, order.ID+1)
+		if !order.own {
+			knownOrderIDs[order.Issuer] = order.ID
 		}
 	}
 	draft.Body, err = json.Marshal(orderDocument{o, knownOrderIDs})

@@ -71,12 +71,12 @@ func (svc *Service) orders(filter func(*StoredOrder) bool) (found []*StoredOrder
 				header:   h,
 				received: doc.GetReceived(),
 			}
-			var decoded orderDocument
-			if json.Unmarshal(body, &decoded) != nil {
+			var content orderDocument
+			if json.Unmarshal(body, &content) != nil {
 				continue
 			}
-			o.Order = decoded.Order
-			o.knownHigherOrders = decoded.After
+			o.Order = content.Order
+			o.knownHigherOrders = content.After
 			if filter(o) {
 				found = append(found, o)
 			}
@@ -175,11 +175,11 @@ type Status struct {
 
 // Ended reports whether every site is done, or has stopped at a failure.
 func (s Status) Ended() bool {
-	halted := map[string]bool{}
+	failedSites := map[string]bool{}
 	for _, p := range s.Nodes {
-		halted[p.Site] = halted[p.Site] || p.Stage == Failed
+		failedSites[p.Site] = failedSites[p.Site] || p.Stage == Failed
 	}
-	return !slices.ContainsFunc(s.Nodes, func(p Progress) bool { return p.Stage != Done && !halted[p.Site] })
+	return !slices.ContainsFunc(s.Nodes, func(p Progress) bool { return p.Stage != Done && !failedSites[p.Site] })
 }
 
 // Status returns the progress of every node, at this site and below, to which the effective order applies.
