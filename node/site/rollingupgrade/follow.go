@@ -42,8 +42,9 @@ type Site interface {
 	Check(ref blob.Ref, use func(*bundle.Bundle) error) error
 }
 
-// Follower carries out upgrade orders on one node. It runs the new program on trial, and keeps it only if it stays
-// healthy.
+// Follower carries out upgrade orders on one node. It fetches the order's bundle, which is the signed file with the new
+// program. It runs that program on trial, and keeps it only if it stays healthy. It reports its progress as a stage:
+// Fetching, Ready, Trying, and finally Done or Failed.
 type Follower struct {
 	Node, Version string
 	Dir           upgrade.Dir
@@ -59,7 +60,7 @@ type Follower struct {
 	installation *upgrade.Installation // nil until it is loaded
 
 	unpacked        upgrade.Release
-	unpackedOrderID int64 // ID of the order that staged belongs to
+	unpackedOrderID int64 // ID of the order that unpacked belongs to
 	unpackedAt      time.Time
 }
 
@@ -130,7 +131,8 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if current, err := f.Site.StoredOrder(); err != nil || current == nil || current.ID != o.ID {
 		return pollInterval, err
 	}
-	// It is not this node's turn. The polling interval grows with the time already spent waiting.
+	// The nodes of a site upgrade one at a time. waitReason returns why this node must still wait, or "" if it is its
+	// turn.
 	if reason := waitReason(f.Node, nodes); reason != "" {
 		// Pause for a fiftieth of the time waited so far, within the two bounds.
 		const waitedPerPause = 50
@@ -143,7 +145,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	}
 	// The node must stay healthy for at least MinHealthyFor. That gives the supervising process time to compare the
 	// coverage (sources and rules) of the old and new programs. If the order asks for less, extend both the healthy
-	// time and Within, the deadline of the trial.
+	// time and the order's deadline for the trial (o.Within).
 	extension := max(upgrade.MinHealthyFor-o.HealthyFor, 0)
 	trial := upgrade.Trial{
 		Release: f.unpacked, RequestID: o.ID, HealthyFor: o.HealthyFor + extension, HealthyDeadline: o.Within + extension,
@@ -188,7 +190,8 @@ func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detai
 	case !o.AllowOlder && direction == release.Unknown:
 		return Failed, incomparableVersionsError(o.Version, f.Version, f.Node).Error()
 	case !o.own && release.Compare(o.Version, installed) == release.Older:
-		// Without this check, a compromised site above could reinstall any vulnerable release that was ever signed.
+		// Only this site's own order may go below the installed version. Otherwise a compromised site above could
+		// reinstall any vulnerable release that was ever signed.
 		return Failed, fmt.Sprintf("%s is older than the installed %s: only this site itself can order that",
 			release.Describe(o.Version), release.Describe(installed))
 	case !hasBundle:
@@ -200,8 +203,9 @@ func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detai
 	return "", ""
 }
 
-// unpackBundle fetches, verifies and unpacks the program. A failed fetch is retried. Any other failure is final until
-// the next order. Otherwise a node could unexpectedly restart days later, for example when its disk has space again.
+// unpackBundle fetches, verifies and unpacks the program. Like step, it returns the delay before the next step. A
+// failed fetch is retried. Any other failure is final until the next order. Otherwise a node could unexpectedly restart
+// days later, for example when its disk has space again.
 func (f *Follower) unpackBundle(ctx context.Context, o *StoredOrder) (time.Duration, error) {
 	nodes, err := f.Site.Nodes(ctx, o)
 	i := slices.IndexFunc(nodes, func(p Progress) bool { return p.Node == f.Node })
@@ -217,7 +221,7 @@ func (f *Follower) unpackBundle(ctx context.Context, o *StoredOrder) (time.Durat
 	}
 	ref := o.Bundles[runtime.GOARCH]
 	if err := f.Site.Fetch(ctx, ref); err != nil {
-		if nodes[i].Detail != "" { // report only once, because each report costs a commit at every site above
+		if nodes[i].Detail != "" { // a failure has already been reported, and each report costs a commit at every site above
 			return fetchRetryDelay, nil
 		}
 		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Fetching, "tries again after: "+err.Error())

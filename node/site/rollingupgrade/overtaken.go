@@ -9,12 +9,13 @@ import (
 	"fengsui/deploy/upgrade"
 )
 
-// An upgrade order tells nodes to run a certain version. The order is overtaken on a node whose program was installed
-// after the order was issued, and that node ignores it.
+// An upgrade order tells nodes to run a certain version, which it supplies in upgrade bundles. The order is overtaken
+// on a node whose program was installed after the order was issued, and that node ignores it.
 //
 // The node reports an overtaken order with the stage Done. A new stage cannot be used, because earlier releases would
-// wait forever on a stage that they do not know. In every release, the report's Detail begins with runsPrefix and the
-// running version. It ends with newerSuffix if the node skipped the order because it already runs a newer version.
+// wait forever on a stage that they do not know. The report's Detail text therefore carries the information. In every
+// release, Detail begins with runsPrefix and the running version. It ends with newerSuffix if the node skipped the
+// order because it already runs a newer version.
 const (
 	runsPrefix  = "runs "
 	newerSuffix = ", which is newer"
@@ -40,8 +41,9 @@ func isOvertaken(o *StoredOrder, p Progress) bool {
 	return release.Compare(running, o.Version) != release.Same
 }
 
-// installedVersion returns the version of the program installed on the machine. If this process runs a release from an
-// upgrade bundle (s.Running is not nil), the installed program is its supervisor. Otherwise it is this program.
+// installedVersion returns the version of the program installed on the machine. After an upgrade, the installed program
+// only acts as a supervisor, which starts the release from the upgrade bundle as another process. s.Running is not nil
+// if this process is such a release. Otherwise this process is the installed program.
 func (f *Follower) installedVersion(s upgrade.State) string {
 	if s.Running() != nil {
 		return s.Installed
@@ -59,7 +61,8 @@ func (f *Follower) refreshInstallation(s upgrade.State) error {
 	return f.correctInstallationTime()
 }
 
-// loadInstallation reads the machine's record, and begins a new one if the installed program is not the recorded one.
+// loadInstallation reads the machine's installation record. It begins a new record if the installed version differs
+// from the recorded one (record.Program), or if the node was just created or restored (f.FirstStart).
 func (f *Follower) loadInstallation(s upgrade.State) error {
 	record, err := f.Dir.Installation()
 	if err != nil {
@@ -71,11 +74,13 @@ func (f *Follower) loadInstallation(s upgrade.State) error {
 		f.installation = &record
 		return nil
 	case record.Program == "" && s.Running() != nil:
-		// There is no record, and this process came from an upgrade bundle: it is the first release here that keeps a
-		// record. The machine was not reinstalled, so the installation time stays zero and overtakes no order.
+		// There is no record, and this process came from an upgrade bundle. The earlier releases on this machine simply
+		// kept no record, so this is not a reinstallation. The installation time (Since) stays zero, and no order
+		// counts as overtaken.
 		return f.saveInstallation(upgrade.Installation{Program: installed})
 	}
-	// The program is newly installed, so all orders that are already in the ledger predate it.
+	// The program is newly installed, so all orders that the site already stores predate it. Since is the installation
+	// time, and OldOrders maps each issuing site to the ID of such an order.
 	existingOrders, err := f.Site.OrderIDs()
 	if err != nil {
 		return err
@@ -91,8 +96,8 @@ func (f *Follower) saveInstallation(record upgrade.Installation) error {
 	return nil
 }
 
-// predatesInstallation reports whether an order was issued before this machine's program was installed. A true result
-// is stored, so that it survives a change of the clock.
+// predatesInstallation reports whether an order was issued before this machine's program was installed. If so, it adds
+// the order to the record's OldOrders, so that a later change of the clock cannot alter the answer.
 func (f *Follower) predatesInstallation(o *StoredOrder) (bool, error) {
 	record := *f.installation
 	if id, ok := record.OldOrders[o.Issuer]; ok && id == o.ID {
@@ -108,8 +113,9 @@ func (f *Follower) predatesInstallation(o *StoredOrder) (bool, error) {
 	return true, f.saveInstallation(record)
 }
 
-// correctInstallationTime moves an installation time in the future back to the present. Otherwise a machine that was
-// set up with its clock a year ahead would accept no order for a year.
+// correctInstallationTime replaces an installation time in the future with the start time of this process, or with the
+// present if that start time is in the future too. Otherwise a machine that was set up with its clock a year ahead
+// would accept no order for a year.
 func (f *Follower) correctInstallationTime() error {
 	record := *f.installation
 	now := time.Now()
@@ -123,9 +129,9 @@ func (f *Follower) correctInstallationTime() error {
 	return f.saveInstallation(record)
 }
 
-// issuedAt returns the earliest of an order's three timestamps: its ID, its creation time and its arrival time. The ID
-// is the time of issue, but it is raised above the IDs of all earlier orders. It is therefore too late if an earlier
-// order was dated in the future.
+// issuedAt estimates when the order was issued, as the earliest of its ID, its creation time and its arrival time. The
+// ID is normally the time of issue in Unix nanoseconds, but the issuer raises it above the IDs of all earlier orders.
+// The ID alone would therefore be too late if an earlier order was dated in the future.
 func (o *StoredOrder) issuedAt() time.Time {
 	earliest := o.ID
 	for _, other := range []int64{o.header.GetCreated(), o.received} {
@@ -137,7 +143,8 @@ func (o *StoredOrder) issuedAt() time.Time {
 }
 
 // isOrderOvertaken reports whether this node must ignore an order because its program was installed later. That also
-// applies to a new node, which cannot be distinguished from a machine that was wiped and enrolled again.
+// applies to a new node, which cannot be distinguished from a machine that was wiped and enrolled again. A
+// cancellation, or an order for the version that is already running, is never overtaken.
 func (f *Follower) isOrderOvertaken(o *StoredOrder) (bool, error) {
 	if len(o.Bundles) == 0 || release.Compare(o.Version, f.Version) == release.Same {
 		return false, nil

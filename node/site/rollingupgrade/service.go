@@ -47,6 +47,7 @@ type Service struct {
 	Reporter  *issue.Reporter
 	// Catchup waits until this node has applied everything that the site has committed.
 	Catchup func(context.Context) error
+	// A Progress describes one node, and how far its upgrade has come.
 	Members func() []Progress                         // lists the nodes of this site, without their upgrade stage
 	Subtree func(context.Context) ([]Progress, error) // the nodes of this site and of the sites below
 
@@ -63,7 +64,8 @@ type Piece struct {
 	Last   bool   `json:"last,omitempty"`
 }
 
-// Received is the response to a Piece.
+// Received is the response to a Piece. After the last piece, Bundle is the name by which a Request refers to the
+// bundle.
 type Received struct {
 	Bundle string `json:"bundle,omitempty" doc:"after the last piece: its name in an order"`
 }
@@ -86,8 +88,9 @@ func (svc *Service) Receive(p Piece) (Received, error) {
 	if err != nil {
 		return Received{}, err
 	}
-	defer func() { _ = f.Close() }() // a lost write makes the verification fail
+	defer func() { _ = f.Close() }() // a failed write is caught when the bundle is verified
 	size := p.Offset + int64(len(p.Data))
+	// The piece must begin exactly where the bytes received so far end.
 	if have, err := f.Seek(0, io.SeekEnd); err != nil || have != p.Offset || size > bundle.BytesMax {
 		return Received{}, refusef(
 			"a piece at %d does not follow the %d bytes that have come, or the bundle is too large", p.Offset, have)
@@ -95,7 +98,7 @@ func (svc *Service) Receive(p Piece) (Received, error) {
 	if _, err := f.Write(p.Data); err != nil || !p.Last {
 		return Received{}, err
 	}
-	defer func() { _ = os.Remove(f.Name()) }() // on failure, the next upload replaces the file
+	defer func() { _ = os.Remove(f.Name()) }() // if removal fails, the next upload replaces the file
 	if _, err := svc.verifyBundle(f, size); err != nil {
 		return Received{}, refusef("%w", err)
 	}
@@ -127,7 +130,8 @@ func (svc *Service) Check(ref blob.Ref, use func(*bundle.Bundle) error) error {
 	return use(b)
 }
 
-// Request asks for an upgrade.
+// Request asks for an upgrade. Its Terms say where and how the upgrade is carried out. Bundles names one bundle for
+// each processor architecture. If Targets is set, only those sites and the sites below them are upgraded.
 type Request struct {
 	Terms
 	Bundles []string `json:"bundles" doc:"one for each kind of processor"`
@@ -202,12 +206,13 @@ func (svc *Service) publish(ctx context.Context, o Order, targets []string) (Sta
 	if err != nil {
 		return Status{}, err
 	}
-	// The ID is the current time, raised above the IDs of all known orders. The document also lists, by issuer, the
-	// orders of higher sites that this site knows. The new order supersedes exactly those.
+	// The ID is the current time, raised above the IDs of all known orders. The document also lists the ID of each
+	// known order from a higher site, by issuer. The new order supersedes exactly those orders.
 	o.ID = time.Now().UnixNano()
 	knownOrderIDs := map[string]int64{}
 	for _, order := range known {
 		o.ID = max(o.ID, order.ID+1)
+		// own marks an order that this site has issued.
 		if !order.own {
 			knownOrderIDs[order.Issuer] = order.ID
 		}

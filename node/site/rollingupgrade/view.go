@@ -31,8 +31,8 @@ type StoredOrder struct {
 	header *wire.Document
 
 	// knownHigherOrders holds, by issuer, the IDs of the higher sites' orders that this order's issuer knew of. A lower
-	// site's order overrides a higher site's only if it was issued in that knowledge. The map is nil in orders of
-	// earlier releases, which did not record it.
+	// site's order overrides a higher site's order only if its issuer already knew of that order. The map is nil in
+	// orders of earlier releases, which did not record it.
 	knownHigherOrders map[string]int64
 	received          int64 // when this site received it
 	maxOverriddenID   int64 // highest ID among the lower sites' orders that it overrides
@@ -50,8 +50,8 @@ func (svc *Service) effectiveOrder(filter func(*StoredOrder) bool) (*StoredOrder
 	return selectOrder(list), err
 }
 
-// orders lists the orders that filter accepts. It skips the orders of sites that are no longer above this one, such as
-// a former parent, so their IDs have no effect on later orders either.
+// orders lists the orders that filter accepts. It considers only the well-formed orders of this site and of the sites
+// now above it. The orders of a former parent are thus skipped, and their IDs have no effect on later orders either.
 func (svc *Service) orders(filter func(*StoredOrder) bool) (found []*StoredOrder, err error) {
 	err = svc.Ledger.View(func(b *bbolt.Bucket) error {
 		docs, err := issue.Documents(b)
@@ -76,6 +76,7 @@ func (svc *Service) orders(filter func(*StoredOrder) bool) (found []*StoredOrder
 				continue
 			}
 			o.Order = content.Order
+			// The document calls them After, because this order was issued after them.
 			o.knownHigherOrders = content.After
 			if filter(o) {
 				found = append(found, o)
@@ -165,7 +166,7 @@ func (svc *Service) ReportStage(ctx context.Context, o *StoredOrder, stage, deta
 	})
 }
 
-// Status is the state of an upgrade.
+// Status is the state of an upgrade. Version is empty if no upgrade has been ordered.
 type Status struct {
 	Version string     `json:"version" doc:"empty: none is ordered"`
 	Issuer  string     `json:"issuer,omitempty"`
@@ -182,7 +183,8 @@ func (s Status) Ended() bool {
 	return !slices.ContainsFunc(s.Nodes, func(p Progress) bool { return p.Stage != Done && !failedSites[p.Site] })
 }
 
-// Status returns the progress of every node, at this site and below, to which the effective order applies.
+// Status returns the progress of every node, at this site and below, to which the effective order applies. It considers
+// this site's own orders, and those of higher sites that include their subtree.
 func (svc *Service) Status(ctx context.Context) (Status, error) {
 	o, err := svc.effectiveOrder(func(o *StoredOrder) bool { return o.IncludeSubtree || o.own })
 	if err != nil || o == nil {
