@@ -44,7 +44,7 @@ func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 	var r rollingupgrade.Request
 	scope := f.String("scope", "site", "site or subtree")
 	const isNewOrder = true
-	show := upgradePrinter(f, isNewOrder)
+	waitAndPrint := upgradePrinter(f, isNewOrder)
 	f.Var((*command.List)(&r.Targets), "target", "only this site and those below it")
 	f.Alias("site", "target")
 	f.DurationVar(&r.HealthyFor, "settle", 30*time.Second, "how long a node must be healthy")
@@ -84,7 +84,7 @@ func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	return show(ctx, c, s)
+	return waitAndPrint(ctx, c, s)
 }
 
 func confirmUpgrade(f *command.Flags, r rollingupgrade.Request) error {
@@ -127,7 +127,7 @@ func runUpgradeCall(
 	return func(ctx context.Context, e command.Env, args []string) error {
 		f := command.NewFlags(e).ForNode()
 		const isNewOrder = false
-		show := upgradePrinter(f, isNewOrder)
+		waitAndPrint := upgradePrinter(f, isNewOrder)
 		c, err := f.ParseAndDial(args, 0, 0, "")
 		if err != nil {
 			return err
@@ -136,7 +136,7 @@ func runUpgradeCall(
 		if err != nil {
 			return err
 		}
-		return show(ctx, c, s)
+		return waitAndPrint(ctx, c, s)
 	}
 }
 
@@ -313,7 +313,7 @@ func runBundleMake(_ context.Context, e command.Env, args []string) error {
 	if err := durable.WriteFile(*out, data, 0o644); err != nil {
 		return err
 	}
-	return printBundle(f, *out, data, key.Public().Fingerprint().String())
+	return verifyAndPrintBundle(f, *out, data, key.Public().Fingerprint().String())
 }
 
 func bundleVerifyCommand() command.Command {
@@ -335,12 +335,12 @@ func bundleVerifyCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return printBundle(f, f.Args[0], data, *signer)
+			return verifyAndPrintBundle(f, f.Args[0], data, *signer)
 		},
 	}
 }
 
-func printBundle(f *command.Flags, name string, data []byte, signer string) error {
+func verifyAndPrintBundle(f *command.Flags, name string, data []byte, signer string) error {
 	b, err := bundle.Open(bytes.NewReader(data), int64(len(data)), []string{signer})
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
