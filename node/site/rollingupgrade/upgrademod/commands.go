@@ -170,6 +170,8 @@ func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *ap
 	}
 }
 
+// followUpgrade polls the status until the upgrade or ctx ends, and prints each change in a node's progress. It returns
+// the last status received.
 func followUpgrade(ctx context.Context, e command.Env, c *api.Client, s rollingupgrade.Status) rollingupgrade.Status {
 	for !s.Ended() {
 		select {

@@ -48,8 +48,11 @@ func (m *Module) open(h *module.Host) error {
 	}
 	releases, err := m.svc.Dir.State()
 	// A new release first runs on trial, and is rolled back if it is not healthy. The earlier release may be unable to
-	// read the state machine's redo file, so that file is disabled during a trial. It is also disabled if the release
-	// state cannot be read; the follower below reports that error.
+	// read the redo file, which the state machine uses for crash recovery. That file is therefore disabled during a
+	// trial.
+	//
+	// It is also disabled if the release state cannot be read. That error is not returned here, because the Follower
+	// created below reports it.
 	m.mesh.State.AvoidRedo(err != nil || releases.Trial != nil)
 	// Starts returns the number of earlier starts of this node. The current start is counted only once the node has
 	// joined its cluster.
@@ -57,7 +60,8 @@ func (m *Module) open(h *module.Host) error {
 	if err != nil {
 		return err
 	}
-	// The follower carries out upgrade orders on this node.
+	// The follower carries out upgrade orders on this node. It is unrelated to Raft followers. It calls Confirmed when
+	// a release has passed its trial.
 	follower := &rollingupgrade.Follower{
 		Node:       m.Config.Node,
 		Version:    m.Version,
@@ -133,6 +137,7 @@ func (m *Module) openService() error {
 	return err
 }
 
+// nodesToUpgrade lists the nodes of s and of all sites below it, parents first. Third-party platforms are left out.
 func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 	if s.ThirdParty {
 		return nil
