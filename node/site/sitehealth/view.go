@@ -11,6 +11,7 @@ import (
 	"fengsui/node/api"
 )
 
+// titles maps the IDs of problems and health checks to their display names.
 var titles = map[string]api.Wording{
 	Ledger:             {ZH: "记录库只读", EN: "read-only"},
 	BlockLists:         {ZH: "无法执行封禁名单", EN: "cannot block"},
@@ -61,12 +62,14 @@ func Title(id string) api.Wording { return cmp.Or(titles[id], api.Wording{ZH: id
 
 // View converts a site's health report, which may be nil, to its API form. reached is false if the site is unreachable.
 //
-// The state of an unreachable site is unknown, unless its last report said that it is stuck (cannot deliver its
-// alerts). The state is also unknown if the site has sent no full report, unless it has a problem worse than a warning.
-// A full report is recognized by its enforcement state, which says whether block lists are enforced.
+// The site's state is normally the level of its worst problem. It is unknown in two cases. One is that the site is
+// unreachable, unless its last report said that it is stuck (cannot deliver its alerts). The other is that the site has
+// sent no full report, and has no problem worse than a warning.
 func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 	out := api.SiteHealth{
-		State:       api.SiteOK,
+		State: api.SiteOK,
+		// Only a full report says whether block lists are enforced, so that field shows whether the report is a full
+		// one.
 		Reported:    h.GetEnforcement() != "",
 		Stale:       h != nil && !reached,
 		Waiting:     h.GetWaiting(),
@@ -90,7 +93,8 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 			Detail: p.Detail,
 		})
 	}
-	// The worst problem comes first, and determines the state. A mere warning leaves the state OK.
+	// The worst problem comes first. Its level becomes the site's state, except that a mere warning leaves the state
+	// OK.
 	if len(out.Problems) > 0 && out.Problems[0].Level != api.SiteWarning {
 		out.State = out.Problems[0].Level
 	}
@@ -121,7 +125,8 @@ func Describe(h api.SiteHealth, wanted func(api.SiteProblem) bool) api.Wording {
 			detail = p.Node
 		}
 		if detail != "" {
-			// The detail is passed as an error, so that it is translated for the Chinese text.
+			// Wordingf takes a Chinese and an English format, which share the arguments. It translates arguments that
+			// are errors, so the detail is passed as one.
 			p.Title = api.Wordingf("%[1]s：%[3]s", "%[2]s: %[3]s", p.Title.ZH, p.Title.EN, errors.New(detail))
 		}
 		zh = append(zh, p.Title.ZH)
