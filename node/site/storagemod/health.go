@@ -19,12 +19,12 @@ import (
 func (m *Module) HistoryStatus() api.HistoryStatus {
 	s := m.History.Stats()
 	shares := make([]api.HistoryShare, 0, len(s.Usage.Shares))
-	for _, p := range s.Usage.Shares {
+	for _, child := range s.Usage.Shares {
 		shares = append(shares, api.HistoryShare{
-			Site:  p.Site.String(),
-			Bytes: p.Bytes,
-			Share: p.FairShare,
-			Waits: p.Throttled,
+			Site:  child.Site.String(),
+			Bytes: child.Bytes,
+			Share: child.FairShare,
+			Waits: child.Throttled,
 		})
 	}
 	return api.HistoryStatus{
@@ -68,11 +68,11 @@ func diskFull(since time.Time) *ledger.ReadOnly {
 // orLeaderDiskFull returns ro if it is not nil. Otherwise it returns a disk-full reason if the intake is stalled
 // because the ledger is low on space. This is how a follower learns that its leader's disk is full. The intake is the
 // queue that delivers this node's records to the ledger.
-func orLeaderDiskFull(ro *ledger.ReadOnly, in ingest.Stats) *ledger.ReadOnly {
-	if ro == nil && in.Waiting && in.Stall != nil && errors.Is(in.Stall.Err, cluster.ErrLowSpace) {
-		return diskFull(in.Stall.Since)
+func orLeaderDiskFull(readOnly *ledger.ReadOnly, intake ingest.Stats) *ledger.ReadOnly {
+	if readOnly == nil && intake.Waiting && intake.Stall != nil && errors.Is(intake.Stall.Err, cluster.ErrLowSpace) {
+		return diskFull(intake.Stall.Since)
 	}
-	return ro
+	return readOnly
 }
 
 // Refusal returns why the ledger accepts no writes from this node, or nil if it does accept them.
@@ -85,21 +85,21 @@ func (m *Module) Refusal() *ledger.ReadOnly {
 
 // DescribeReadOnly explains why the ledger accepts no writes from this node, since when, and what to do. It returns ""
 // if the ledger is writable.
-func DescribeReadOnly(ro *ledger.ReadOnly, in ingest.Stats) string {
-	ro = orLeaderDiskFull(ro, in)
-	if ro == nil {
+func DescribeReadOnly(readOnly *ledger.ReadOnly, intake ingest.Stats) string {
+	readOnly = orLeaderDiskFull(readOnly, intake)
+	if readOnly == nil {
 		return ""
 	}
-	if errors.Is(ro.Err, cluster.ErrNoLeader) {
-		ro = &ledger.ReadOnly{Why: ro.Why + " (" + api.QuorumAdvice + ")", Since: ro.Since}
+	if errors.Is(readOnly.Err, cluster.ErrNoLeader) {
+		readOnly = &ledger.ReadOnly{Why: readOnly.Why + " (" + api.QuorumAdvice + ")", Since: readOnly.Since}
 	}
 	// Unspooled counts the records that are only in memory, because this node's disk is full or failing.
-	if in.Unspooled > 0 {
+	if intake.Unspooled > 0 {
 		return fmt.Sprintf(
-			"%v; this node's disk takes nothing either: %d records are in memory alone and lost if it stops", ro,
-			in.Unspooled)
+			"%v; this node's disk takes nothing either: %d records are in memory alone and lost if it stops", readOnly,
+			intake.Unspooled)
 	}
-	return ro.Error()
+	return readOnly.Error()
 }
 
 func (m *Module) checkLedger(context.Context) (telemetry.State, string) {
