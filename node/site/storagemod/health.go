@@ -13,9 +13,14 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
-// HistoryStatus returns the state of the history, the archive of old ledger records. In the result, Shed counts the
-// records that were discarded for lack of space. Parts lists each site's usage: Share is the bytes that the site may
-// use when the archive is full, and Waits means that its uploads are paused.
+// HistoryStatus returns the state of the history. The history is the archive of old records of the ledger, which is the
+// site's replicated state. Records are archived in ranges called runs, each as one segment file.
+//
+// In the result, Waiting counts the closed runs that are still in the ledger, and Missing the segments that this node
+// has yet to fetch. Shed counts the records that were discarded for lack of space.
+//
+// Parts lists each site's usage. Share is the bytes that the site may use when the archive is full, and Waits means
+// that its uploads are paused.
 func (m *Module) HistoryStatus() api.HistoryStatus {
 	s := m.History.Stats()
 	shares := make([]api.HistoryShare, 0, len(s.Usage.Shares))
@@ -65,9 +70,11 @@ func diskFull(since time.Time) *ledger.ReadOnly {
 	}
 }
 
-// orLeaderDiskFull returns ro if it is not nil. Otherwise it returns a disk-full reason if the intake is stalled
-// because the ledger is low on space. This is how a follower learns that its leader's disk is full. The intake is the
-// queue that delivers this node's records to the ledger.
+// orLeaderDiskFull returns readOnly if it is not nil. Otherwise it returns a disk-full reason if the intake is stalled
+// because the ledger is low on space. This is how a follower learns that its leader's disk is full.
+//
+// The intake is the queue that delivers this node's records to the ledger. Its Waiting flag means that the ledger has
+// not answered for a while.
 func orLeaderDiskFull(readOnly *ledger.ReadOnly, intake ingest.Stats) *ledger.ReadOnly {
 	if readOnly == nil && intake.Waiting && intake.Stall != nil && errors.Is(intake.Stall.Err, cluster.ErrLowSpace) {
 		return diskFull(intake.Stall.Since)
@@ -110,6 +117,8 @@ func (m *Module) checkLedger(context.Context) (telemetry.State, string) {
 	return telemetry.OK, "led by " + leader
 }
 
+// checkIntake reports records that the intake has dropped or cannot deliver. The spool is the part of its queue that is
+// on disk.
 func (m *Module) checkIntake(context.Context) (telemetry.State, string) {
 	s := m.Intake.Stats()
 	switch {
