@@ -116,7 +116,7 @@ func TestANodeDoesNotLeaveWithTheOnlyCopy(t *testing.T) {
 		"the records are in the state": {journal.Run{Holders: []string{"n1"}}, 0},
 		"it timed out":                 {journal.Run{Dropped: true, Expired: true}, 0},
 	} {
-		if got := tree.HeldOnlyBy("n1", []*journal.Run{&c.run}, nodes); got != c.want {
+		if got := tree.CountRunsHeldOnlyBy("n1", []*journal.Run{&c.run}, nodes); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)
 		}
 	}

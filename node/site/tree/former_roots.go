@@ -30,7 +30,7 @@ const (
 // for its own site and the sites below it. This gives the peer no new power, because it can issue certificates for
 // those sites anyway.
 type formerRoots struct {
-	t          *Tree
+	tree       *Tree
 	docs       *docstore.Store
 	collection *docstore.Collection[*formerDocument]
 }
@@ -43,7 +43,7 @@ type formerDocument struct {
 func (t *Tree) openFormerRoots() {
 	docs := t.Documents()
 	t.formerRoots = &formerRoots{
-		t:          t,
+		tree:       t,
 		docs:       docs,
 		collection: docstore.Open[*formerDocument](docs, "former roots", formerRootsMax),
 	}
@@ -55,14 +55,14 @@ func (t *Tree) openFormerRoots() {
 
 // own returns the roots under which this site signed before it joined this tree.
 func (f *formerRoots) own() []enrol.FormerRoots {
-	if joined := f.t.Cred.Member.Joined; joined != nil {
+	if joined := f.tree.Cred.Member.Joined; joined != nil {
 		return joined.Former
 	}
 	return nil
 }
 
-// list returns the former roots in the ledger of the sites for which include returns true.
-func (f *formerRoots) list(include func(identity.Site) bool) (list []enrol.FormerRoots, _ error) {
+// listStored returns the former roots in the ledger of the sites for which include returns true.
+func (f *formerRoots) listStored(include func(identity.Site) bool) (list []enrol.FormerRoots, _ error) {
 	all, err := f.collection.All()
 	for _, d := range all {
 		if include(d.Site) {
@@ -74,14 +74,14 @@ func (f *formerRoots) list(include func(identity.Site) bool) (list []enrol.Forme
 
 // load makes this node trust all known former roots.
 func (f *formerRoots) load() error {
-	list, err := f.list(func(identity.Site) bool { return true })
+	list, err := f.listStored(func(identity.Site) bool { return true })
 	var parsed []identity.Former
 	for _, r := range append(list, f.own()...) {
 		if p, err := r.Parse(); err == nil { // each was checked before it was stored
 			parsed = append(parsed, p)
 		}
 	}
-	f.t.Cred.Trust.SetFormer(parsed)
+	f.tree.Cred.Trust.SetFormer(parsed)
 	return err
 }
 
@@ -90,7 +90,7 @@ func (f *formerRoots) run(ctx context.Context) error {
 	for {
 		changed := f.collection.Watch()
 		if err := f.load(); err != nil {
-			f.t.Log.Warn("the former roots cannot be read", "error", err)
+			f.tree.Log.Warn("the former roots cannot be read", "error", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -100,9 +100,9 @@ func (f *formerRoots) run(ctx context.Context) error {
 	}
 }
 
-// store commits those former roots in list that are not in the ledger yet. reporter is the site that the list came
+// commitNew commits those former roots in list that are not in the ledger yet. reporter is the site that the list came
 // from. It is an error if a root belongs neither to reporter nor to a site below it.
-func (f *formerRoots) store(ctx context.Context, reporter identity.Site, list []enrol.FormerRoots) error {
+func (f *formerRoots) commitNew(ctx context.Context, reporter identity.Site, list []enrol.FormerRoots) error {
 	for _, r := range list {
 		if _, err := r.Parse(); err != nil {
 			return err
@@ -114,12 +114,12 @@ func (f *formerRoots) store(ctx context.Context, reporter identity.Site, list []
 		if _, err := f.collection.Get(id); err == nil {
 			continue
 		}
-		stored, err := f.list(reporter.Contains)
+		stored, err := f.listStored(reporter.Contains)
 		if err != nil {
 			return err
 		}
 		// The limit applies only to what a child reports.
-		if f.t.Site.Above(reporter) && len(stored) >= formerPerChildMax {
+		if f.tree.Site.Above(reporter) && len(stored) >= formerPerChildMax {
 			return fmt.Errorf("%s reports more than %d former roots", reporter, formerPerChildMax)
 		}
 		r.Until = r.Until.UTC()
@@ -143,10 +143,10 @@ func (f *formerRoots) serve(ctx context.Context, conn net.Conn, peer identity.Pe
 	if err := json.NewDecoder(io.LimitReader(conn, formerBytesMax)).Decode(&theirs); err != nil {
 		return fmt.Errorf("read former roots: %w", err)
 	}
-	if err := f.store(ctx, peer.Site, theirs); err != nil {
+	if err := f.commitNew(ctx, peer.Site, theirs); err != nil {
 		return err
 	}
-	ours, err := f.list(func(s identity.Site) bool { return s == f.t.Site })
+	ours, err := f.listStored(func(s identity.Site) bool { return s == f.tree.Site })
 	if err != nil {
 		return err
 	}
@@ -162,7 +162,7 @@ func (f *formerRoots) uplink(
 		changed := f.collection.Watch()
 		if err := f.exchange(ctx, parent, open); err != nil {
 			// This is expected if the parent runs an earlier release.
-			f.t.Log.Debug("the former roots were not exchanged with the parent", "error", err)
+			f.tree.Log.Debug("the former roots were not exchanged with the parent", "error", err)
 			retry.Wait(ctx)
 			continue
 		}
@@ -181,10 +181,10 @@ func (f *formerRoots) uplink(
 func (f *formerRoots) exchange(
 	ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error),
 ) error {
-	if err := f.store(ctx, f.t.Site, f.own()); err != nil {
+	if err := f.commitNew(ctx, f.tree.Site, f.own()); err != nil {
 		return err
 	}
-	ours, err := f.list(f.t.Site.Contains)
+	ours, err := f.listStored(f.tree.Site.Contains)
 	if err != nil {
 		return err
 	}
@@ -203,5 +203,5 @@ func (f *formerRoots) exchange(
 	if err := json.NewDecoder(io.LimitReader(conn, formerBytesMax)).Decode(&theirs); err != nil {
 		return err
 	}
-	return f.store(ctx, parent, theirs)
+	return f.commitNew(ctx, parent, theirs)
 }

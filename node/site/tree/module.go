@@ -104,9 +104,9 @@ func (t *Tree) open(h *module.Host) error {
 	}
 	// health returns this node's latest encoded health report for the site's other nodes, or nil if the report is
 	// stale.
-	health := func() []byte { return t.health.node.Load().ifFresh().encoded }
+	encodedNodeHealth := func() []byte { return t.health.node.Load().ifFresh().encoded }
 	t.Serve(link.KindMember,
-		(&membership.Handler{Join: t.admitNode, Site: t.siteStateFor, Vitals: t.Hooks.Vitals, Health: health}).Serve)
+		(&membership.Handler{Join: t.admitNode, Site: t.siteStateFor, Vitals: t.Hooks.Vitals, Health: encodedNodeHealth}).Serve)
 	// Services start in ascending Order and stop in reverse. Budget limits the time for stopping, and Why gives the
 	// reason for the Order. The service "cascade" runs the connections to the parent and the children, and "line"
 	// gossips their state to the site's other nodes.
@@ -115,7 +115,7 @@ func (t *Tree) open(h *module.Host) error {
 			Name:   "cascade",
 			Order:  70,
 			Budget: 3 * time.Second,
-			Run:    t.run,
+			Run:    t.loop,
 			Why:    "sessions end while the ledger still takes their last batch",
 		},
 		lifecycle.Service{

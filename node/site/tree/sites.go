@@ -66,9 +66,9 @@ func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, err
 	return out, nil
 }
 
-// siteOf converts a child site's entry in the register of enrolled members to its API form. Holder is the node that
+// apiSiteOf converts a child site's entry in the register of enrolled members to its API form. Holder is the node that
 // holds the link to the child.
-func siteOf(m *wire.Member) api.Site {
+func apiSiteOf(m *wire.Member) api.Site {
 	stateNames := map[wire.EnrolState]string{
 		wire.EnrolPending:  "pending",
 		wire.EnrolApproved: "approved",
@@ -120,7 +120,7 @@ func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRem
 		if err != nil {
 			return out, err
 		}
-		if soleCopies := HeldOnlyBy(node, runs, t.mesh.Voters()); soleCopies > 0 {
+		if soleCopies := CountRunsHeldOnlyBy(node, runs, t.mesh.Voters()); soleCopies > 0 {
 			return out, api.Problemf(api.CodeConflict,
 				"wait until `fengsui node status` of another node shows none to be fetched",
 				"%d history segments are stored only on %s", soleCopies, node)
@@ -206,9 +206,9 @@ func (t *Tree) registerIfUnknown(ctx context.Context, node string) error {
 	return nil
 }
 
-// HeldOnlyBy counts the runs (archived ranges of the journal) whose records would be lost with a node, because no other
+// CountRunsHeldOnlyBy counts the runs (archived ranges of the journal) whose records would be lost with a node, because no other
 // node of the site has their segment file.
-func HeldOnlyBy(node string, runs []*journal.Run, nodes []string) (count int) {
+func CountRunsHeldOnlyBy(node string, runs []*journal.Run, nodes []string) (count int) {
 	for _, r := range runs {
 		// Dropped means that the run's records have left the ledger and exist only in its segment file.
 		fileIsNeeded := r.Dropped && !r.Expired

@@ -17,35 +17,35 @@ import (
 // ParentStatus describes the link to the parent. It returns nil at the top site. The site's leader maintains that link,
 // and is reported as its Holder.
 func (t *Tree) ParentStatus() *api.ParentStatus {
-	p := t.uplinkParent()
-	if p.Site == "" {
+	parent := t.uplinkParent()
+	if parent.Site == "" {
 		return nil
 	}
-	st := t.Up.State()
+	linkState := t.Up.State()
 	leader, _ := t.Cluster.Leader()
 	out := &api.ParentStatus{
-		Site:           p.Site.String(),
-		Connected:      st.Connected,
+		Site:           parent.Site.String(),
+		Connected:      linkState.Connected,
 		UplinkNode:     leader,
-		Addr:           st.Addr,
-		Since:          st.Since,
-		Addrs:          p.Addrs,
+		Addr:           linkState.Addr,
+		Since:          linkState.Since,
+		Addrs:          parent.Addrs,
 		BlockedClasses: t.Up.blockedClasses(),
 	}
-	if st.Err != nil {
-		out.Error = st.Err.Error()
+	if linkState.Err != nil {
+		out.Error = linkState.Err.Error()
 	}
-	if errors.Is(st.Err, link.ErrRefused) { // the parent gives no reason, but clock skew is a common cause
+	if errors.Is(linkState.Err, link.ErrRefused) { // the parent gives no reason, but clock skew is a common cause
 		out.Error += " (this clock says " + time.Now().Format(time.DateTime+" MST") +
 			": a clock that is wrong, here or there, is a common reason)"
 	}
 	// A link that is connected still counts as down while the parent does not accept the heartbeat stream.
-	if heartbeat := t.Up.heartbeat(); st.Connected && !heartbeat.Connected {
+	if heartbeat := t.Up.heartbeat(); linkState.Connected && !heartbeat.Connected {
 		out.Connected = false
 		out.Since = heartbeat.Since
-		out.Error = "it answers at " + st.Addr + " and takes nothing from this site yet"
+		out.Error = "it answers at " + linkState.Addr + " and takes nothing from this site yet"
 		if out.Since.IsZero() {
-			out.Since = st.Since
+			out.Since = linkState.Since
 		}
 		// The parent has no handler for heartbeat streams, so it must run the first release.
 		if errors.Is(heartbeat.Err, link.ErrKindUnknown) {
@@ -56,7 +56,7 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		}
 	}
 	if !out.Connected {
-		t.addAdvice(out, st.Err)
+		t.addAdvice(out, linkState.Err)
 	}
 	if leader != t.Config.Node {
 		// Only the leader knows when the link went down. It gossips that time in the field Cut, which is "" while the
@@ -73,37 +73,37 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 const keyRefusalThreshold = 15 * time.Second
 
 // addAdvice explains why there is no link and how to fix it, if the network is not the cause.
-func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
-	revoked := t.mesh.Link.Revoked()
+func (t *Tree) addAdvice(status *api.ParentStatus, linkErr error) {
+	revocation := t.mesh.Link.Revoked()
 	// ErrKindRefused means that the parent does not allow this site to open a heartbeat stream. If that lasts long
 	// although the site's certificate is still valid, the parent must be refusing the site's key.
 	heartbeatRefused := errors.Is(t.Up.heartbeat().Err, link.ErrKindRefused) &&
 		t.Up.unansweredFor() > keyRefusalThreshold && time.Now().Before(t.Cred.SiteCertificate().NotAfter())
-	revokedByParent := revoked != nil && revoked.By.String() == p.Site
-	connectedButNotAccepted := err == nil && p.Addr != ""
+	revokedByParent := revocation != nil && revocation.By.String() == status.Site
+	connectedButNotAccepted := linkErr == nil && status.Addr != ""
 	switch {
-	case p.UplinkNode == "":
-		p.Error = "this site has no leader, and only the leader holds the link"
+	case status.UplinkNode == "":
+		status.Error = "this site has no leader, and only the leader holds the link"
 		if t.lacksQuorum() {
-			p.Advice = &api.Wording{ZH: "启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover", EN: api.QuorumAdvice}
+			status.Advice = &api.Wording{ZH: "启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover", EN: api.QuorumAdvice}
 		}
 	// Only the leader, which holds the link, knows the cause.
-	case p.UplinkNode != t.Config.Node:
-	case errors.Is(err, link.ErrRevoked) || revokedByParent || heartbeatRefused:
-		p.Error = "it refuses this site's key, which was revoked or has been replaced, as after restoring an older backup"
-		p.Advice = &api.Wording{
+	case status.UplinkNode != t.Config.Node:
+	case errors.Is(linkErr, link.ErrRevoked) || revokedByParent || heartbeatRefused:
+		status.Error = "it refuses this site's key, which was revoked or has been replaced, as after restoring an older backup"
+		status.Advice = &api.Wording{
 			ZH: fmt.Sprintf("在 %[1]s 执行 fengsui site revoke %[2]s 和 fengsui site invite %[2]s；然后停止本节点，执行 fengsui node init --invite FILE，数据会保留",
-				p.Site, t.Site),
+				status.Site, t.Site),
 			EN: fmt.Sprintf("at %[1]s: fengsui site revoke %[2]s, then fengsui site invite %[2]s; stop this node and run fengsui node init --invite FILE, which keeps the data",
-				p.Site, t.Site),
+				status.Site, t.Site),
 		}
-	case errors.Is(err, link.ErrRefused) || errors.Is(err, link.ErrUntrusted):
-		p.Advice = &api.Wording{
+	case errors.Is(linkErr, link.ErrRefused) || errors.Is(linkErr, link.ErrUntrusted):
+		status.Advice = &api.Wording{
 			ZH: "上级有应答，但证书未通过验证：核对两端的时钟，以及 fengsui node status 显示的信任根",
 			EN: "the parent answers, but a certificate is not accepted: compare both clocks, and the roots in fengsui node status",
 		}
-	case connectedButNotAccepted || errors.Is(err, link.ErrNotReady) || errors.Is(err, link.ErrBusy):
-		p.Advice = &api.Wording{
+	case connectedButNotAccepted || errors.Is(linkErr, link.ErrNotReady) || errors.Is(linkErr, link.ErrBusy):
+		status.Advice = &api.Wording{
 			ZH: "上级有应答，但暂不接收：在上级执行 fengsui node doctor",
 			EN: "the parent answers, but takes nothing now: run fengsui node doctor there",
 		}
@@ -126,10 +126,10 @@ func (t *Tree) checkParent(context.Context) (telemetry.State, string) {
 }
 
 func (t *Tree) checkClockOffset(context.Context) (telemetry.State, string) {
-	off, known := t.Up.Offset()
-	if known && off.Abs() > reparent.OffsetMax {
+	offset, known := t.Up.Offset()
+	if known && offset.Abs() > reparent.OffsetMax {
 		return telemetry.Degraded, fmt.Sprintf(
-			"this clock and the parent's are %v apart: is NTP running here and there?", off.Abs().Round(time.Second))
+			"this clock and the parent's are %v apart: is NTP running here and there?", offset.Abs().Round(time.Second))
 	}
 	return telemetry.OK, ""
 }

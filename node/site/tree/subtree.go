@@ -17,7 +17,7 @@ import (
 // other site above to which it may connect.
 func (t *Tree) Protected() []netip.Addr {
 	addrs := slices.Clone(t.Live.Load().Parent.Via)
-	addrs = append(addrs, addresses(t.Enrolment())...)
+	addrs = append(addrs, nodeAddressesOf(t.Enrolment())...)
 	for _, target := range t.Lineage.Document().UplinkTargets(t.Site) {
 		addrs = append(addrs, t.locateAncestor(target.Site).Addrs...)
 	}

@@ -40,7 +40,7 @@ func (t *Tree) openTopologyControl() {
 		Logger:           log,
 	}
 	t.selector = &reparent.ParentSelector{
-		Site: t.Site, Tree: &t.Lineage, Probe: t.probeUplink, Logger: log,
+		Site: t.Site, Tree: &t.Lineage, Probe: t.testUplink, Logger: log,
 		EnrolledParent: func() identity.Site { return identity.Site(t.Enrolment().GetSite()) },
 		LastHeartbeat:  func() time.Time { return t.Up.heartbeat().Last },
 	}
@@ -52,9 +52,9 @@ func (t *Tree) openTopologyControl() {
 	})
 }
 
-// probeUplink tests whether the uplink could go to the given site.
-func (t *Tree) probeUplink(ctx context.Context, at identity.Site) error {
-	s, err := uplink.Call(ctx, t.mesh.Link, t.locateAncestor(at), link.KindTopology)
+// testUplink tests whether the uplink could go to the given site.
+func (t *Tree) testUplink(ctx context.Context, site identity.Site) error {
+	s, err := uplink.Call(ctx, t.mesh.Link, t.locateAncestor(site), link.KindTopology)
 	if err != nil {
 		return err
 	}
@@ -75,17 +75,17 @@ func (t *Tree) OpenRenewalStream(ctx context.Context) (net.Conn, error) {
 func (t *Tree) locateAncestor(site identity.Site) uplink.Parent {
 	addrs := t.Live.Load().Parent.AddressesOf(site.String())
 	// Lineage holds the topology document. A Station is the document's record of a site's addresses and key.
-	known := t.Lineage.Document().Station(site).Addrs
+	recordedAddrs := t.Lineage.Document().Station(site).Addrs
 	if enrolledParent := t.Enrolment(); enrolledParent.GetSite() == site.String() {
 		addrs = slices.Concat(t.Live.Load().Parent.Via, addrs)
-		known = append(addresses(enrolledParent), known...)
+		recordedAddrs = append(nodeAddressesOf(enrolledParent), recordedAddrs...)
 		// the site joined its parent later, and a restored ledger may hold only outdated addresses
 		if m := t.Cred.Member; m.Joined != nil {
-			known = append(known, m.Parent.Addrs...)
+			recordedAddrs = append(recordedAddrs, m.Parent.Addrs...)
 		}
 	}
 	if len(addrs) == 0 {
-		for _, addr := range known {
+		for _, addr := range recordedAddrs {
 			if !slices.Contains(addrs, addr) {
 				addrs = append(addrs, addr)
 			}
@@ -120,20 +120,20 @@ func (t *Tree) adoptionRefusal() string {
 	return ""
 }
 
-// addCounts adds record counts to the state that this site reports. Backlog counts the records that the parent has not
+// addRecordCounts adds record counts to the state that this site reports. Backlog counts the records that the parent has not
 // received yet. Counts has this site's own produced, delivered and discarded records, by class. Owes lists the former
 // children whose records this site has yet to forward.
-func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*journal.StreamState) {
+func (t *Tree) addRecordCounts(state *wire.SiteState, topo *topology.Document, streams []*journal.StreamState) {
 	formerChildren := slices.DeleteFunc(topo.Sites(), func(site identity.Site) bool {
 		return topo.Place(site).Former != t.Site
 	})
 	for _, stream := range streams {
-		if s.Parent != "" && stream.Pending() > 0 {
-			s.Backlog += stream.Pending()
+		if state.Parent != "" && stream.Pending() > 0 {
+			state.Backlog += stream.Pending()
 			for _, site := range formerChildren {
 				// Carries reports whether the records of the stream's origin may pass through the former child.
-				if topo.Carries(site, stream.Origin) && !slices.Contains(s.Owes, site.String()) {
-					s.Owes = append(s.Owes, site.String())
+				if topo.Carries(site, stream.Origin) && !slices.Contains(state.Owes, site.String()) {
+					state.Owes = append(state.Owes, site.String())
 				}
 			}
 		}
@@ -141,10 +141,10 @@ func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*
 			continue
 		}
 		// Consecutive streams of the same class share one entry.
-		if len(s.Counts) == 0 || s.Counts[len(s.Counts)-1].Class != stream.Class {
-			s.Counts = append(s.Counts, &wire.ClassCount{Class: stream.Class})
+		if len(state.Counts) == 0 || state.Counts[len(state.Counts)-1].Class != stream.Class {
+			state.Counts = append(state.Counts, &wire.ClassCount{Class: stream.Class})
 		}
-		c := s.Counts[len(s.Counts)-1]
+		c := state.Counts[len(state.Counts)-1]
 		c.Produced += stream.Produced()
 		c.Delivered += stream.Delivered()
 		c.Shed += stream.Shed
@@ -156,8 +156,8 @@ func (t *Tree) Topology(context.Context) (api.TopologySite, error) { return t.Vi
 
 // View returns this site and all sites below it as a tree.
 func (t *Tree) View() (api.TopologySite, error) {
-	sum, err := t.Subtree()
-	return reparent.View(t.Site.String(), sum.GetSites(), t.Lineage.Document()), err
+	summary, err := t.Subtree()
+	return reparent.View(t.Site.String(), summary.GetSites(), t.Lineage.Document()), err
 }
 
 func (t *Tree) skewedClocks() (string, int) {
@@ -192,11 +192,11 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 // Steering changes the shape of the tree.
 type Steering struct{ *reparent.Planner }
 
-// Steer commits an order, which is an operator's request to change the tree, such as to move a site below another
+// IssueOrder commits an order, which is an operator's request to change the tree, such as to move a site below another
 // parent.
-func (s Steering) Steer(ctx context.Context, o topology.Order) (topology.Document, error) {
-	c, err := s.Planner.ApplyOrder(ctx, o)
-	return c, api.LedgerProblem(err)
+func (s Steering) IssueOrder(ctx context.Context, o topology.Order) (topology.Document, error) {
+	document, err := s.Planner.ApplyOrder(ctx, o)
+	return document, api.LedgerProblem(err)
 }
 
 // Export returns the signed topology document.
@@ -207,8 +207,8 @@ func (s Steering) Export() (api.SignedTopology, error) {
 
 // Import commits a signed topology document.
 func (s Steering) Import(ctx context.Context, signed api.SignedTopology) (topology.Document, error) {
-	c, err := s.Planner.Import(ctx, signed.PEM)
-	return c, api.LedgerProblem(err)
+	document, err := s.Planner.Import(ctx, signed.PEM)
+	return document, api.LedgerProblem(err)
 }
 
 // Steering returns the planner, with its errors converted for the API.

@@ -115,7 +115,7 @@ func (t *Tree) openServers() error {
 		OnRenewed:     t.mesh.Link.Renewed,
 		ParentChain:   t.parentChain,
 		Tree:          &t.Lineage,
-		Roots:         roots{t},
+		Roots:         rootsPolicy{t},
 		ReSign:        t.resignStalePolicy,
 		Logger:        log,
 	})
@@ -149,27 +149,27 @@ func (t *Tree) openServers() error {
 func (t *Tree) Serve(kind link.Kind, f func(context.Context, net.Conn, identity.Peer) error) {
 	t.mesh.Link.Handle(kind, func(ctx context.Context, s *link.Stream) {
 		t.mu.Lock()
-		base := t.ctx
-		if base != nil {
+		runCtx := t.ctx
+		if runCtx != nil {
 			t.serving.Add(1)
 		}
 		t.mu.Unlock()
-		if base == nil {
+		if runCtx == nil {
 			return // not running: the peer retries
 		}
 		defer t.serving.Done()
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		defer context.AfterFunc(base, cancel)()
+		defer context.AfterFunc(runCtx, cancel)()
 		if err := f(ctx, s, s.Peer()); err != nil && ctx.Err() == nil {
 			t.Log.Info("a session ended", "kind", kind.String(), "peer", s.Peer().String(), "error", err)
 		}
 	})
 }
 
-// run serves the child sites. While this node is the leader, it also maintains the uplink, the connection to the parent
+// loop serves the child sites. While this node is the leader, it also maintains the uplink, the connection to the parent
 // site. It returns when ctx and all sessions have ended.
-func (t *Tree) run(ctx context.Context) error {
+func (t *Tree) loop(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	t.mu.Lock()
@@ -184,7 +184,7 @@ func (t *Tree) run(ctx context.Context) error {
 	// The map keys name the loops in the log. "former" maintains the former roots, "chart" is the topology planner,
 	// "roll" removes revoked nodes from the cluster, and "shelves" synchronizes observations with the site's other
 	// nodes.
-	for loopName, run := range map[string]func(context.Context) error{
+	for loopName, loop := range map[string]func(context.Context) error{
 		"uplink": func(ctx context.Context) error { t.runUplinkWhileLeader(ctx); return nil },
 		"keys":   t.Keys.Run,
 		"former": t.formerRoots.run,
@@ -194,9 +194,9 @@ func (t *Tree) run(ctx context.Context) error {
 		"platforms": t.Hooks.Platforms.Run,
 		"shelves":   t.runObservationSync,
 	} {
-		loops.Go(func() { _ = t.Lifecycle.Supervise(ctx, loopName, run) }) // always nil
+		loops.Go(func() { _ = t.Lifecycle.Supervise(ctx, loopName, loop) }) // always nil
 	}
-	err := t.announceStart(ctx)
+	err := t.announceStartAndWatch(ctx)
 	if err == nil {
 		<-ctx.Done()
 	}
@@ -215,7 +215,7 @@ var ErrDiskCopy = errors.New("another process runs on a copy of this disk: empty
 // watchDiskCopy returns nil when ctx ends, or an error when the ledger records more starts of this node than count, the
 // number of the current start. The later start must be that of another process with a copy of this node's disk, and one
 // of the two must stop.
-func (t *Tree) watchDiskCopy(ctx context.Context, count uint64) error {
+func (t *Tree) watchDiskCopy(ctx context.Context, thisStart uint64) error {
 	ledger := t.Table(schema.TableRegister)
 	self := identity.Peer{Site: t.Site, Node: t.Config.Node, Key: t.Cred.NodeKey.Public()}
 	for {
@@ -224,8 +224,8 @@ func (t *Tree) watchDiskCopy(ctx context.Context, count uint64) error {
 		switch {
 		case err != nil:
 			return err
-		case recorded > count:
-			return fmt.Errorf("%w (started %d times, this is the start number %d)", ErrDiskCopy, recorded, count)
+		case recorded > thisStart:
+			return fmt.Errorf("%w (started %d times, this is the start number %d)", ErrDiskCopy, recorded, thisStart)
 		}
 		select {
 		case <-ctx.Done():
@@ -250,9 +250,9 @@ func (t *Tree) startCount(node identity.Peer) (uint64, error) {
 	return register.Starts(t.Table(schema.TableRegister), node)
 }
 
-// announceStart records this node's start in the ledger, and retries until that succeeds. An error means that the node
+// announceStartAndWatch records this node's start in the ledger, and retries until that succeeds. An error means that the node
 // must stop, for example because another process runs on a copy of its disk.
-func (t *Tree) announceStart(ctx context.Context) error {
+func (t *Tree) announceStartAndWatch(ctx context.Context) error {
 	count, err := t.Cred.CountStart()
 	if err != nil {
 		return fmt.Errorf("count this start: %w", err)

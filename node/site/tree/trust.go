@@ -24,16 +24,16 @@ const (
 	nameRoots = "tree"
 )
 
-// roots implements keyrotation.Roots with a policy.
-type roots struct{ t *Tree }
+// rootsPolicy implements keyrotation.Roots with a policy.
+type rootsPolicy struct{ t *Tree }
 
 // Changed returns a channel that is closed when the next policy arrives.
-func (r roots) Changed() <-chan struct{} {
+func (r rootsPolicy) Changed() <-chan struct{} {
 	return r.t.Table(schema.TableIssue).WatchTopic(issue.TopicDocuments)
 }
 
 // Announce issues the next version of the policy with the list of roots.
-func (r roots) Announce(ctx context.Context, rootCerts []*identity.Certificate) error {
+func (r rootsPolicy) Announce(ctx context.Context, rootCerts []*identity.Certificate) error {
 	_, err := r.t.Publisher.Issue(ctx, issue.Draft{
 		Kind: kindRoots,
 		Name: nameRoots,
@@ -125,7 +125,7 @@ func (t *Tree) removeRevokedNodes(ctx context.Context) {
 	c := t.Cluster
 	for ctx.Err() == nil {
 		leaderChanged := c.LeaderWatch()
-		changed := t.Register.Changed()
+		registerChanged := t.Register.Changed()
 		retryAfter := time.Minute
 		if c.IsLeader() {
 			for _, s := range c.Servers() {
@@ -133,8 +133,8 @@ func (t *Tree) removeRevokedNodes(ctx context.Context) {
 				if err != nil || !revoked || s.Node == t.Config.Node {
 					continue
 				}
-				rctx, cancel := context.WithTimeout(ctx, mesh.JoinTimeout)
-				err = c.Remove(rctx, s.Node)
+				removeCtx, cancel := context.WithTimeout(ctx, mesh.JoinTimeout)
+				err = c.Remove(removeCtx, s.Node)
 				cancel()
 				if err != nil {
 					t.Log.Warn("a revoked node is still in the cluster", "node", s.Node, "error", err)
@@ -146,7 +146,7 @@ func (t *Tree) removeRevokedNodes(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 		case <-leaderChanged:
-		case <-changed:
+		case <-registerChanged:
 		case <-retryTimer.C:
 		}
 		retryTimer.Stop()
@@ -176,7 +176,7 @@ func (t *Tree) waitUntilRemoved(ctx context.Context, node string) error {
 func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) error {
 	c := t.Cluster
 	node := peer.Node
-	starts, err := t.startCount(peer)
+	startCount, err := t.startCount(peer)
 	if err != nil {
 		return err
 	}
@@ -187,7 +187,7 @@ func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) e
 	if err != nil {
 		return err
 	}
-	isNewMachine := isRegistered && starts == 0
+	isNewMachine := isRegistered && startCount == 0
 	hasVote := func(s cluster.Server) bool { return s.Node == node && s.Voter }
 	if isNewMachine && slices.ContainsFunc(c.Servers(), hasVote) {
 		if err := c.Remove(ctx, node); err != nil {

@@ -28,18 +28,18 @@ type UplinkState struct {
 	connection      *uplink.Uplink // nil while another node is the leader
 	uploader        *upload.Client
 	heartbeatClient *register.Heartbeat
-	since           time.Time
+	changedAt       time.Time
 
 	parentCertStream lastStream // latest certificate renewal stream; its peer shows the parent's current certificates
 }
 
-func (u *UplinkState) set(connection *uplink.Uplink, uploader *upload.Client, beat *register.Heartbeat) {
+func (u *UplinkState) set(connection *uplink.Uplink, uploader *upload.Client, heartbeatClient *register.Heartbeat) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.connection = connection
 	u.uploader = uploader
-	u.heartbeatClient = beat
-	u.since = time.Now()
+	u.heartbeatClient = heartbeatClient
+	u.changedAt = time.Now()
 }
 
 // Offset returns the parent's clock minus this node's, from the last heartbeat. It returns false without a heartbeat
@@ -52,12 +52,12 @@ func (u *UplinkState) Offset() (time.Duration, bool) {
 // heartbeat returns the state of the heartbeat session with the parent. It is not connected if there is no session.
 func (u *UplinkState) heartbeat() register.HeartbeatState {
 	u.mu.Lock()
-	beat := u.heartbeatClient
+	heartbeatClient := u.heartbeatClient
 	u.mu.Unlock()
-	if beat == nil {
+	if heartbeatClient == nil {
 		return register.HeartbeatState{}
 	}
-	return beat.State()
+	return heartbeatClient.State()
 }
 
 // unansweredFor returns how long this node has held the uplink without a heartbeat reply, over any number of
@@ -66,7 +66,7 @@ func (u *UplinkState) unansweredFor() time.Duration {
 	last := u.heartbeat().Last
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return min(time.Since(last), time.Since(u.since))
+	return min(time.Since(last), time.Since(u.changedAt))
 }
 
 // openRenew opens a stream to the parent for renewing the site's certificate.
@@ -98,7 +98,7 @@ const openTimeout = 5 * time.Second
 // State returns the link's state. It is not connected if this node is not the leader.
 func (u *UplinkState) State() uplink.Status {
 	u.mu.Lock()
-	connection, since := u.connection, u.since
+	connection, since := u.connection, u.changedAt
 	u.mu.Unlock()
 	if connection == nil {
 		return uplink.Status{Since: since}
@@ -128,7 +128,7 @@ func (u *UplinkState) blockedClasses() []string {
 // runUplinkWhileLeader holds the uplink while this node is the leader and the site has a parent.
 func (t *Tree) runUplinkWhileLeader(ctx context.Context) {
 	for ctx.Err() == nil {
-		changed := t.Cluster.LeaderWatch()
+		leaderChanged := t.Cluster.LeaderWatch()
 		parentChanged := t.Table(schema.TableRegister).Watch()
 		if t.Cluster.IsLeader() && t.Parent() != nil {
 			t.holdUplink(ctx)
@@ -140,7 +140,7 @@ func (t *Tree) runUplinkWhileLeader(ctx context.Context) {
 		}
 		select {
 		case <-ctx.Done():
-		case <-changed:
+		case <-leaderChanged:
 		case <-parentChanged:
 		}
 	}
@@ -176,13 +176,13 @@ func (t *Tree) holdUplink(ctx context.Context) {
 		})
 	}
 	for ctx.Err() == nil {
-		changed := t.Cluster.LeaderWatch()
+		leaderChanged := t.Cluster.LeaderWatch()
 		if !t.Cluster.IsLeader() {
 			break
 		}
 		select {
 		case <-ctx.Done():
-		case <-changed:
+		case <-leaderChanged:
 		}
 	}
 	cancel()
@@ -204,7 +204,7 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		return nil, err
 	}
 	var lastUpload lastStream
-	open := func(kind link.Kind) func(context.Context) (net.Conn, error) {
+	openerFor := func(kind link.Kind) func(context.Context) (net.Conn, error) {
 		return func(ctx context.Context) (net.Conn, error) {
 			s, err := connection.Open(ctx, kind)
 			if err != nil {
@@ -228,7 +228,7 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		Away:   t.History,
 		Signer: t.Signer(),
 		Trust:  t.Cred.Trust.Present(),
-		Open:   open(link.KindUpload),
+		Open:   openerFor(link.KindUpload),
 		// Fresh waits until everything committed so far is visible in this node's ledger.
 		Fresh: t.Cluster.Catchup,
 		Child: t.mesh.ChildOf,
@@ -245,7 +245,7 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		Ledger: t.Table(schema.TableIssue),
 		Sealer: t.Cred.Sealer,
 		Trust:  enrol.Signatures{Credentials: t.Cred},
-		Open:   open(link.KindIssue),
+		Open:   openerFor(link.KindIssue),
 		Logger: log,
 		Tree:   &t.Lineage,
 		Blobs:  t.Blobs,
@@ -256,15 +256,15 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 	queries, err := query.NewClient(query.ClientConfig{
 		Site:   t.Site,
 		Hub:    t.Hub,
-		Open:   open(link.KindQuery),
+		Open:   openerFor(link.KindQuery),
 		Logger: log,
 	})
 	if err != nil {
 		return nil, err
 	}
 	replies := make(chan *wire.HeartbeatReply, 1)
-	beat, err := register.NewHeartbeat(register.HeartbeatConfig{
-		Open:    open(link.KindHeartbeat),
+	heartbeatClient, err := register.NewHeartbeat(register.HeartbeatConfig{
+		Open:    openerFor(link.KindHeartbeat),
 		Summary: t.Subtree,
 		Logger:  log,
 		OnReply: func(r *wire.HeartbeatReply) {
@@ -280,10 +280,10 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 	if err != nil {
 		return nil, err
 	}
-	t.Up.set(connection, uploader, beat)
+	t.Up.set(connection, uploader, heartbeatClient)
 	loops := []func(context.Context) error{
-		connection.Run, uploader.Run, t.restartOnTopologyChange(policies.Run), queries.Run, beat.Run,
-		func(ctx context.Context) error { return t.Register.WatchTopology(ctx, open(link.KindTopology)) },
+		connection.Run, uploader.Run, t.restartOnTopologyChange(policies.Run), queries.Run, heartbeatClient.Run,
+		func(ctx context.Context) error { return t.Register.WatchTopology(ctx, openerFor(link.KindTopology)) },
 		func(ctx context.Context) error {
 			// Watch returns when the uplink must move to another site, or when ctx ends.
 			t.selector.Watch(ctx, route)
@@ -293,13 +293,13 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 			}
 			return nil
 		},
-		func(ctx context.Context) error { return t.Observations.Uplink(ctx, open(link.KindObservations)) },
+		func(ctx context.Context) error { return t.Observations.Uplink(ctx, openerFor(link.KindObservations)) },
 		func(ctx context.Context) error { return t.recordHeartbeatReplies(ctx, replies) },
 		func(ctx context.Context) error { return t.watchParentCertificate(ctx, connection) },
 		func(ctx context.Context) error { return t.watchStuckLink(ctx, connection, uploader, &lastUpload) },
 	}
 	for kind, run := range t.moduleUplinks {
-		loops = append(loops, func(ctx context.Context) error { return run(ctx, route.Site, open(kind)) })
+		loops = append(loops, func(ctx context.Context) error { return run(ctx, route.Site, openerFor(kind)) })
 	}
 	return loops, nil
 }
@@ -332,11 +332,11 @@ func (l *lastStream) get() *link.Stream {
 // watchStuckLink moves the link to another node of the parent when the current one answers but accepts no records. That
 // node may be cut off from its own site.
 func (t *Tree) watchStuckLink(
-	ctx context.Context, connection *uplink.Uplink, uploader *upload.Client, last *lastStream,
+	ctx context.Context, connection *uplink.Uplink, uploader *upload.Client, lastUpload *lastStream,
 ) error {
 	tick := time.NewTicker(linkCheckInterval)
 	defer tick.Stop()
-	before, since := uploader.Stats(), time.Now()
+	baseline, baselineAt := uploader.Stats(), time.Now()
 	for {
 		select {
 		case <-ctx.Done():
@@ -345,19 +345,19 @@ func (t *Tree) watchStuckLink(
 		}
 		current := uploader.Stats()
 		// The link is stuck only if uploads have failed and nothing has been delivered.
-		if current.Delivered != before.Delivered {
-			before = current
-			since = time.Now()
+		if current.Delivered != baseline.Delivered {
+			baseline = current
+			baselineAt = time.Now()
 			continue
 		}
-		if current.Failures == before.Failures {
+		if current.Failures == baseline.Failures {
 			continue
 		}
-		if s := last.get(); s != nil && time.Since(since) > linkStuckTimeout && connection.Status().Connected {
+		if s := lastUpload.get(); s != nil && time.Since(baselineAt) > linkStuckTimeout && connection.Status().Connected {
 			t.Log.Warn("the parent's node is not accepting records: trying another", "peer", s.Peer().String())
 			connection.Avoid(s)
-			before = current
-			since = time.Now()
+			baseline = current
+			baselineAt = time.Now()
 		}
 	}
 }
@@ -365,7 +365,7 @@ func (t *Tree) watchStuckLink(
 // uplinkParent returns the site that the uplink should currently go to, with its addresses.
 func (t *Tree) uplinkParent() uplink.Parent { return t.locateAncestor(t.selector.Current().Site) }
 
-func addresses(p *wire.Parent) []string {
+func nodeAddressesOf(p *wire.Parent) []string {
 	var list []string
 	for _, a := range p.GetNodes() {
 		list = append(list, a.GetAddress())

@@ -25,21 +25,21 @@ func (t *Tree) Invites(context.Context) ([]api.Invite, error) {
 	list := []api.Invite{}
 	err := t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		invites, err := register.Invites(b)
-		for _, i := range invites {
+		for _, invite := range invites {
 			out := api.Invite{
-				ID:      hex.EncodeToString(i.GetId()),
+				ID:      hex.EncodeToString(invite.GetId()),
 				Purpose: "site",
-				Site:    i.GetSite(),
-				Expires: time.Unix(0, i.GetExpires()),
+				Site:    invite.GetSite(),
+				Expires: time.Unix(0, invite.GetExpires()),
 				State:   "open",
 			}
-			if i.GetPurpose() == wire.PurposeNode {
+			if invite.GetPurpose() == wire.PurposeNode {
 				out.Purpose = "node"
 			}
 			switch {
-			case len(i.GetUsedBy()) > 0:
+			case len(invite.GetUsedBy()) > 0:
 				out.State = "used"
-			case i.GetWithdrawn(), time.Now().UnixNano() >= i.GetExpires():
+			case invite.GetWithdrawn(), time.Now().UnixNano() >= invite.GetExpires():
 				out.State = "expired"
 			}
 			list = append(list, out)
@@ -55,7 +55,7 @@ func (t *Tree) Sites(context.Context) ([]api.Site, error) {
 	err := t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		members, err := register.Members(b, wire.PurposeSite)
 		for _, m := range members {
-			s := siteOf(m)
+			s := apiSiteOf(m)
 			// KeyRefused marks an offline child that keeps trying to connect with a replaced key.
 			s.KeyRefused = s.State == "approved" && t.isKeyRefused(s.Site, s.Link == "online", s.Since)
 			list = append(list, s)
@@ -88,7 +88,7 @@ func (t *Tree) Decide(ctx context.Context, code, decision, reason string) (api.S
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		m, err := register.MemberOf(b, wire.PurposeSite, site, "")
 		if m != nil {
-			out = siteOf(m)
+			out = apiSiteOf(m)
 		}
 		return err
 	})
@@ -142,39 +142,39 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 	if err != nil {
 		return nil, err
 	}
-	nodes := map[string]map[string]bool{}
+	nodesBySite := map[string]map[string]bool{}
 	for _, s := range summary.GetSites() {
 		nodeSet := map[string]bool{}
 		for _, n := range s.GetNodes() {
 			nodeSet[n.GetNode()] = true
 		}
-		nodes[s.GetSite()] = nodeSet
+		nodesBySite[s.GetSite()] = nodeSet
 	}
 	thirdPartyPlatforms, err := t.Hooks.Platforms.Platforms()
 	if err != nil {
 		return nil, err
 	}
-	var departed []identity.Site
+	var departedRoots []identity.Site
 	// Treat every third-party platform as departed. The active ones are also in nodes, which is checked first.
 	for _, p := range thirdPartyPlatforms {
-		departed = append(departed, p.Site)
+		departedRoots = append(departedRoots, p.Site)
 	}
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		members, err := register.Members(b, wire.PurposeSite)
 		for _, m := range members {
 			// A standby member may connect here, but its parent is another site.
 			if m.GetState() == wire.EnrolRevoked || m.GetState() == wire.EnrolMoved || m.GetStandby() {
-				departed = append(departed, identity.Site(m.GetSite()))
+				departedRoots = append(departedRoots, identity.Site(m.GetSite()))
 			}
 		}
 		return err
 	})
 	return func(site, node string) bool {
-		if nodeSet, known := nodes[site]; known {
+		if nodeSet, known := nodesBySite[site]; known {
 			// The site is still in the tree. A node has left only if the site lists its nodes and this one is missing.
 			return node != "" && len(nodeSet) > 0 && !nodeSet[node]
 		}
-		return slices.ContainsFunc(departed, func(s identity.Site) bool { return s.Contains(identity.Site(site)) })
+		return slices.ContainsFunc(departedRoots, func(s identity.Site) bool { return s.Contains(identity.Site(site)) })
 	}, err
 }
 
@@ -219,9 +219,9 @@ func (t *Tree) ownState() *wire.SiteState {
 	}
 	s.Parent = t.selector.Current().Site.String()
 	if s.Parent != "" {
-		st := t.Up.State()
-		s.Online = st.Connected
-		s.Since = st.Since.UnixNano()
+		uplink := t.Up.State()
+		s.Online = uplink.Connected
+		s.Since = uplink.Since.UnixNano()
 	}
 	if offset, known := t.Up.Offset(); known {
 		// The report holds this site's clock minus the parent's, so the sign is reversed.
@@ -230,7 +230,7 @@ func (t *Tree) ownState() *wire.SiteState {
 	_ = t.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
 		const allClasses = 0
 		streams, err := journal.Streams(b, allClasses)
-		t.addCounts(s, topo, streams)
+		t.addRecordCounts(s, topo, streams)
 		return err
 	})
 	return s
@@ -238,7 +238,7 @@ func (t *Tree) ownState() *wire.SiteState {
 
 // Announced returns the root certificates that the top site has announced. They are distributed as a policy, and this
 // is the newest version of it that has arrived here.
-func (r roots) Announced() (rootCerts []*identity.Certificate, err error) {
+func (r rootsPolicy) Announced() (rootCerts []*identity.Certificate, err error) {
 	t := r.t
 	err = t.Table(schema.TableIssue).View(func(b *bbolt.Bucket) error {
 		doc, err := issue.Newest(b, issue.Key{Issuer: t.Cred.Root().Site(), Kind: kindRoots, Name: nameRoots})
@@ -262,8 +262,8 @@ func (r roots) Announced() (rootCerts []*identity.Certificate, err error) {
 // A policy is left to an operator if a site below holds a version that this site does not know, as happens after a
 // backup is restored. Reissuing the older text would undo the newer one.
 func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
-	docs, err := t.PolicyStore().Documents()
-	docs = slices.DeleteFunc(docs, func(d *wire.StoredDocument) bool {
+	stalePolicies, err := t.PolicyStore().Documents()
+	stalePolicies = slices.DeleteFunc(stalePolicies, func(d *wire.StoredDocument) bool {
 		if d.GetHeader().GetIssuer() != t.Site.String() {
 			return true
 		}
@@ -273,7 +273,7 @@ func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 	})
 	// Usually no policy is stale. Return early, because this runs after each enrolment and the code below reads a
 	// record of every child.
-	if err != nil || len(docs) == 0 {
+	if err != nil || len(stalePolicies) == 0 {
 		return false, err
 	}
 	if reported, err := t.childrenReported(); err != nil || !reported {
@@ -282,7 +282,7 @@ func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 	var stale *wire.StoredDocument
 	var body []byte
 	err = t.Table(schema.TableIssue).View(func(b *bbolt.Bucket) (err error) {
-		for _, d := range docs {
+		for _, d := range stalePolicies {
 			// Skip a policy of which a site below holds a later version.
 			highest, highestErr := issue.Highest(b, issue.KeyOf(d.GetHeader()))
 			if highestErr != nil || highest > d.GetHeader().GetVersion() {

@@ -129,7 +129,7 @@ func treeRoutes(r *api.Router, tree tree.Steering) {
 	})
 	api.Handle(r, tag, IssueTopologyOrder,
 		func(ctx context.Context, in *api.Body[topology.Order]) (topology.Document, error) {
-			return tree.Steer(ctx, in.Body)
+			return tree.IssueOrder(ctx, in.Body)
 		})
 	api.Handle(r, tag, ExportTopology, func(context.Context, *api.NoInput) (api.SignedTopology, error) {
 		return tree.Export()
