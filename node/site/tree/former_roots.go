@@ -20,9 +20,9 @@ import (
 // Limits of former roots.
 const (
 	formerRootsMax         = 4096 // per site
-	formerPerChildMax      = 128  // per child, including its subtree
+	formerPerChildMax      = 128  // per child, including the sites below it
 	formerBytesMax         = 1 << 20
-	formerExchangeInterval = time.Hour // while nothing changes
+	formerExchangeInterval = time.Hour // between exchanges with the parent while nothing changes
 )
 
 // formerRoots stores the root certificates under which sites signed before they joined this tree, so that those
@@ -47,6 +47,7 @@ func (t *Tree) openFormerRoots() {
 		docs:       docs,
 		collection: docstore.Open[*formerDocument](docs, "former roots", formerRootsMax),
 	}
+	// serve handles the streams that children open, and uplink runs on the leader to exchange with the parent.
 	t.Replicate(link.KindFormer, t.formerRoots.serve, t.formerRoots.uplink)
 	if err := t.formerRoots.load(); err != nil { // formerRoots.run loads them again
 		t.Log.Warn("the former roots cannot be read", "error", err)
@@ -110,6 +111,7 @@ func (f *formerRoots) commitNew(ctx context.Context, reporter identity.Site, lis
 		if !reporter.Contains(r.Site) {
 			return fmt.Errorf("%s reports the former roots of %s, which is not below it", reporter, r.Site)
 		}
+		// The ID is a hash of the content, so roots that are already stored are skipped.
 		id := gmcrypto.Fingerprint(gmcrypto.SM3([]byte(r.Site), []byte(r.Roots))).String()
 		if _, err := f.collection.Get(id); err == nil {
 			continue
@@ -118,7 +120,7 @@ func (f *formerRoots) commitNew(ctx context.Context, reporter identity.Site, lis
 		if err != nil {
 			return err
 		}
-		// The limit applies only to what a child reports.
+		// formerPerChildMax applies only to what a child reports, not to this site's own roots or the parent's.
 		if f.tree.Site.Above(reporter) && len(stored) >= formerPerChildMax {
 			return fmt.Errorf("%s reports more than %d former roots", reporter, formerPerChildMax)
 		}

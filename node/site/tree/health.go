@@ -23,12 +23,14 @@ import (
 
 const (
 	healthInterval = 4 * time.Second
-	// upper bound of the interval, which grows when checks are slow, as with a very long block list
+	// healthIntervalMax limits the interval between checks. The interval grows when checks are slow, as with a very
+	// long block list.
 	healthIntervalMax = time.Minute
 	healthAgeMax      = 3 * healthIntervalMax
-	// for a request to another node; a report to the parent may take twice as long
+	// healthTimeout limits a request to another node. A report to the parent site may take twice as long.
 	healthTimeout = 2 * time.Second
-	// how often a node other than the leader gathers the site's health, which it needs only for display
+	// followerHealthInterval is how often a node other than the leader gathers the site's health. Such a node needs the
+	// result only for display.
 	followerHealthInterval   = 10 * time.Second
 	leaderlessReportInterval = 10 * time.Second
 )
@@ -57,8 +59,8 @@ func sampleOf(h *wire.SiteHealth) *healthSample {
 	return &healthSample{at: time.Now(), encoded: register.EncodeHealth(h), ledgerStuck: stuck}
 }
 
-// watchHealth keeps the reports current until ctx ends. It needs no commit, so it continues while the ledger is
-// read-only.
+// watchHealth keeps the health reports of this node and its site current until ctx ends. It writes nothing to the
+// ledger, so it continues while the ledger is read-only.
 func (t *Tree) watchHealth(ctx context.Context) error {
 	var flapDamper sitehealth.Pacer
 	var gatheredAt, reportedAt time.Time
@@ -71,12 +73,13 @@ func (t *Tree) watchHealth(ctx context.Context) error {
 		pause = min(max(healthInterval, 20*time.Since(began)), healthIntervalMax)
 		leaderless := t.isLeaderless()
 		isFollower := !t.Cluster.IsLeader() && !leaderless
+		// A follower checks itself in every round, but asks the other nodes less often.
 		if isFollower && time.Since(gatheredAt) < followerHealthInterval {
 			continue
 		}
 		gatheredAt = time.Now()
 		allNodes := append([]*wire.SiteHealth{own}, t.healthOfOtherNodes(ctx)...)
-		// A new problem is reported at once, and a problem that comes and goes stays reported.
+		// The damper passes on a new problem at once, and keeps reporting a problem that comes and goes.
 		siteHealth := flapDamper.Next(gatheredAt, sitehealth.Merge(allNodes...))
 		t.health.site.Store(sampleOf(siteHealth))
 		// Without a leader, the live node with the lowest name reports to the parent.
@@ -139,10 +142,10 @@ func (t *Tree) reportHealth(ctx context.Context) error {
 	return register.ReportHealth(ctx, s, t.Site, t.health.site.Load().ifFresh().encoded)
 }
 
-// addHealth adds to a summary the health data that exists only in this node's memory.
+// addHealth adds to a summary of this site's subtree the health data that exists only in this node's memory.
 func (t *Tree) addHealth(summary *wire.Summary) {
-	// A ledger that cannot commit holds only stale reports, so take the children's health from their live heartbeat
-	// sessions.
+	// A ledger that cannot commit holds only stale reports. Refresh replaces them with the latest health from the child
+	// sites' heartbeat sessions on this node.
 	if t.health.node.Load().ifFresh().ledgerStuck {
 		t.Register.Refresh(summary)
 	}
@@ -187,6 +190,7 @@ func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
 	return state, strings.Join(parts, "; ")
 }
 
+// checkKeys is the health check of the site's keys. It is degraded while t.Keys reports an error.
 func (t *Tree) checkKeys(context.Context) (telemetry.State, string) {
 	if reason := t.Keys.LastError(); reason != "" {
 		return telemetry.Degraded, reason

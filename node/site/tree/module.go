@@ -31,6 +31,10 @@ import (
 
 // Tree connects this site to the tree of sites. It serves the children and, on the leader, holds the uplink to the
 // parent.
+//
+// Register enrols children and receives their heartbeats. Blobs transfers large files down the tree. Hub distributes
+// queries, and Publisher issues policies. Keys rotates the site's shared secrets. Up gives access to the current
+// uplink. Signatures signs and verifies the items that sites exchange.
 type Tree struct {
 	*module.Host
 	mesh *mesh.Mesh
@@ -102,14 +106,18 @@ func (t *Tree) open(h *module.Host) error {
 	if err := t.openServers(); err != nil {
 		return err
 	}
-	// health returns this node's latest encoded health report for the site's other nodes, or nil if the report is
+	// encodedNodeHealth returns this node's latest health report for the site's other nodes, or nil if the report is
 	// stale.
 	encodedNodeHealth := func() []byte { return t.health.node.Load().ifFresh().encoded }
 	t.Serve(link.KindMember,
 		(&membership.Handler{Join: t.admitNode, Site: t.siteStateFor, Vitals: t.Hooks.Vitals, Health: encodedNodeHealth}).Serve)
 	// Services start in ascending Order and stop in reverse. Budget limits the time for stopping, and Why gives the
-	// reason for the Order. The service "cascade" runs the connections to the parent and the children, and "line"
-	// gossips their state to the site's other nodes.
+	// reason for the Order.
+	//
+	// The service "cascade" runs the connections to the parent and the children. It stops while the ledger can still
+	// commit their last records. The service "line" gossips the state of those connections to the site's other nodes,
+	// so it starts after "cascade". The service "site health" stops early, so that it does not report the other
+	// services as faulty while they stop.
 	t.Lifecycle.Add(
 		lifecycle.Service{
 			Name:   "cascade",
@@ -143,7 +151,7 @@ func (t *Tree) open(h *module.Host) error {
 	return nil
 }
 
-// Uplink sends a module's data to the parent, over streams that open makes, until ctx ends.
+// Uplink sends a module's data to the parent until ctx ends. It calls open to get each stream to the parent.
 type Uplink func(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error
 
 // Replicate assigns a kind of stream to a module. serve handles the streams of that kind that children open. up runs on

@@ -20,10 +20,14 @@ import (
 // downgraded to an earlier release that does not sign, without its data being refused.
 const signingDelay = 24 * time.Hour
 
+// openSignatures starts the service that signs the data that this site sends to other sites, and verifies the data that
+// it receives. The data consists of observations, acts (records of people's actions) and case events.
 func (t *Tree) openSignatures() {
 	const recordsMax = 1 << 20
 	docs := t.Documents()
-	// Trust.Present accepts only the current root certificates, and no former ones.
+	// Trust.Present accepts only the current root certificates, and no former ones. Upgraded tells the service when
+	// other sites may require this site's signatures. Standby tells it when to distrust unsigned data from a backup
+	// path.
 	t.Signatures = attest.New(attest.Config{
 		Site: t.Site, Signer: t.Signer(), Trust: t.Cred.Trust.Present(), Logger: t.Log.With("part", "signatures"),
 		Store:    signingStore{docs: docs, records: docstore.Open[*signingRecord](docs, "signing records", recordsMax)},
@@ -50,6 +54,7 @@ func (t *Tree) checkSignatures(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
+// isSigning reports whether other sites may rely on this node to sign its data. Tests set SignsEarly to skip the delay.
 func (t *Tree) isSigning() bool { return t.SignsEarly.Load() || time.Since(t.Started) >= signingDelay }
 
 // allNodesSign reports whether every node of the site has run a signing release for at least signingDelay.
@@ -64,18 +69,21 @@ func (t *Tree) allNodesSign() bool {
 	return len(servers) > 0 && t.isSigning()
 }
 
-// isStandbyRelay reports whether relay is on a backup path that the data of origin should not be taking now. A backup
-// parent is the site to which a site connects while its regular parent is down.
+// isStandbyRelay reports whether data from the site origin has arrived over a backup path that it should not be taking
+// now. relay is the site that forwarded the data. A backup parent is the site to which a site connects while its
+// regular parent is down.
 //
-// It returns true if origin can reach relay only through a backup parent, although the regular parent reports its child
-// as online. Unsigned data that arrives on such a path is held back, and then refused.
+// The result is true if two conditions hold. First, origin can reach relay only through the backup parent of some site.
+// Second, the regular parent of that site reports it as online. Unsigned data that arrives on such a path is held back,
+// and then refused.
 func (t *Tree) isStandbyRelay(relay, origin identity.Site) bool {
 	topo := t.Lineage.Document()
 	for _, site := range topo.Sites() {
 		place := topo.Place(site)
-		// Look for a site whose subtree contains origin, and whose backup parent is in the subtree of relay. Origin
-		// itself must be outside the subtree of relay, or relay would be on its regular path. A backup parent does not
-		// count if the site is also moving to it (Next) or away from it (Former).
+		// Look for a site whose subtree contains origin, and whose backup parent is in the subtree of relay. place is
+		// that site's entry in the topology document. Origin itself must be outside the subtree of relay, or relay
+		// would be on its regular path. A backup parent does not count if the site is also moving to it (Next) or away
+		// from it (Former).
 		hasSeparateBackup := place.Backup != "" && place.Backup != place.Next && place.Backup != place.Former
 		if !hasSeparateBackup || !topo.Contains(relay, place.Backup) {
 			continue
@@ -92,7 +100,8 @@ func (t *Tree) isStandbyRelay(relay, origin identity.Site) bool {
 	return false
 }
 
-// signingRecord holds the data of an attest.Record in the document store.
+// signingRecord holds the data of an attest.Record in the document store, which all nodes of the site share. A record
+// is a signing key or a requirement that a site must sign.
 type signingRecord struct {
 	docstore.Head
 	Data []byte `json:"data,omitempty"`
@@ -131,9 +140,10 @@ func (s signingStore) Put(ctx context.Context, id, action string, data []byte) e
 	}
 	r := &signingRecord{Head: docstore.Head{ID: id}, Data: data}
 	if old := all[id]; old != nil {
+		// The store replaces a record only if the new one names its current version.
 		r.Version = old.Version
 	}
-	// ErrChanged means that a concurrent session has just stored this record, which counts as success.
+	// ErrChanged means that another writer has just stored this record, which counts as success.
 	if err := s.docs.Commit(ctx, id, action, s.records.Put(r)); !errors.Is(err, docstore.ErrChanged) {
 		return err
 	}

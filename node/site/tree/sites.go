@@ -18,7 +18,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Invite creates a one-time enrolment token.
+// Invite creates a one-time token with which a new node joins this site, or a new child site joins below it. A probe,
+// which is a site of one node that only monitors traffic, can invite neither.
 func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, error) {
 	if t.Config.Probe {
 		return api.Invite{}, api.Problemf(api.CodeRefused, "invite at "+t.Parent().GetSite(),
@@ -46,6 +47,7 @@ func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, err
 		inv.Approved = r.Approve
 		inv.Name = r.Name
 	}
+	// Register is the service that keeps the list of enrolled nodes and child sites, in the site's replicated ledger.
 	token, err := t.Register.Invite(ctx, inv)
 	if err != nil {
 		return api.Invite{}, api.LedgerProblem(err)
@@ -66,8 +68,8 @@ func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, err
 	return out, nil
 }
 
-// apiSiteOf converts a child site's entry in the register of enrolled members to its API form. Holder is the node that
-// holds the link to the child.
+// apiSiteOf converts a child site's entry in the register of enrolled members to its API form. In the result, Holder is
+// the node of this site to which the child is connected.
 func apiSiteOf(m *wire.Member) api.Site {
 	stateNames := map[wire.EnrolState]string{
 		wire.EnrolPending:  "pending",
@@ -76,6 +78,7 @@ func apiSiteOf(m *wire.Member) api.Site {
 		wire.EnrolRevoked:  "revoked",
 		wire.EnrolMoved:    "moved",
 	}
+	// A standby child has another parent, but is allowed to connect here.
 	if m.GetStandby() {
 		stateNames[wire.EnrolApproved] = "standby"
 	}
@@ -113,8 +116,9 @@ func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRem
 	case !slices.ContainsFunc(servers, func(s cluster.Server) bool { return s.Node != node && s.Voter }):
 		return out, api.Problemf(api.CodeConflict, "", "%s is the last node of %s with a vote", node, t.Site)
 	}
-	// A node that removes itself must not take the only copy of any archived records with it. When a different node is
-	// removed, this check is skipped, because that node may have been stolen.
+	// A node that removes itself must not take the only copy of any archived records with it. Records are archived in
+	// runs, and each run is stored as a segment file on some of the nodes. When a different node is removed, this check
+	// is skipped, because that node may have been stolen.
 	if node == t.Config.Node {
 		runs, err := t.mesh.Runs()
 		if err != nil {
@@ -206,8 +210,8 @@ func (t *Tree) registerIfUnknown(ctx context.Context, node string) error {
 	return nil
 }
 
-// CountRunsHeldOnlyBy counts the runs (archived ranges of the journal) whose records would be lost with a node, because no other
-// node of the site has their segment file.
+// CountRunsHeldOnlyBy counts the runs (archived ranges of the journal) whose records would be lost with node, because
+// no other node in nodes has their segment file.
 func CountRunsHeldOnlyBy(node string, runs []*journal.Run, nodes []string) (count int) {
 	for _, r := range runs {
 		// Dropped means that the run's records have left the ledger and exist only in its segment file.

@@ -14,8 +14,8 @@ import (
 	"fengsui/node/site/reparent"
 )
 
-// ParentStatus describes the link to the parent. It returns nil at the top site. The site's leader maintains that link,
-// and is reported as its Holder.
+// ParentStatus describes the link to the parent site, whose state is in t.Up. It returns nil at the top site, which has
+// no parent. Only the site's leader maintains that link, so the result names the leader as its Holder.
 func (t *Tree) ParentStatus() *api.ParentStatus {
 	parent := t.uplinkParent()
 	if parent.Site == "" {
@@ -47,7 +47,8 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		if out.Since.IsZero() {
 			out.Since = linkState.Since
 		}
-		// The parent has no handler for heartbeat streams, so it must run the first release.
+		// The parent has no handler for heartbeat streams. Only the product's first release lacks one, so the parent
+		// must be running that release.
 		if errors.Is(heartbeat.Err, link.ErrKindUnknown) {
 			out.Error += ": it runs release " + register.FirstRelease + ", which is too old for this one, " +
 				t.Version + ": upgrade it; alerts wait here"
@@ -59,8 +60,8 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		t.addAdvice(out, linkState.Err)
 	}
 	if leader != t.Config.Node {
-		// Only the leader knows when the link went down. It gossips that time in the field Cut, which is "" while the
-		// link is up. Parsing "" yields the zero time.
+		// Only the leader knows when the link went down. It shares that time with the other nodes in the Cut field of
+		// its gossip metadata. Cut is "" while the link is up, which parses as the zero time.
 		out.DisconnectedSince, _ = time.Parse(time.RFC3339, t.mesh.MetaOf(leader).Cut)
 	} else if !out.Connected {
 		out.DisconnectedSince = out.Since
@@ -72,7 +73,8 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 // site's key. Refusals during a regular key change end sooner.
 const keyRefusalThreshold = 15 * time.Second
 
-// addAdvice explains why there is no link and how to fix it, if the network is not the cause.
+// addAdvice explains in status why there is no link and how to fix that. It adds nothing for an ordinary network
+// failure. linkErr is the link's last error.
 func (t *Tree) addAdvice(status *api.ParentStatus, linkErr error) {
 	revocation := t.mesh.Link.Revoked()
 	// ErrKindRefused means that the parent does not allow this site to open a heartbeat stream. If that lasts long
@@ -87,7 +89,7 @@ func (t *Tree) addAdvice(status *api.ParentStatus, linkErr error) {
 		if t.lacksQuorum() {
 			status.Advice = &api.Wording{ZH: "启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover", EN: api.QuorumAdvice}
 		}
-	// Only the leader, which holds the link, knows the cause.
+	// Another node is the leader. Only that node knows the cause, so no advice is added here.
 	case status.UplinkNode != t.Config.Node:
 	case errors.Is(linkErr, link.ErrRevoked) || revokedByParent || heartbeatRefused:
 		status.Error = "it refuses this site's key, which was revoked or has been replaced, as after restoring an older backup"
@@ -97,6 +99,7 @@ func (t *Tree) addAdvice(status *api.ParentStatus, linkErr error) {
 			EN: fmt.Sprintf("at %[1]s: fengsui site revoke %[2]s, then fengsui site invite %[2]s; stop this node and run fengsui node init --invite FILE, which keeps the data",
 				status.Site, t.Site),
 		}
+	// One side does not accept the other's certificate.
 	case errors.Is(linkErr, link.ErrRefused) || errors.Is(linkErr, link.ErrUntrusted):
 		status.Advice = &api.Wording{
 			ZH: "上级有应答，但证书未通过验证：核对两端的时钟，以及 fengsui node status 显示的信任根",
@@ -110,6 +113,7 @@ func (t *Tree) addAdvice(status *api.ParentStatus, linkErr error) {
 	}
 }
 
+// checkParent is the health check of the link to the parent, which its messages call the line.
 func (t *Tree) checkParent(context.Context) (telemetry.State, string) {
 	p := t.ParentStatus()
 	switch {
@@ -125,6 +129,7 @@ func (t *Tree) checkParent(context.Context) (telemetry.State, string) {
 	return telemetry.OK, "connected to " + p.Site
 }
 
+// checkClockOffset is the health check that compares this site's clock with the parent's.
 func (t *Tree) checkClockOffset(context.Context) (telemetry.State, string) {
 	offset, known := t.Up.Offset()
 	if known && offset.Abs() > reparent.OffsetMax {
@@ -140,7 +145,7 @@ func (t *Tree) registerMetrics() {
 	})
 	t.Counter("fengsui_upload_duplicates_total",
 		"Batches of children that changed nothing: repeats, rivals, news out of order.", func() uint64 {
-			// Passed counts the batches that were skipped because they changed nothing.
+			// Passed counts the batches that were skipped because they changed nothing, such as those received before.
 			return t.upload.Stats().Passed
 		})
 	t.Counter("fengsui_upload_refused_total", "Batches and sessions of children refused.", func() uint64 {
@@ -163,6 +168,8 @@ func (t *Tree) registerMetrics() {
 	t.Gauge("fengsui_parent_connected", "Whether this node has a line to the parent.", func() uint64 {
 		return module.BoolMetric(t.Up.State().Connected)
 	})
+	// This counts how often a child was told to wait with a batch or a stream of records (a lane), because this site
+	// had no space for more of that child's data.
 	t.Counter("fengsui_upload_waits_total",
 		"Batches and lanes of children that were told to wait, since there is no room for more of theirs.",
 		func() uint64 { return t.upload.Stats().Waits })

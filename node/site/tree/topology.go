@@ -20,12 +20,12 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// openTopologyControl creates the planner and the parent selector. The planner changes the topology document, which
-// says where each site belongs in the tree. The selector follows that document to choose the site that the uplink (this
-// site's connection upward) connects to.
+// openTopologyControl creates the planner and the parent selector. Sites form a tree, and the topology document says
+// where each site belongs in it. The planner changes that document. The selector follows the document to choose the
+// target of the uplink, which is this site's connection upward.
 func (t *Tree) openTopologyControl() {
 	log := t.Log.With("part", "topology")
-	// Register is the service that enrols child sites and tracks their state.
+	// Register is the service that enrols child sites and tracks their state. Top is the site at the root of the tree.
 	t.Planner = &reparent.Planner{
 		Site:             t.Site,
 		Top:              t.Cred.Root().Site(),
@@ -52,7 +52,7 @@ func (t *Tree) openTopologyControl() {
 	})
 }
 
-// testUplink tests whether the uplink could go to the given site.
+// testUplink checks whether the uplink could go to the given site.
 func (t *Tree) testUplink(ctx context.Context, site identity.Site) error {
 	s, err := uplink.Call(ctx, t.mesh.Link, t.locateAncestor(site), link.KindTopology)
 	if err != nil {
@@ -70,16 +70,19 @@ func (t *Tree) OpenRenewalStream(ctx context.Context) (net.Conn, error) {
 	return s, nil
 }
 
-// locateAncestor returns the addresses of a site above: those in the configuration if there are any, and otherwise
-// those in the ledger.
+// locateAncestor returns the addresses of a site above this one. Addresses in the configuration take precedence. Only
+// if there are none does it use the recorded addresses, without duplicates.
 func (t *Tree) locateAncestor(site identity.Site) uplink.Parent {
 	addrs := t.Live.Load().Parent.AddressesOf(site.String())
-	// Lineage holds the topology document. A Station is the document's record of a site's addresses and key.
+	// Lineage holds the topology document. Station returns the document's record of a site's addresses and key.
 	recordedAddrs := t.Lineage.Document().Station(site).Addrs
+	// The parent at which this site enrolled has further addresses. Those in Via are configured, and those from the
+	// enrolment are recorded.
 	if enrolledParent := t.Enrolment(); enrolledParent.GetSite() == site.String() {
 		addrs = slices.Concat(t.Live.Load().Parent.Via, addrs)
 		recordedAddrs = append(nodeAddressesOf(enrolledParent), recordedAddrs...)
-		// the site joined its parent later, and a restored ledger may hold only outdated addresses
+		// If this site existed before it joined its parent, a restored ledger may hold only outdated addresses. Add
+		// those in the node's credentials.
 		if m := t.Cred.Member; m.Joined != nil {
 			recordedAddrs = append(recordedAddrs, m.Parent.Addrs...)
 		}
@@ -109,7 +112,8 @@ func (t *Tree) restartOnTopologyChange(run func(context.Context) error) func(con
 	}
 }
 
-// adoptionRefusal returns why this site accepts no children that the top site moves to it, or "".
+// adoptionRefusal returns the reason why this site cannot adopt children, or "" if it can. To adopt is to accept a
+// child that the top site moves here from another parent. A probe is a site of one node that can have no children.
 func (t *Tree) adoptionRefusal() string {
 	switch {
 	case t.Config.Probe:
@@ -120,10 +124,14 @@ func (t *Tree) adoptionRefusal() string {
 	return ""
 }
 
-// addRecordCounts adds record counts to the state that this site reports. Backlog counts the records that the parent has not
-// received yet. Counts has this site's own produced, delivered and discarded records, by class. Owes lists the former
-// children whose records this site has yet to forward.
+// addRecordCounts adds record counts to the state that this site reports. Each stream holds the records of one class
+// that come from one site, its origin.
+//
+// Backlog counts the records that the parent has not received yet. Counts has this site's own produced, delivered and
+// discarded (Shed) records, by class. Owes lists the former children whose records this site has yet to forward.
 func (t *Tree) addRecordCounts(state *wire.SiteState, topo *topology.Document, streams []*journal.StreamState) {
+	// A former child has been moved to another parent. Its entry in the document names this site as its previous parent
+	// (Former).
 	formerChildren := slices.DeleteFunc(topo.Sites(), func(site identity.Site) bool {
 		return topo.Place(site).Former != t.Site
 	})
@@ -131,7 +139,7 @@ func (t *Tree) addRecordCounts(state *wire.SiteState, topo *topology.Document, s
 		if state.Parent != "" && stream.Pending() > 0 {
 			state.Backlog += stream.Pending()
 			for _, site := range formerChildren {
-				// Carries reports whether the records of the stream's origin may pass through the former child.
+				// Carries reports whether the stream's records may have come through the former child.
 				if topo.Carries(site, stream.Origin) && !slices.Contains(state.Owes, site.String()) {
 					state.Owes = append(state.Owes, site.String())
 				}
@@ -160,6 +168,8 @@ func (t *Tree) View() (api.TopologySite, error) {
 	return reparent.View(t.Site.String(), summary.GetSites(), t.Lineage.Document()), err
 }
 
+// skewedClocks finds the sites below whose clock differs too much from their parent's. It returns a description of the
+// first few, and the number of all of them.
 func (t *Tree) skewedClocks() (string, int) {
 	view, _ := t.View() // an unreadable ledger is reported elsewhere
 	return reparent.ClocksOff(view)
@@ -170,7 +180,8 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 		return telemetry.Degraded, err.Error()
 	}
 	// Current returns the uplink's current route. The roles Backup and Direct mean that the regular parent is
-	// unreachable, and that the uplink has failed over to a backup parent or to the top site.
+	// unreachable, and that the uplink has failed over to a backup parent or to the top site. The message calls the
+	// uplink "the line".
 	if route := t.selector.Current(); t.Cluster.IsLeader() &&
 		(route.Role == topology.Backup || route.Role == topology.Direct) {
 		return telemetry.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.Parent().GetSite(),
@@ -189,11 +200,12 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-// Steering changes the shape of the tree.
+// Steering lets the API change the shape of the tree. It wraps the planner, and converts the planner's errors to API
+// errors.
 type Steering struct{ *reparent.Planner }
 
-// IssueOrder commits an order, which is an operator's request to change the tree, such as to move a site below another
-// parent.
+// IssueOrder commits an operator's request (an Order) to change the tree, such as to move a site below another parent.
+// It returns the resulting topology document.
 func (s Steering) IssueOrder(ctx context.Context, o topology.Order) (topology.Document, error) {
 	document, err := s.Planner.ApplyOrder(ctx, o)
 	return document, api.LedgerProblem(err)

@@ -28,6 +28,9 @@ import (
 // openServers creates the servers of the four protocols between sites, and registers their stream handlers. The
 // protocols are register (enrolment and heartbeats), upload (records for the sites above), issue (policies for the
 // sites below) and query (searches of the sites below).
+//
+// The servers share three things. t.Table returns a table of the ledger, the site's replicated state. t.Lineage holds
+// the topology document, which assigns each site its parent. The sealer encrypts stored data.
 func (t *Tree) openServers() error {
 	log := t.Log.With("part", "cascade")
 	sealer := t.Cred.Sealer
@@ -61,12 +64,13 @@ func (t *Tree) openServers() error {
 		Ledger: t.Table(schema.TableJournal),
 		Sealer: sealer,
 		Codec:  t.Codec,
-		// Away holds the records that were archived out of the ledger. Waits returns the reason, if any, why a child
-		// must pause its uploads because this site lacks space.
+		// Away gives access to the records that were moved from the ledger to the archive. Waits returns the reason why
+		// a child must pause its uploads, if this site lacks space.
 		Away:   t.History,
 		Waits:  t.History.ThrottleReason,
 		Signer: t.Signer(),
-		// Present accepts only the current root certificates, not the former ones.
+		// Present restricts the trust to the current root certificates. It excludes the former roots, which are
+		// described below.
 		Trust:  t.Cred.Trust.Present(),
 		Logger: log,
 	})
@@ -89,13 +93,17 @@ func (t *Tree) openServers() error {
 		return err
 	}
 	t.Hub, err = query.NewHub(query.HubConfig{
-		Site:     t.Site,
-		Tree:     &t.Lineage,
-		Known:    t.knownSites,
-		Locate:   t.locateChild,
-		Forward:  t.forwardQuery,
-		Others:   t.otherEventNodes,
-		Logger:   log,
+		Site: t.Site,
+		Tree: &t.Lineage,
+		// Known lists all sites below. Locate names the nodes of this site to which a child may be connected, and
+		// Forward opens a stream to such a node. Others lists the other nodes that store events of their own.
+		Known:   t.knownSites,
+		Locate:  t.locateChild,
+		Forward: t.forwardQuery,
+		Others:  t.otherEventNodes,
+		Logger:  log,
+		// Holdings reports which of its own alerts this site still has, which may be fewer after a restore from backup.
+		// t.Hooks is filled by modules that open later, so it is read only when the function is called.
 		Holdings: func() *wire.Holdings { return t.Hooks.Holdings() },
 		Searcher: delegatingSearcher{t},
 		// Living lists the other live nodes. Foreign returns the searcher for a child that is a third-party platform.
@@ -140,12 +148,14 @@ func (t *Tree) openServers() error {
 		defer cancel()
 		return t.issue.Serve(ctx, c, p)
 	})
+	// Observations are the data, such as statistics, that sites share through a last-writer-wins store.
 	t.Serve(link.KindObservations, t.Observations.Receive)
 	t.Serve(link.KindQuery, t.Hub.Serve)
 	return nil
 }
 
-// Serve registers f as the handler for streams of a kind, while the tree runs.
+// Serve registers f as the handler for streams of a kind. Streams are handled only while Tree.run is running, and f's
+// context is cancelled when it ends.
 func (t *Tree) Serve(kind link.Kind, f func(context.Context, net.Conn, identity.Peer) error) {
 	t.mesh.Link.Handle(kind, func(ctx context.Context, s *link.Stream) {
 		t.mu.Lock()
@@ -160,6 +170,7 @@ func (t *Tree) Serve(kind link.Kind, f func(context.Context, net.Conn, identity.
 		defer t.serving.Done()
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
+		// Cancel the handler when the tree stops. The deferred call removes that link on return.
 		defer context.AfterFunc(runCtx, cancel)()
 		if err := f(ctx, s, s.Peer()); err != nil && ctx.Err() == nil {
 			t.Log.Info("a session ended", "kind", kind.String(), "peer", s.Peer().String(), "error", err)
@@ -194,7 +205,7 @@ func (t *Tree) loop(ctx context.Context) error {
 		"platforms": t.Hooks.Platforms.Run,
 		"shelves":   t.runObservationSync,
 	} {
-		loops.Go(func() { _ = t.Lifecycle.Supervise(ctx, loopName, loop) }) // always nil
+		loops.Go(func() { _ = t.Lifecycle.Supervise(ctx, loopName, loop) }) // the loops return only nil
 	}
 	err := t.announceStartAndWatch(ctx)
 	if err == nil {
@@ -212,9 +223,9 @@ func (t *Tree) loop(ctx context.Context) error {
 // ErrDiskCopy stops a node when another process has started on a copy of its disk.
 var ErrDiskCopy = errors.New("another process runs on a copy of this disk: empty the data directory of one of them and enrol it anew")
 
-// watchDiskCopy returns nil when ctx ends, or an error when the ledger records more starts of this node than count, the
-// number of the current start. The later start must be that of another process with a copy of this node's disk, and one
-// of the two must stop.
+// watchDiskCopy detects a second process that runs on a copy of this node's disk. thisStart is the number of this
+// process's start. If the ledger records a higher number, the other process must have started later, and watchDiskCopy
+// returns ErrDiskCopy. It returns nil when ctx ends.
 func (t *Tree) watchDiskCopy(ctx context.Context, thisStart uint64) error {
 	ledger := t.Table(schema.TableRegister)
 	self := identity.Peer{Site: t.Site, Node: t.Config.Node, Key: t.Cred.NodeKey.Public()}
@@ -250,8 +261,9 @@ func (t *Tree) startCount(node identity.Peer) (uint64, error) {
 	return register.Starts(t.Table(schema.TableRegister), node)
 }
 
-// announceStartAndWatch records this node's start in the ledger, and retries until that succeeds. An error means that the node
-// must stop, for example because another process runs on a copy of its disk.
+// announceStartAndWatch records this node's start in the ledger, and retries until that succeeds. It then blocks in
+// watchDiskCopy until ctx ends. An error means that the node must stop, for example because another process runs on a
+// copy of its disk.
 func (t *Tree) announceStartAndWatch(ctx context.Context) error {
 	count, err := t.Cred.CountStart()
 	if err != nil {

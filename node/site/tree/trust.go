@@ -24,7 +24,8 @@ const (
 	nameRoots = "tree"
 )
 
-// rootsPolicy implements keyrotation.Roots with a policy.
+// rootsPolicy implements keyrotation.Roots. It distributes the root certificates down the tree as a policy, which is a
+// signed, versioned document.
 type rootsPolicy struct{ t *Tree }
 
 // Changed returns a channel that is closed when the next policy arrives.
@@ -42,15 +43,16 @@ func (r rootsPolicy) Announce(ctx context.Context, rootCerts []*identity.Certifi
 	return err
 }
 
-// These durations decide when a site assumes that its children have reported their policy versions. A child has
-// childReportDelay to report after its link comes up. The site waits for an offline child until childReportTimeout
-// after this node's start.
+// These durations decide when a site may assume that its children have reported which policy versions they hold. A
+// child that is online is given childReportDelay after its link comes up. A child that is offline is given
+// childReportTimeout after this node's start.
 const (
 	childReportDelay   = 10 * time.Second
 	childReportTimeout = time.Hour
 )
 
-// RootsStatus returns those of the given roots, newest first, that are currently trusted.
+// RootsStatus returns the status of the root certificates that are currently trusted. certs and the result are ordered
+// newest first.
 func RootsStatus(certs []*identity.Certificate) []api.Root {
 	out := []api.Root{}
 	for i, cert := range certs {
@@ -81,10 +83,12 @@ func (t *Tree) RenewRoot(ctx context.Context) ([]api.Root, error) {
 
 // watchParentCertificate tracks the parent's current certificate.
 //
-// A connection shows the certificates that were valid when it was made, and a session can stay on one connection for
-// months. To see newer certificates, this function opens one stream on each new connection, and closes it without a
-// request. It uses a certificate renewal stream, because a site whose own certificates have expired may open no other
-// kind.
+// A stream shows the certificates that the parent presented when the stream's connection was made. Long-lived sessions
+// can stay on an old connection for months, so they do not show newer certificates. This function therefore opens one
+// stream on each new connection. It closes the stream without a request, and keeps it only for its certificates.
+//
+// The stream is of the kind for certificate renewal, because a site whose own certificates have expired may open no
+// other kind.
 func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) error {
 	tick := time.NewTicker(linkCheckInterval)
 	defer tick.Stop()
@@ -107,8 +111,8 @@ func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) er
 	}
 }
 
-// parentChain returns the chain that watchParentCertificate saw last. It is nil on nodes that do not hold the uplink,
-// and while the uplink goes to another site.
+// parentChain returns the certificate chain that watchParentCertificate saw last. It is nil on nodes other than the one
+// that maintains the site's link to its parent. It is also nil while that link goes to a site other than the parent.
 func (t *Tree) parentChain() []*identity.Certificate {
 	s := t.Up.parentCertStream.get()
 	if s == nil || s.Peer().Site.String() != t.Parent().GetSite() {
@@ -180,9 +184,9 @@ func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) e
 	if err != nil {
 		return err
 	}
-	// A node without a recorded start is a new machine, but only if the register lists it. The first node of a site
-	// that was migrated from an older data format is not listed. That node already has its Raft log, so it keeps its
-	// vote.
+	// The ledger counts the starts of each node. A node that has never started is a new machine, but only if the
+	// register lists it. The exception covers the first node of a site that was migrated from an older data format.
+	// That node is not listed, but it already has its Raft log, so it keeps its vote.
 	isRegistered, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node)
 	if err != nil {
 		return err

@@ -22,7 +22,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// UplinkState gives access to the current uplink, the connection to the parent that only the leader holds.
+// UplinkState gives access to the current uplink, the connection to the parent that only the leader holds. changedAt is
+// when this node last took over or gave up the uplink.
 type UplinkState struct {
 	mu              sync.Mutex
 	connection      *uplink.Uplink // nil while another node is the leader
@@ -30,7 +31,7 @@ type UplinkState struct {
 	heartbeatClient *register.Heartbeat
 	changedAt       time.Time
 
-	parentCertStream lastStream // latest certificate renewal stream; its peer shows the parent's current certificates
+	parentCertStream lastStream // latest stream for certificate renewal; its Peer has the parent's certificates
 }
 
 func (u *UplinkState) set(connection *uplink.Uplink, uploader *upload.Client, heartbeatClient *register.Heartbeat) {
@@ -60,8 +61,8 @@ func (u *UplinkState) heartbeat() register.HeartbeatState {
 	return heartbeatClient.State()
 }
 
-// unansweredFor returns how long this node has held the uplink without a heartbeat reply, over any number of
-// connections.
+// unansweredFor returns how long the parent has not answered a heartbeat, even across reconnections. Time before this
+// node took over the uplink does not count.
 func (u *UplinkState) unansweredFor() time.Duration {
 	last := u.heartbeat().Last
 	u.mu.Lock()
@@ -91,8 +92,8 @@ func (u *UplinkState) Open(ctx context.Context, kind link.Kind) (net.Conn, error
 	return s, nil
 }
 
-// openTimeout is how long Open waits for the link. The limit lets a certificate renewal check again whether it is still
-// needed.
+// openTimeout is how long Open waits for the link to be connected. Without a limit, a certificate renewal would block
+// while the parent is unreachable, and could not check again whether it is still needed.
 const openTimeout = 5 * time.Second
 
 // State returns the link's state. It is not connected if this node is not the leader.
@@ -192,7 +193,8 @@ func (t *Tree) holdUplink(ctx context.Context) {
 }
 
 // uplinkLoops creates the loops that run on the leader: the connection, one client for each kind of stream, and the
-// updater of the parent's record. route names the site above to connect to. stop stops them all.
+// updater of the parent's record. route names the site above to connect to. One of the loops calls stop, which cancels
+// them all, when the uplink must move to another site.
 func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(context.Context) error, error) {
 	log := t.Log.With("part", "uplink")
 	connection, err := uplink.New(uplink.Config{
@@ -204,6 +206,7 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		return nil, err
 	}
 	var lastUpload lastStream
+	// openerFor returns a function that opens a stream of the given kind to the site above.
 	openerFor := func(kind link.Kind) func(context.Context) (net.Conn, error) {
 		return func(ctx context.Context) (net.Conn, error) {
 			s, err := connection.Open(ctx, kind)
@@ -231,6 +234,8 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		Open:   openerFor(link.KindUpload),
 		// Fresh waits until everything committed so far is visible in this node's ledger.
 		Fresh: t.Cluster.Catchup,
+		// Child maps a record's origin to the direct child that it came through, so that the children share the link
+		// fairly.
 		Child: t.mesh.ChildOf,
 		// The role Direct means that the connection bypasses the parent and goes to a higher site. Such a connection
 		// carries only the urgent classes of records.
@@ -298,6 +303,7 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		func(ctx context.Context) error { return t.watchParentCertificate(ctx, connection) },
 		func(ctx context.Context) error { return t.watchStuckLink(ctx, connection, uploader, &lastUpload) },
 	}
+	// Other modules have registered loops for their own kinds of stream.
 	for kind, run := range t.moduleUplinks {
 		loops = append(loops, func(ctx context.Context) error { return run(ctx, route.Site, openerFor(kind)) })
 	}
@@ -344,7 +350,8 @@ func (t *Tree) watchStuckLink(
 		case <-tick.C:
 		}
 		current := uploader.Stats()
-		// The link is stuck only if uploads have failed and nothing has been delivered.
+		// The link is stuck only if uploads have failed and nothing has been delivered since the baseline. Any delivery
+		// starts a new baseline.
 		if current.Delivered != baseline.Delivered {
 			baseline = current
 			baselineAt = time.Now()
@@ -382,6 +389,7 @@ func (t *Tree) recordParent(ctx context.Context, nodes []*wire.NodeAddress) {
 	if p == nil {
 		return
 	}
+	// After a failover the uplink goes to another site, whose addresses must not be stored as the parent's.
 	if len(nodes) > 0 && t.Up.State().Site.String() == p.Site {
 		p.Nodes = slices.SortedFunc(slices.Values(nodes), func(a, b *wire.NodeAddress) int {
 			return strings.Compare(a.GetNode(), b.GetNode())
@@ -397,6 +405,7 @@ func (t *Tree) recordParent(ctx context.Context, nodes []*wire.NodeAddress) {
 
 // recordHeartbeatReplies records the parent's addresses from heartbeat replies.
 func (t *Tree) recordHeartbeatReplies(ctx context.Context, replies <-chan *wire.HeartbeatReply) error {
+	// Before the first reply there are no addresses, so this call can record only the parent's key.
 	t.recordParent(ctx, nil)
 	for {
 		select {

@@ -20,7 +20,8 @@ import (
 )
 
 // Invites lists the invitations with which sites and nodes can enrol here. It cannot return their secrets, which are
-// not stored.
+// not stored. Invitations are kept in the register, the table that also lists this site's members: its child sites and
+// its own nodes.
 func (t *Tree) Invites(context.Context) ([]api.Invite, error) {
 	list := []api.Invite{}
 	err := t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
@@ -49,7 +50,7 @@ func (t *Tree) Invites(context.Context) ([]api.Invite, error) {
 	return list, err
 }
 
-// Sites lists the children.
+// Sites lists the child sites.
 func (t *Tree) Sites(context.Context) ([]api.Site, error) {
 	list := []api.Site{}
 	err := t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
@@ -95,9 +96,9 @@ func (t *Tree) Decide(ctx context.Context, code, decision, reason string) (api.S
 	return out, err
 }
 
-// locateChild lists the other nodes of this site that an online child may be connected to, starting with the node that
-// receives its heartbeat. The remaining nodes are included because a child's open sessions stay at the old node when
-// its link moves. It returns nil if the child is offline.
+// locateChild lists the other nodes of this site that an online child may be connected to. The node that receives the
+// child's heartbeat comes first. The remaining nodes are included because the child's open sessions stay at the old
+// node when the child reconnects to another. It returns nil if the child is offline.
 func (t *Tree) locateChild(child identity.Site) []string {
 	// The child may be a third-party platform instead of an enrolled site.
 	node := t.Hooks.Platforms.ConnectedNode(child)
@@ -135,8 +136,10 @@ func (t *Tree) Subtree() (summary *wire.Summary, err error) {
 	return summary, err
 }
 
-// Departed returns a function that reports whether a site or node has left the tree, as far as this site knows. That
-// covers the sites under a revoked child, and nodes that their site no longer lists.
+// Departed returns a function that reports whether a site or node has left the tree, as far as this site knows.
+//
+// A node has left if its site is still in the tree but no longer lists it. A site has left if it is missing from the
+// tree, and is at or below a former child or third-party platform.
 func (t *Tree) Departed() (func(site, node string) bool, error) {
 	summary, err := t.Subtree()
 	if err != nil {
@@ -155,14 +158,15 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 		return nil, err
 	}
 	var departedRoots []identity.Site
-	// Treat every third-party platform as departed. The active ones are also in nodes, which is checked first.
+	// departedRoots matters only for sites that are missing from nodesBySite. All third-party platforms can therefore
+	// be added, because the active ones are in nodesBySite.
 	for _, p := range thirdPartyPlatforms {
 		departedRoots = append(departedRoots, p.Site)
 	}
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		members, err := register.Members(b, wire.PurposeSite)
 		for _, m := range members {
-			// A standby member may connect here, but its parent is another site.
+			// A standby member uses this site only as its backup parent, so it does not count as a child either.
 			if m.GetState() == wire.EnrolRevoked || m.GetState() == wire.EnrolMoved || m.GetStandby() {
 				departedRoots = append(departedRoots, identity.Site(m.GetSite()))
 			}
@@ -178,7 +182,8 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 	}, err
 }
 
-// ownState returns this site's report on itself.
+// ownState returns this site's report on itself. Its Since is the time at which the link to the parent last changed
+// state or, without a parent, at which this node started.
 func (t *Tree) ownState() *wire.SiteState {
 	topo := t.Lineage.Document()
 	certificate := t.Cred.SiteCertificate()
@@ -197,7 +202,8 @@ func (t *Tree) ownState() *wire.SiteState {
 		// this site has not yet moved to its own new parent.
 		Refuses: t.adoptionRefusal(),
 		Trouble: t.selector.MoveError(),
-		Health:  t.health.site.Load().ifFresh().encoded,
+		// Health is the site's latest health sample, or empty if that sample is stale.
+		Health: t.health.site.Load().ifFresh().encoded,
 	}
 	leader, _ := t.Cluster.Leader()
 	for _, srv := range t.Cluster.Servers() {
@@ -236,8 +242,9 @@ func (t *Tree) ownState() *wire.SiteState {
 	return s
 }
 
-// Announced returns the root certificates that the top site has announced. They are distributed as a policy, and this
-// is the newest version of it that has arrived here.
+// Announced implements keyrotation.Roots. It returns the root certificates that the top site has announced. They are
+// distributed as a policy, and Announced reads the newest version that has arrived here. Package issue stores policies,
+// and calls them documents.
 func (r rootsPolicy) Announced() (rootCerts []*identity.Certificate, err error) {
 	t := r.t
 	err = t.Table(schema.TableIssue).View(func(b *bbolt.Bucket) error {
@@ -260,7 +267,8 @@ func (r rootsPolicy) Announced() (rootCerts []*identity.Certificate, err error) 
 // the key change would refuse such a policy although it is still in force.
 //
 // A policy is left to an operator if a site below holds a version that this site does not know, as happens after a
-// backup is restored. Reissuing the older text would undo the newer one.
+// backup is restored. Reissuing the older text would undo the newer one. To detect that case, resignStalePolicy does
+// nothing until the children have reported their versions.
 func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 	stalePolicies, err := t.PolicyStore().Documents()
 	stalePolicies = slices.DeleteFunc(stalePolicies, func(d *wire.StoredDocument) bool {
@@ -305,7 +313,8 @@ func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 	return true, err
 }
 
-// childrenReported reports whether every child has had time to report its policies.
+// childrenReported reports whether every child has had time to report the versions of its policies. Once this node has
+// run for childReportTimeout, it stops waiting for offline children.
 func (t *Tree) childrenReported() (bool, error) {
 	now := time.Now()
 	if now.Sub(t.Started) > childReportTimeout {
