@@ -65,7 +65,7 @@ func siteApproveCommand() command.Command {
 ` + "`fengsui site show CODE`" + ` here and ` + "`fengsui node status`" + ` there must show the same.
 
     fengsui site approve 440106` + command.NodeFlagsHelp,
-		Run: decide(func(c *api.Client, ctx context.Context, site, _ string) (api.Site, error) {
+		Run: siteDecisionRunner(func(c *api.Client, ctx context.Context, site, _ string) (api.Site, error) {
 			return c.ApproveSite(ctx, site)
 		}, false /* hasReason */, nil /* confirm */),
 	}
@@ -77,7 +77,7 @@ func siteRejectCommand() command.Command {
 		Help: `The site is told the reason.
 
     fengsui site reject 440106 --reason "ask again after the move"` + command.NodeFlagsHelp,
-		Run: decide((*api.Client).RejectSite, true /* hasReason */, nil /* confirm */),
+		Run: siteDecisionRunner((*api.Client).RejectSite, true /* hasReason */, nil /* confirm */),
 	}
 }
 
@@ -87,7 +87,7 @@ func siteRevokeCommand() command.Command {
 		Help: `Its sessions are closed and no new ones are accepted. What it delivered before stays.
 
     fengsui site revoke 440106 --reason "keys lost"` + command.NodeFlagsHelp,
-		Run: decide((*api.Client).RevokeSite, true /* hasReason */, func(f *command.Flags) error {
+		Run: siteDecisionRunner((*api.Client).RevokeSite, true /* hasReason */, func(f *command.Flags) error {
 			return f.Confirm("Site %s will be revoked. Its link closes at once, and nothing more arrives from it or through it.\nIt needs a new invitation to join again.",
 				f.Args[0])
 		}),
@@ -123,9 +123,9 @@ signed by the old one and sent down the tree. Both are trusted for a year; every
 	}
 }
 
-// decide returns the Run function of approve, reject and revoke. call gets the site code and the reason. hasReason adds
+// siteDecisionRunner returns the Run function of approve, reject and revoke. call gets the site code and the reason. hasReason adds
 // the --reason flag, and confirm, if not nil, asks the user first.
-func decide(
+func siteDecisionRunner(
 	call func(*api.Client, context.Context, string, string) (api.Site, error),
 	hasReason bool,
 	confirm func(*command.Flags) error,

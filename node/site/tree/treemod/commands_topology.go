@@ -256,14 +256,14 @@ forwarded. --force retires a site that is not drained or cannot be reached, and 
 type treeOrder struct {
 	*command.Flags
 	topology.Order
-	wait   *time.Duration
-	result topology.Document // the first topology document that contains the order
+	timeout *time.Duration
+	result  topology.Document // the first topology document that contains the order
 }
 
 func newTreeOrder(e command.Env, verb topology.Verb) *treeOrder {
 	o := &treeOrder{Flags: command.NewFlags(e).ForNode(), Order: topology.Order{Verb: verb}}
 	// Wait for two minutes, both by default and if --wait is given without a duration.
-	o.wait = o.WaitFor(2*time.Minute, 2*time.Minute)
+	o.timeout = o.WaitFor(2*time.Minute, 2*time.Minute)
 	// --force carries out the order without waiting for the sites involved to confirm it.
 	o.BoolVar(&o.Force, "force", false, "wait for no site's word")
 	return o
@@ -297,8 +297,8 @@ func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func
 	progress := terminal.NewProgress(o.Env.Stderr)
 	defer progress.Done()
 	// Poll until the order is complete or the deadline has passed. A timeout of zero means not to wait at all.
-	deadline := time.Now().Add(*o.wait)
-	shouldWait := *o.wait > 0
+	deadline := time.Now().Add(*o.timeout)
+	shouldWait := *o.timeout > 0
 	for shouldWait {
 		tree, err := c.Topology(ctx)
 		if err != nil {
@@ -309,7 +309,7 @@ func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func
 			break
 		}
 		if time.Now().After(deadline) {
-			return fmt.Errorf("not done within %v: %s. The order stands: see fengsui topology show", *o.wait, reason)
+			return fmt.Errorf("not done within %v: %s. The order stands: see fengsui topology show", *o.timeout, reason)
 		}
 		progress.Show("%s", o.Env.Message(reason))
 		task.Sleep(ctx, treePollInterval) // if ctx ends, the next request fails
