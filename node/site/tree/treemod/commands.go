@@ -123,8 +123,8 @@ signed by the old one and sent down the tree. Both are trusted for a year; every
 	}
 }
 
-// siteDecisionRunner returns the Run function of approve, reject and revoke. call gets the site code and the reason. hasReason adds
-// the --reason flag, and confirm, if not nil, asks the user first.
+// siteDecisionRunner returns the Run function of approve, reject and revoke. call gets the site code and the reason.
+// hasReason adds the --reason flag, and confirm, if not nil, asks the user first.
 func siteDecisionRunner(
 	call func(*api.Client, context.Context, string, string) (api.Site, error),
 	hasReason bool,
@@ -186,6 +186,7 @@ func siteListCommand() command.Command {
 	}
 }
 
+// siteRemark returns the note shown for a site: a warning if its key was refused, or else the reason for its state.
 func siteRemark(e command.Env, s api.Site) string {
 	if s.KeyRefused {
 		return e.T("it connects with a replaced key, as after restoring an older backup: if that is your site, revoke it and invite it again")

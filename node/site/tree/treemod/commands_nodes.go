@@ -8,8 +8,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// There are three ways for a node to leave its site. In each, its key is revoked, every node refuses it, and the others
-// create new keys.
+// There are three commands by which a node leaves its site: node remove, node replace and node leave. In each case the
+// node's key is revoked, so that every node refuses it. The remaining nodes then create new keys for the site.
 
 func nodeRemoveCommand() command.Command {
 	return command.Command{
@@ -31,7 +31,8 @@ The node can rejoin only with a new key and a new invitation.
 	}
 }
 
-// confirmRemoval asks for confirmation before a node is removed, and reports whether this is the top site.
+// confirmRemoval asks for confirmation before a node is removed. It reports whether this is the top site, the root of
+// the tree of sites.
 func confirmRemoval(ctx context.Context, f *command.Flags, c *api.Client, name string) (isTopSite bool, err error) {
 	s, err := c.Status(ctx)
 	if err != nil {

@@ -57,6 +57,7 @@ func runTopologyShow(ctx context.Context, e command.Env, args []string) error {
 		}
 		if len(f.Args) > 0 {
 			root = root.Find(f.Args[0])
+			// Find returns the zero value if the tree has no such site.
 			if root.Site == "" {
 				return fmt.Errorf("no site %q is known here", f.Args[0])
 			}
@@ -131,6 +132,9 @@ func moveBlocker(tree api.TopologySite, site, to identity.Site) string {
 	return ""
 }
 
+// topologyBackupCommand returns the command that sets where a site sends its data while its parent is down. --to names
+// a backup parent. --direct lets urgent data go straight to the top site if no other parent answers. --none removes
+// both settings.
 func topologyBackupCommand() command.Command {
 	return command.Command{
 		Name:    "topology backup",
@@ -159,6 +163,8 @@ and the most severe alerts straight to the top site when no other answers. It sw
 			return o.submit(ctx, "", func(tree api.TopologySite) string {
 				site := tree.Find(o.Site.String())
 				// The order is complete once the site, its children and the backup parent all have the new document.
+				// Sites that are not in the tree (Find returns an empty Site) and other vendors' platforms are not
+				// waited for.
 				for _, s := range append(site.Children, site, tree.Find(o.To.String())) {
 					if s.Site != "" && !s.ThirdParty && s.TopologyVersion < o.result.Version {
 						return s.Site + " has not heard of it yet"
@@ -243,6 +249,7 @@ forwarded. --force retires a site that is not drained or cannot be reached, and 
 				return err
 			}
 			return o.submit(ctx, o.Sprintf("%s is retired", o.Site), func(tree api.TopologySite) string {
+				// The order is complete once the site has disappeared from the tree.
 				if s := tree.Find(o.Site.String()); s.Site != "" {
 					return s.Parent + " has not shut it out yet"
 				}
@@ -262,7 +269,7 @@ type treeOrder struct {
 
 func newTreeOrder(e command.Env, verb topology.Verb) *treeOrder {
 	o := &treeOrder{Flags: command.NewFlags(e).ForNode(), Order: topology.Order{Verb: verb}}
-	// Wait for two minutes, both by default and if --wait is given without a duration.
+	// The two arguments are the time to wait by default, and the time to wait if --wait is given without a duration.
 	o.timeout = o.WaitFor(2*time.Minute, 2*time.Minute)
 	// --force carries out the order without waiting for the sites involved to confirm it.
 	o.BoolVar(&o.Force, "force", false, "wait for no site's word")
@@ -283,8 +290,11 @@ func (o *treeOrder) parseArgs(args []string) (err error) {
 	return nil
 }
 
-// submit issues the order and waits until blocker, which returns the reason why the order is not complete, returns "".
-// It then prints doneMessage or, if that is empty, the topology document's note.
+// submit issues the order and waits until it is complete. blocker inspects the tree, and returns the reason why the
+// order is not complete yet, or "" once it is.
+//
+// submit then prints doneMessage. If that is empty, or if submit did not wait, it prints the topology document's note
+// instead, which describes the change.
 func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func(api.TopologySite) string) error {
 	c, err := o.Client()
 	if err != nil {

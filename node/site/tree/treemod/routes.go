@@ -35,7 +35,8 @@ func TopologyRoutes(r *api.Router, topologyOf func(context.Context) (api.Topolog
 	})
 }
 
-// SiteRoutes declares the routes that invite, admit and remove sites and nodes.
+// SiteRoutes declares the routes that invite, admit and remove sites and nodes. In an operation, Need is the right that
+// the caller must have. Approval makes the call wait for a second person's approval, if the site's rules require that.
 func SiteRoutes(r *api.Router, sites SiteService) {
 	const tag = "sites"
 	api.Handle(r, tag, api.Operation{
@@ -48,6 +49,7 @@ func SiteRoutes(r *api.Router, sites SiteService) {
 		if err := in.Body.Normalize(); err != nil {
 			return api.Invite{}, err
 		}
+		// Only the node's local operator, who has no session, may invite a node. A logged-in user may not.
 		if in.Body.Purpose == "node" && api.CallerOf(ctx).Session != nil {
 			return api.Invite{}, api.Problemf(api.CodeRefused, "ask the node's operator: fengsui node invite",
 				"running a node gives access to the site's keys, which no role grants")
@@ -64,7 +66,8 @@ func SiteRoutes(r *api.Router, sites SiteService) {
 		return sites.Invites(ctx)
 	})
 	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
+		Method: "GET",
+		// This route lists the child sites that this site has on record.
 		Path:    api.RouteSites,
 		ID:      "sites",
 		Need:    user.RightViewSite,
@@ -122,6 +125,8 @@ const (
 	RouteTreeOrders       = api.RouteTopology + "/orders"
 )
 
+// treeRoutes declares the routes that read, change, export and import the topology document, which describes the tree
+// of sites. An order is an operator's request to change the tree, such as to move a site below another parent.
 func treeRoutes(r *api.Router, tree tree.Steering) {
 	const tag = "sites"
 	api.Handle(r, tag, GetTopologyDocument, func(context.Context, *api.NoInput) (topology.Document, error) {
