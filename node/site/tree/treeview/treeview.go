@@ -23,9 +23,9 @@ const (
 
 type printer struct {
 	*terminal.Table
-	tr       i18n.Printer
-	version  string // version of the site at the top
-	collapse bool
+	tr          i18n.Printer
+	rootVersion string // version of the site at the top
+	collapse    bool
 }
 
 // translator returns the printer for the topology commands' terms, in the language of w's reader.
@@ -40,7 +40,7 @@ func Print(w io.Writer, root api.TopologySite, all bool) error {
 		// A ">" after a heading aligns the column to the right.
 		Table: terminal.NewTable("site", "name", "link", "since", "offset>", "backlog>", "alerts>", "version", "nodes",
 			"health", "sources>", "blocks", "notes"),
-		tr: translator(w), version: root.Version, collapse: !all && len(sites) > collapseAbove,
+		tr: translator(w), rootVersion: root.Version, collapse: !all && len(sites) > collapseAbove,
 	}
 	p.addSite(root, "", "")
 	if err := p.Print(w); err != nil || len(sites) == 1 {
@@ -56,10 +56,10 @@ func Print(w io.Writer, root api.TopologySite, all bool) error {
 
 // addSite adds the rows of a site and its subtree. branch is the tree drawing before the site's own code, and is empty
 // for the root. stem is the drawing that its children's rows begin with.
-func (p *printer) addSite(s api.TopologySite, branch, stem string) {
+func (p *printer) addSite(s api.TopologySite, rowPrefix, childPrefix string) {
 	shown := s.Children
 	notes := notesOf(p.tr, s)
-	isRoot := branch == ""
+	isRoot := rowPrefix == ""
 	if p.collapse && !isRoot {
 		shown = slices.DeleteFunc(slices.Clone(shown), p.isUnremarkable)
 	}
@@ -74,16 +74,16 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 	}
 	// the most severe alerts are counted in the separate record class "alarm"
 	alerts := s.Counts["alert"] + s.Counts["alarm"]
-	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.ClockOffset), s.Backlog, alerts,
+	p.Row(rowPrefix+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.ClockOffset), s.Backlog, alerts,
 		s.Version,
 		formatNodes(p.tr, s),
 		terminal.Word(s.Health.State), statOrDash(s.Health, s.Health.Captures+s.Health.Inputs),
 		terminal.Word(s.Health.Enforcement), strings.Join(notes, "; "))
 	for i, child := range shown {
 		if i < len(shown)-1 {
-			p.addSite(child, stem+"├ ", stem+"│ ")
+			p.addSite(child, childPrefix+"├ ", childPrefix+"│ ")
 		} else {
-			p.addSite(child, stem+"└ ", stem+"  ")
+			p.addSite(child, childPrefix+"└ ", childPrefix+"  ")
 		}
 	}
 }
@@ -92,7 +92,7 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 // its regular parent, and not be moving to another one. It must also be healthy, or in an unknown state only because a
 // site above it is offline.
 func (p *printer) isUnremarkable(s api.TopologySite) bool {
-	isDownOrOtherVersion := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.version }
+	isDownOrOtherVersion := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.rootVersion }
 	if len(s.Children) > 0 {
 		return false
 	}
