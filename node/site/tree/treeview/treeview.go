@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	collapseAbove    = 40   // sites; more do not fit on a screen
+	collapseAbove    = 40   // a tree with more sites does not fit on a screen, and is collapsed
 	normalBacklogMax = 1000 // records that may be in transit on a healthy link
 )
 
@@ -33,7 +33,8 @@ func translator(w io.Writer) i18n.Printer {
 	return i18n.Printer{Language: cmp.Or(terminal.PrinterOf(w).Language, i18n.English), Context: "topology"}
 }
 
-// Print writes the tree and its summary. Unless all is set, a large tree omits the lowest sites that need no attention.
+// Print writes the tree and its summary. Unless all is set, a large tree is collapsed: it omits those leaf sites that
+// need no attention. The root's own children are always shown.
 func Print(w io.Writer, root api.TopologySite, all bool) error {
 	sites := slices.Collect(root.All())
 	p := printer{
@@ -54,8 +55,8 @@ func Print(w io.Writer, root api.TopologySite, all bool) error {
 	return err
 }
 
-// addSite adds the rows of a site and its subtree. branch is the tree drawing before the site's own code, and is empty
-// for the root. stem is the drawing that its children's rows begin with.
+// addSite adds the rows of a site and its subtree. rowPrefix holds the tree lines that are drawn before the site's
+// code, and is empty for the root. childPrefix holds the tree lines that the rows of its children begin with.
 func (p *printer) addSite(s api.TopologySite, rowPrefix, childPrefix string) {
 	shown := s.Children
 	notes := notesOf(p.tr, s)
@@ -63,6 +64,8 @@ func (p *printer) addSite(s api.TopologySite, rowPrefix, childPrefix string) {
 	if p.collapse && !isRoot {
 		shown = slices.DeleteFunc(slices.Clone(shown), p.isUnremarkable)
 	}
+	// Count the omitted children in this site's notes. If this site is offline, their state has been unknown since it
+	// went offline.
 	if hidden := len(s.Children) - len(shown); hidden > 0 && s.IsReachable() {
 		notes = append(notes, p.tr.Sprintf("+%d online", hidden))
 	} else if hidden > 0 {
@@ -72,8 +75,10 @@ func (p *printer) addSite(s api.TopologySite, rowPrefix, childPrefix string) {
 	if !s.Since.IsZero() {
 		since = beijing.Format(s.Since, "01-02 15:04:05")
 	}
-	// the most severe alerts are counted in the separate record class "alarm"
+	// The most severe alerts are counted in the separate record class "alarm".
 	alerts := s.Counts["alert"] + s.Counts["alarm"]
+	// The cells follow the headings in Print. terminal.Word marks a cell for translation. "sources" counts the capture
+	// sources and log inputs, and "blocks" shows how the site enforces blocks.
 	p.Row(rowPrefix+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.ClockOffset), s.Backlog, alerts,
 		s.Version,
 		formatNodes(p.tr, s),
@@ -96,15 +101,18 @@ func (p *printer) isUnremarkable(s api.TopologySite) bool {
 	if len(s.Children) > 0 {
 		return false
 	}
-	// Place is the site's entry in the topology document. Role says what the site that it is connected to is for it:
-	// its parent, its backup parent, or the top site, to which it reports directly.
+	// The topology document assigns each site its parent. Place is this site's entry in that document, or nil if it has
+	// none. Role names the uplink that the site is using now: topology.Parent for its regular parent, topology.Backup
+	// for its backup parent, or topology.Direct for the top site.
 	staysWithParent := s.Place == nil || (s.Place.NotMoving() && s.Role == topology.Parent)
 	if !staysWithParent {
 		return false
 	}
+	// The link is "unknown" if a site above this one is offline.
 	if s.Link == "unknown" {
 		return true
 	}
+	// A third-party platform counts as healthy.
 	reportsOK := s.Health.State == api.SiteOK || s.ThirdParty
 	hasProblem := s.ClockSkewed || s.TooOld || s.Backlog >= normalBacklogMax ||
 		slices.ContainsFunc(s.Nodes, isDownOrOtherVersion)
@@ -123,6 +131,8 @@ func formatOffset(d *time.Duration) string {
 	return d.Round(time.Second).String()
 }
 
+// formatNodes lists a site's nodes. It marks the leader with "*", and notes each node that is down or runs another
+// version than the site.
 func formatNodes(tr i18n.Printer, s api.TopologySite) string {
 	var list []string
 	for _, n := range s.Nodes {
@@ -150,8 +160,9 @@ func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
 	addIf(s.ClockSkewed, "clock is off")
 	addIf(s.Probe, "probe")
 	addIf(s.ThirdParty, "third-party")
-	// Next is the future parent, and Former the previous one, which still forwards the site's data. A drained site
-	// accepts no children, and the key of a retired site is no longer accepted.
+	// During a move, Next is the future parent. Former is the previous parent, which is still forwarding the site's
+	// data ("hands over"). Direct allows the site to send urgent data to the top site when no parent answers. A drained
+	// site accepts no children, and the key of a retired site is no longer accepted.
 	if p := s.Place; p != nil {
 		addIf(s.Role == topology.Backup, "here while %s is offline", p.Parent)
 		addIf(s.Role == topology.Direct, "urgent only, while %s is offline", p.Parent)
