@@ -31,7 +31,7 @@ func (e *Engine) hopsOfGroups(
 		}
 		hop.Asset = cmp.Or(e.Directory.Asset(site, hop.Target).Name, hop.Asset)
 		// How describes the attack. It may leave the site, so personal data in it is masked.
-		hop.How = e.Mask(hop.How)
+		hop.Description = e.Mask(hop.Description)
 		hops = append(hops, hop)
 		firstSite = cmp.Or(firstSite, site)
 	}
@@ -57,12 +57,12 @@ func (e *Engine) affectedAddress(site identity.Site, hop Hop) string {
 func (ch *change) addHops(hops []Hop) {
 	for _, hop := range hops {
 		e := &event{
-			What:  AlertsAdded,
-			Hop:   &hop,
-			texts: texts{Text: hop.How, Attrs: map[string]string{"source": hop.Source, "target": hop.Target}},
+			What:       AlertsAdded,
+			Hop:        &hop,
+			eventTexts: eventTexts{Text: hop.Description, Attrs: map[string]string{"source": hop.Source, "target": hop.Target}},
 		}
 		if slices.ContainsFunc(ch.attackPath(), func(h Hop) bool { return h.Group == hop.Group }) {
-			e.Text = fmt.Sprintf("%s ×%d", hop.How, hop.Count)
+			e.Text = fmt.Sprintf("%s ×%d", hop.Description, hop.Count)
 		} else if isPlausibleTime(hop.At) {
 			// A time in the future is not recorded.
 			e.At = ch.zeroIfFuture(hop.At)

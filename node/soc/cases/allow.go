@@ -27,7 +27,7 @@ func (c *caseState) refuse(who Caller, e *event) *Refusal {
 		return staffOnly()
 	case c.closingEvent() != nil && !allowedAfterClose:
 		return readOnly()
-	case !c.tree.Contains(c.localSite, c.Site) && !isAnswer(e.What):
+	case !c.tree.Contains(c.localSite, c.Site) && !isReplyToBroadcast(e.What):
 		return refusal("只有发布单位及其上级可以这样做", "that is for the site that issued it, and those above")
 	case e.What == ReportFaultFound && !c.tree.Above(c.localSite, c.Site):
 		return refusal("谎报、瞒报由上级认定", "a site above finds that")
@@ -97,7 +97,7 @@ func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
 		return refusal("级别没有变", "it has that level")
 		// An incident must be graded before it can be regraded, and before any step of an approval chain.
 	case c.Kind == KindIncident && grading == nil && (e.What == regraded || c.inChain(e.What)):
-		return c.refuseUntil(c.gradedBy())
+		return c.refuseUntil(c.firstGradingEvent())
 	// Only a regrading may state a level other than the current one.
 	case e.What != regraded && grading != nil && c.isEvaluated(e) && !oneOf(statedLevel, "", grading.Attrs["level"]):
 		return c.refuseUntil(regraded)
@@ -138,8 +138,8 @@ func (c *caseState) isExtendable(clockID string) bool {
 	})
 }
 
-// gradedBy returns the event by which the plan first grades an incident.
-func (c *caseState) gradedBy() string {
+// firstGradingEvent returns the event by which the plan first grades an incident.
+func (c *caseState) firstGradingEvent() string {
 	if matchesEvent(c.plan.Levels.DecidedBy, verified) {
 		return verified
 	}

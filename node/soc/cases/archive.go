@@ -66,27 +66,27 @@ func mergeEvents(live, archived []*event) []*event {
 
 // archiveCases moves cases out of the ledger. A case is removed only after the neighbouring sites have all of it and it
 // has been read back from the vault.
-func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
+func (e *Engine) archiveCases(ctx context.Context, candidates []*caseState) error {
 	tree, err := e.Tree()
 	if err != nil {
 		return err
 	}
 	eventsByNumber := map[string][]*event{}
-	if err := e.withIndex(ctx, func(i *index) {
-		for _, c := range list {
-			entry := i.entries[c.number]
+	if err := e.withIndex(ctx, func(idx *index) {
+		for _, c := range candidates {
+			entry := idx.entries[c.number]
 			if entry == nil {
 				continue
 			}
 			// Schedule another attempt in advance, in case the case is still in the ledger after this one.
 			entry.retryAt = time.Now().Add(archiveRetryDelay)
 			// Have the entry's row in the index recomputed.
-			i.stale[entry] = true
+			idx.stale[entry] = true
 			// A case number consists of a series and a sequence number. The newest case of a series stays, because the
 			// next number is derived from it. A register (a list of records that is stored like a case) has no sequence
 			// number, so its n is 0.
-			series, n := splitNumber(c.number)
-			isNewest := n != 0 && i.highestNumber[series] == n
+			series, sequence := splitNumber(c.number)
+			isNewest := sequence != 0 && idx.highestNumber[series] == sequence
 			if !isNewest {
 				eventsByNumber[c.number] = entry.events
 			}
@@ -166,7 +166,7 @@ func (c *caseState) archiveItem() (item archive.Item, err error) {
 	if err != nil || !c.isShownAt(c.localSite) {
 		return item, err
 	}
-	row := c.row(c.clocks())
+	row := c.row(c.allDeadlines())
 	item.Order = row.sortKey()
 	item.Tags = row.tags()
 	row.NextDeadline = nil

@@ -23,7 +23,7 @@ func (s *site) fill(count int, in OpenRequest, then func(*change)) {
 	for i := range count {
 		edition := s.Plans.InForce()
 		ch := &change{
-			caseState: s.newCaseState(fmt.Sprintf("%s-2000-%d", county, i+1), must(s.buildHead(edition, in)), edition,
+			caseState: s.newCaseState(fmt.Sprintf("%s-2000-%d", county, i+1), must(s.buildHeader(edition, in)), edition,
 				nil),
 		}
 		must(0, ch.addOpeningEvents(officer, in, nil))
@@ -100,7 +100,7 @@ func BenchmarkClocks(b *testing.B) {
 	const incidents, wait = 14_286, 10 * time.Second
 	s, in := newSite(b, county, defaultPlans()), OpenRequest{Kind: KindIncident, Title: "网页后门"}
 	s.fill(incidents, in, func(ch *change) {
-		ch.add(&event{What: verified, texts: texts{Attrs: map[string]string{"level": "III"}}})
+		ch.add(&event{What: verified, eventTexts: eventTexts{Attrs: map[string]string{"level": "III"}}})
 	})
 	var lag, used time.Duration
 	for b.Loop() {

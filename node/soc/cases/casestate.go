@@ -60,7 +60,7 @@ type caseState struct {
 // are several, the earliest counts. An opening must come from the site whose code begins the case's number.
 func findOpening(number string, events []*event) (first *event) {
 	for _, e := range events {
-		h := e.Head
+		h := e.Header
 		if h == nil || h.Site != e.act.Case.Home || !isPlausibleTime(h.Opened) ||
 			!oneOf(h.Kind, KindIncident, KindTicket, KindWarning, KindPeriod, KindRegister) {
 			continue
@@ -90,12 +90,12 @@ func voidBackdatedOpenings(number string, events []*event, localSite identity.Si
 		case first == nil:
 			first = e
 		case e.origin() != localSite && compareEvents(e, first) < 0:
-			void := *e
-			void.Head = nil
-			if void.What == opened {
-				void.What = ""
+			voided := *e
+			voided.Header = nil
+			if voided.What == opened {
+				voided.What = ""
 			}
-			events[i] = &void
+			events[i] = &voided
 		}
 	}
 	return events
@@ -168,7 +168,7 @@ func (c *caseState) replay() {
 		Events: []eval.Event{{Kind: opened, At: c.Opened.In(c.plan.Zone)}},
 	}
 	maps.Copy(c.evalCase.Facts, c.Facts)
-	until := c.now
+	evaluateUntil := c.now
 	for _, e := range c.events {
 		if !c.isEvaluated(e) {
 			continue
@@ -176,7 +176,7 @@ func (c *caseState) replay() {
 		evalEvent := c.toEvalEvent(e)
 		// Widen the evaluated span of time to cover this event.
 		c.evalCase.Events[0].At = earliest(c.evalCase.Events[0].At, evalEvent.At)
-		until = latest(until, evalEvent.At)
+		evaluateUntil = latest(evaluateUntil, evalEvent.At)
 		c.evalCase.Events = append(c.evalCase.Events, evalEvent)
 		if class := e.Attrs["class"]; class != "" {
 			c.evalCase.Facts["class"] = class
@@ -196,7 +196,7 @@ func (c *caseState) replay() {
 			c.evalCase.Units = append(c.evalCase.Units, u.ID)
 		}
 	}
-	c.evaluated = eval.Derive(c.plan, c.calendar, c.evalCase, until)
+	c.evaluated = eval.Derive(c.plan, c.calendar, c.evalCase, evaluateUntil)
 }
 
 // isTrusted reports whether an event's origin is entitled to enter it. The plan's rules are not checked again, because
@@ -206,7 +206,7 @@ func (c *caseState) isTrusted(e *event) bool {
 	// warning or period, comes from a site below, and has no form.
 	if home := e.act.Case.Home; home != c.Site {
 		isFromBelow := c.Kind.isBroadcast() && c.wasAbove(c.Site, home)
-		if !isFromBelow || !isAnswer(e.What) || e.hasForm() {
+		if !isFromBelow || !isReplyToBroadcast(e.What) || e.hasForm() {
 			return false
 		}
 	}
@@ -248,8 +248,8 @@ func (e *event) isSignatureAllowed() bool {
 // has ever been allowed to pass through a.
 func (c *caseState) wasAbove(a, b identity.Site) bool { return a != b && c.tree.EverCarried(a, b) }
 
-// isAnswer reports whether the sites below may add this kind of event to a warning or period.
-func isAnswer(what string) bool {
+// isReplyToBroadcast reports whether the sites below may add this kind of event to a warning or period.
+func isReplyToBroadcast(what string) bool {
 	return oneOf(what, confirmed, reported, Noted, Called, TaskDone, TaskReopened, Reminded, RegisterEntryAdded,
 		ReceiptSigned,
 		FileWithdrawn, fileAdded, delivered, notified)
@@ -315,8 +315,8 @@ func (c *caseState) applyCorrections() {
 			}
 			if key != "at" {
 				e.setAttr(key, v)
-			} else if at, ok := parseDueTime(v, c.plan.Zone); ok {
-				e.At = at.At
+			} else if due, ok := parseDueTime(v, c.plan.Zone); ok {
+				e.At = due.At
 			}
 		}
 		c.events[slices.Index(c.events, old)] = &e
@@ -398,7 +398,7 @@ func (c *caseState) facts() map[string]string {
 }
 
 // localize returns the Chinese and English forms of a name from the given section of the plan's vocabulary.
-func (c *caseState) localize(chapter, name string) Word { return localize(c.plan, chapter, name) }
+func (c *caseState) localize(section, name string) Word { return localize(c.plan, section, name) }
 
 // earliest returns the earlier of two times, ignoring a zero time.
 func earliest(a, b time.Time) time.Time {

@@ -32,7 +32,7 @@ func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.
 // running clocks precede paused ones, and clocks with a time limit precede those without. Clocks of equal rank are
 // ordered by their time limit.
 func bySoonest(a, b *Clock) int {
-	deadline := func(clock *Clock) time.Time { return cmp.Or(earliest(clock.Due, clock.Alarm), clock.NextReportDue) }
+	timeLimit := func(clock *Clock) time.Time { return cmp.Or(earliest(clock.Due, clock.Alarm), clock.NextReportDue) }
 	rank := func(clock *Clock) int {
 		// Higher ranks sort first.
 		switch {
@@ -42,16 +42,16 @@ func bySoonest(a, b *Clock) int {
 			return 1
 		case clock.State == Paused:
 			return 2
-		case deadline(clock).IsZero():
+		case timeLimit(clock).IsZero():
 			return 3
 		}
 		return 4
 	}
-	return cmp.Or(cmp.Compare(rank(b), rank(a)), deadline(a).Compare(deadline(b)), a.Start.Compare(b.Start))
+	return cmp.Or(cmp.Compare(rank(b), rank(a)), timeLimit(a).Compare(timeLimit(b)), a.Start.Compare(b.Start))
 }
 
-// clocks returns all deadlines that are open or have a verdict, such as on time or late.
-func (c *caseState) clocks() []clock {
+// allDeadlines returns all deadlines that are open or have a verdict, such as on time or late.
+func (c *caseState) allDeadlines() []clock {
 	list := append(c.confirmationClocks("" /* unit */), c.recordClocks()...)
 	closing := c.closingEvent()
 	for _, derived := range slices.Concat(c.evaluated.Clocks, c.evaluated.Past, c.evaluated.Registers) {

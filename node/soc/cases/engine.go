@@ -90,11 +90,11 @@ type Config struct {
 // Engine manages the cases of a site on one of its nodes.
 type Engine struct {
 	Config
-	index    index
-	writeMu  ctxMutex
-	editions editions
-	limiter  jobLimiter
-	ignored  atomic.Uint64
+	index         index
+	writeMu       ctxMutex
+	editions      editions
+	limiter       jobLimiter
+	ignoredEvents atomic.Uint64
 }
 
 // New returns an Engine. No reminders are sent until Run is called.
@@ -103,7 +103,7 @@ func New(cfg Config) *Engine {
 }
 
 // IgnoredEvents returns the number of events that were unreadable or that their origin was not entitled to enter.
-func (e *Engine) IgnoredEvents() uint64 { return e.ignored.Load() }
+func (e *Engine) IgnoredEvents() uint64 { return e.ignoredEvents.Load() }
 
 // ctxMutex is a mutex whose lock method gives up when the context ends.
 type ctxMutex chan struct{}
@@ -129,15 +129,15 @@ type editions struct {
 }
 
 // planKey returns the log key under which the plan of a case is replicated. opening is the event that opened the case.
-// Its Head holds the attributes that the case was opened with, including the plan's digest.
+// Its Header holds the attributes that the case was opened with, including the plan's digest.
 func planKey(opening *event) acts.Case {
-	return acts.Case{Topic: opening.act.Case.Topic + planSuffix, Home: opening.Head.Site, Key: opening.Head.Plan}
+	return acts.Case{Topic: opening.act.Case.Topic + planSuffix, Home: opening.Header.Site, Key: opening.Header.Plan}
 }
 
 // edition returns the version of the plan that a case was opened under. The exception is a register, a case that holds
 // records which the plan requires a site to keep. This site's own registers always use the plan in force.
 func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
-	h := opening.Head
+	h := opening.Header
 	inForce := e.Plans.InForce()
 	isOwnRegister := h.Kind == KindRegister && h.Site == e.Log.Site
 	if inForce.Digest == h.Plan || isOwnRegister {
@@ -193,15 +193,15 @@ func (e *Engine) replayCase(ctx context.Context, number string, events []*event)
 	// Ignore an opening event that another site sent later but dated earlier, because it could select a more lenient
 	// plan.
 	events = voidBackdatedOpenings(number, events, e.Log.Site)
-	first := findOpening(number, events)
-	if first == nil {
+	opening := findOpening(number, events)
+	if opening == nil {
 		return nil, unknownCase(number)
 	}
-	edition, err := e.edition(first)
+	edition, err := e.edition(opening)
 	if err != nil {
 		return nil, err
 	}
-	return e.newCaseState(number, first.Head, edition, events), nil
+	return e.newCaseState(number, opening.Header, edition, events), nil
 }
 
 // load returns the state of a case. A case that the caller may not see is reported as unknown.
@@ -288,23 +288,23 @@ func (e *Engine) Document(ctx context.Context, who Caller, number, formOrEventID
 		doc.Approvals = []Step{c.stepOf(who, approval)}
 		return doc, nil
 	}
-	for _, f := range v.Forms {
-		if !oneOf(formOrEventID, f.Name.ZH, f.Name.EN) {
+	for _, form := range v.Forms {
+		if !oneOf(formOrEventID, form.Name.ZH, form.Name.EN) {
 			continue
 		}
-		text, _ := c.finalText(f.Fields, nil)
+		text, _ := c.finalText(form.Fields, nil)
 		doc := c.document(Report{
-			Form:      f.Name,
+			Form:      form.Name,
 			At:        c.now,
 			Site:      c.localSite,
 			Who:       who.Person,
 			Fields:    inFormOrder(c.form(formOrEventID), text),
-			Approvals: f.Approvals,
+			Approvals: form.Approvals,
 		})
 		// Send holds the prefilled entries that would send the form. They give the draft its sender and receivers.
-		for _, o := range f.Send {
-			doc.By = c.officeName(o.Entry.By)
-			doc.To = append(doc.To, c.officeNames(o.Entry.To)...)
+		for _, option := range form.Send {
+			doc.By = c.officeName(option.Entry.By)
+			doc.To = append(doc.To, c.officeNames(option.Entry.To)...)
 		}
 		doc.Draft = true
 		return doc, nil

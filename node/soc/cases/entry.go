@@ -38,12 +38,12 @@ var requiredAttrs = map[string][]string{
 // parseEntry converts an entry to an event, with defaults filled in and with names in their stored (English) form. It
 // validates the entry itself, but not against the rules of the emergency response plan (c.plan). In both types, What is
 // the kind of event, By is the role that acted, and To lists the receivers.
-func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
+func (c *caseState) parseEntry(caller Caller, in Entry) (*event, error) {
 	e := &event{
 		What: c.plan.StoredName("event", in.What),
 		By:   c.storedRoleName(in.By),
-		Who:  who.Person,
-		Unit: c.unitOf(who),
+		Who:  caller.Person,
+		Unit: c.unitOf(caller),
 		At:   c.eventTime(in.At),
 	}
 	e.Text = strings.TrimSpace(in.Text)
@@ -70,7 +70,7 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 	if _, ok := c.plan.Role(e.By); !ok && e.By != "" {
 		return nil, invalidf("the plan has no role %q", in.By)
 	}
-	if !who.Staff {
+	if !caller.Staff {
 		// The caller belongs to a unit, and may not grade, backdate or speak for others. Keep only the attributes
 		// that name a task, a file (by its SM3 digest), a report's channel, the person who took the report, or an
 		// event.
@@ -79,15 +79,15 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 		})
 		e.At = c.eventTime(time.Time{})
 		e.DecidedBy = ""
-		if !c.isPermitted(who, e) {
+		if !c.isPermitted(caller, e) {
 			return nil, staffOnly()
 		}
 	}
 	if err := c.checkFactNames(e); err != nil {
 		return nil, err
 	}
-	c.fillDefaults(who, e)
-	e.ForwardToUnits = c.shouldForward(who, e)
+	c.fillDefaults(caller, e)
+	e.ForwardToUnits = c.shouldForward(caller, e)
 	for _, key := range requiredAttrs[e.What] {
 		value := e.Attrs[key]
 		if key == "text" {
@@ -103,14 +103,14 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 // eventTime returns the time to record for a new event. given is the time that the writer stated, or zero for now. The
 // result is moved forward if necessary, so that the event sorts after those that the writer has already seen. That is
 // needed if another site's clock is ahead, or if the writer gave only the minute.
-func (c *caseState) eventTime(given time.Time) time.Time {
+func (c *caseState) eventTime(stated time.Time) time.Time {
 	// slack is how much later the true time may be. If a known event lies within that margin, the result is moved
 	// forward to that event's time.
-	at, slack := given, time.Duration(0)
-	if given.IsZero() || given.After(c.now) {
+	at, slack := stated, time.Duration(0)
+	if stated.IsZero() || stated.After(c.now) {
 		at = c.now
 		slack = clockSlack
-	} else if given.Equal(given.Truncate(time.Minute)) {
+	} else if stated.Equal(stated.Truncate(time.Minute)) {
 		slack = time.Minute
 	}
 	limit := at.Add(slack)
@@ -119,30 +119,30 @@ func (c *caseState) eventTime(given time.Time) time.Time {
 }
 
 // supportsEvent reports whether an event can occur in this kind of case.
-func (c *caseState) supportsEvent(what string) bool {
-	isKnown := builtinEvents[what] != "" ||
-		slices.ContainsFunc(c.plan.Events, func(w plan.Word) bool { return w.EN == what })
+func (c *caseState) supportsEvent(eventKind string) bool {
+	isKnown := builtinEvents[eventKind] != "" ||
+		slices.ContainsFunc(c.plan.Events, func(w plan.Word) bool { return w.EN == eventKind })
 	switch {
 	case !isKnown:
 		return false
 	// A register is a list of records that the plan requires the site to keep. A register case accepts only such
 	// records.
-	case what == RegisterEntryAdded || c.Kind == KindRegister:
-		return what == RegisterEntryAdded && len(c.plan.Registers) > 0
-	case what == warningProposed || isAnnouncement(what):
+	case eventKind == RegisterEntryAdded || c.Kind == KindRegister:
+		return eventKind == RegisterEntryAdded && len(c.plan.Registers) > 0
+	case eventKind == warningProposed || isAnnouncement(eventKind):
 		return c.Kind == KindWarning
 	// The broadcast kinds are warnings and periods. A period is a time of heightened protection, or an exercise.
-	case oneOf(what, confirmed, Reminded):
+	case oneOf(eventKind, confirmed, Reminded):
 		return c.Kind.isBroadcast()
-	case what == verificationRequested:
+	case eventKind == verificationRequested:
 		return false // only the program adds this event, when it opens a case that needs verification
-	case oneOf(what, AttackersNamed, Summarised):
+	case oneOf(eventKind, AttackersNamed, Summarised):
 		return c.Kind == KindPeriod
-	case what == noticeSent:
+	case eventKind == noticeSent:
 		return c.Kind == KindTicket
-	case what == closed:
+	case eventKind == closed:
 		return c.Kind != KindWarning
-	case oneOf(what, occurred, verified, graded, regraded, responseStarted, responseEnded, ReportFaultFound,
+	case oneOf(eventKind, occurred, verified, graded, regraded, responseStarted, responseEnded, ReportFaultFound,
 		UsersWarned,
 		VulnerabilityAdded):
 		return c.Kind == KindIncident
@@ -224,7 +224,7 @@ func (c *caseState) checkFactNames(e *event) error {
 }
 
 // fillDefaults fills in the values that follow from the case.
-func (c *caseState) fillDefaults(who Caller, e *event) {
+func (c *caseState) fillDefaults(caller Caller, e *event) {
 	setDefault := func(key, value string) {
 		if e.Attrs[key] == "" && value != "" {
 			e.setAttr(key, value)
@@ -261,14 +261,14 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 			e.DecidedBy = ""
 		}
 	case extended:
-		for _, k := range c.evaluated.Clocks {
+		for _, clock := range c.evaluated.Clocks {
 			// A clock is a deadline of the case. Default to the first one that is still open and may be extended.
-			if k.Rule.Extend != nil && !k.Done() {
-				setDefault("clock", k.ID)
+			if clock.Rule.Extend != nil && !clock.Done() {
+				setDefault("clock", clock.ID)
 			}
 		}
 	case reported:
-		c.fillReportParties(who, e)
+		c.fillReportParties(caller, e)
 	case ReceiptSigned:
 		e.At = c.eventTime(time.Time{})
 	case assessed:
@@ -284,27 +284,27 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 		e.At = latest(e.At, c.evalCase.Events[len(c.evalCase.Events)-1].At)
 	}
 	if e.By == "" && c.isEvaluated(e) && !oneOf(e.What, reported, RegisterEntryAdded) {
-		e.By = c.roleFor(who, e)
+		e.By = c.roleFor(caller, e)
 	}
 }
 
 // fillReportParties fills in a report's missing sender (By) and receivers (To) from an open clock, that is, a deadline
 // that the report would meet. It prefers a clock that requires the report's channel ("via") to one that accepts any
 // channel.
-func (c *caseState) fillReportParties(who Caller, e *event) {
+func (c *caseState) fillReportParties(caller Caller, e *event) {
 	for _, via := range []string{e.Attrs["via"], ""} {
-		for _, k := range c.evaluated.Clocks {
+		for _, clock := range c.evaluated.Clocks {
 			// A clock waits for a report if its rule lists no other events (Rule.Done) that complete it.
-			awaitsReport := !k.Done() && len(k.Rule.Done) == 0
-			receiversMatch := len(e.To) == 0 || oneOf(e.To[0], k.To...)
-			if !awaitsReport || k.Via != via || !receiversMatch {
+			awaitsReport := !clock.Done() && len(clock.Rule.Done) == 0
+			receiversMatch := len(e.To) == 0 || oneOf(e.To[0], clock.To...)
+			if !awaitsReport || clock.Via != via || !receiversMatch {
 				continue
 			}
-			senderMatches := e.By == k.From || (e.By == "" && c.holdsRole(who, k.From))
+			senderMatches := e.By == clock.From || (e.By == "" && c.holdsRole(caller, clock.From))
 			if senderMatches {
-				e.By = k.From
+				e.By = clock.From
 				if len(e.To) == 0 {
-					e.To = receiversOf(&k)
+					e.To = receiversOf(&clock)
 				}
 				return
 			}
@@ -315,7 +315,7 @@ func (c *caseState) fillReportParties(who Caller, e *event) {
 // checkTargets verifies that the tasks, files and events that e refers to exist.
 func (c *caseState) checkTargets(e *event) error {
 	target := c.byID[e.Attrs["event"]]
-	ok := true
+	isValidTarget := true
 	switch e.What {
 	case reported:
 		if e.By == "" || len(e.To) == 0 {
@@ -324,23 +324,23 @@ func (c *caseState) checkTargets(e *event) error {
 	case TaskDone, TaskReopened:
 		// The step of a procedure is also listed as a task, but is completed by plan.StepDone instead.
 		t := c.task(e.Attrs["task"])
-		ok = t != nil && t.entry.What == TaskDone
+		isValidTarget = t != nil && t.entry.What == TaskDone
 	case TaskAdded:
 		needs := e.Attrs["needs"]
 		// "needs" names the prerequisite of the task: another task, or a kind of event.
-		ok = needs == "" || c.task(needs) != nil || c.supportsEvent(needs)
+		isValidTarget = needs == "" || c.task(needs) != nil || c.supportsEvent(needs)
 	case plan.StepDone:
-		ok = c.task(stepPrefix+e.Attrs["step"]) != nil
+		isValidTarget = c.task(stepPrefix+e.Attrs["step"]) != nil
 	case FileWithdrawn:
 		added := c.fileEvent(e.Attrs["sm3"])
-		ok = added != nil && (e.Unit == "" || added.Unit == e.Unit)
+		isValidTarget = added != nil && (e.Unit == "" || added.Unit == e.Unit)
 	case Signed:
-		ok = target != nil && takesSignature(target.What) && c.signatureEvent(target) == nil
+		isValidTarget = target != nil && takesSignature(target.What) && c.signatureEvent(target) == nil
 	case ReceiptSigned:
 		isNotReceiverOfReport := func(to string) bool { return !oneOf(to, target.To...) }
-		ok = target != nil && target.What == reported && !slices.ContainsFunc(e.To, isNotReceiverOfReport)
+		isValidTarget = target != nil && target.What == reported && !slices.ContainsFunc(e.To, isNotReceiverOfReport)
 	case retested:
-		ok = e.Attrs["vulnerability"] == "" ||
+		isValidTarget = e.Attrs["vulnerability"] == "" ||
 			slices.ContainsFunc(c.vulnerabilities(), func(v Vulnerability) bool {
 				return v.Name == e.Attrs["vulnerability"]
 			})
@@ -348,14 +348,14 @@ func (c *caseState) checkTargets(e *event) error {
 		_, err := parseNetworks(e.Text)
 		return err
 	case PublicCleared:
-		ok = target != nil && target == c.last(PublicDrafted)
+		isValidTarget = target != nil && target == c.last(PublicDrafted)
 	case Corrected:
-		ok = target != nil && target.origin() == c.localSite
-		if err := c.checkCorrection(e, target, ok); err != nil {
+		isValidTarget = target != nil && target.origin() == c.localSite
+		if err := c.checkCorrection(e, target, isValidTarget); err != nil {
 			return err
 		}
 	}
-	if !ok {
+	if !isValidTarget {
 		return invalidf("%q names nothing of this case that it can be about", e.What)
 	}
 	return nil
@@ -363,14 +363,14 @@ func (c *caseState) checkTargets(e *event) error {
 
 // checkCorrection checks the fields and the time of a correction e of the event target. isOwn is true if target was
 // entered at this site; only then are the fields checked.
-func (c *caseState) checkCorrection(e, target *event, isOwn bool) error {
+func (c *caseState) checkCorrection(e, target *event, enteredHere bool) error {
 	for key := range e.Attrs {
-		if isOwn && !oneOf(key, "event", "reason") && !c.isCorrectable(target, key) {
+		if enteredHere && !oneOf(key, "event", "reason") && !c.isCorrectable(target, key) {
 			return invalidf("the %.60s of %q cannot be corrected: enter it anew, or send a new version", key,
 				target.What)
 		}
 	}
-	if at, given := parseDueTime(e.Attrs["at"], c.plan.Zone); given && at.At.After(c.now) {
+	if corrected, hasTime := parseDueTime(e.Attrs["at"], c.plan.Zone); hasTime && corrected.At.After(c.now) {
 		return invalidf("it cannot have happened at %s", e.Attrs["at"])
 	}
 	return nil

@@ -55,8 +55,8 @@ type caseHeader struct {
 	Drill      bool              `json:"drill,omitempty"`
 }
 
-// texts holds the user input of an event.
-type texts struct {
+// eventTexts holds the user input of an event.
+type eventTexts struct {
 	Text string `json:"text,omitempty"`
 	// DecidedBy names the person whose decision the writer records on their behalf.
 	DecidedBy string            `json:"stated,omitempty"`
@@ -83,10 +83,10 @@ type event struct {
 	To    []string      `json:"to,omitempty"`
 	Who   Person        `json:"who,omitzero"`
 	Unit  string        `json:"unit,omitempty"` // the unit whose user entered it
-	texts
-	Unmasked []byte `json:"unmasked,omitempty"` // Unmasked holds the original texts, encrypted with the origin's key.
-	// Head is set on the event that opens the case.
-	Head *caseHeader `json:"head,omitempty"`
+	eventTexts
+	EncryptedTexts []byte `json:"unmasked,omitempty"` // Unmasked holds the original texts, encrypted with the origin's key.
+	// Header is set on the event that opens the case.
+	Header *caseHeader `json:"head,omitempty"`
 	// Hop is one step of an attack.
 	Hop       *Hop       `json:"hop,omitempty"`
 	File      *File      `json:"file,omitempty"`
@@ -146,15 +146,15 @@ func unmaskedContext(number string) []byte { return []byte("fengsui case v1 " + 
 // encode serializes an event, masking personal data if the event leaves the site. The original texts are included in
 // encrypted form, so this site's people can still read them.
 func (e *Engine) encode(ev event) ([]byte, error) {
-	masked := e.maskTexts(ev.texts)
+	masked := e.maskTexts(ev.eventTexts)
 	leavesSite := ev.act.Case.Topic != topicLocal
-	if leavesSite && !reflect.DeepEqual(masked, ev.texts) {
-		original, err := json.Marshal(ev.texts)
+	if leavesSite && !reflect.DeepEqual(masked, ev.eventTexts) {
+		original, err := json.Marshal(ev.eventTexts)
 		if err != nil {
 			return nil, err
 		}
-		ev.texts = masked
-		ev.Unmasked = e.Log.Sealer.Seal(nil, original, unmaskedContext(ev.act.Case.Key))
+		ev.eventTexts = masked
+		ev.EncryptedTexts = e.Log.Sealer.Seal(nil, original, unmaskedContext(ev.act.Case.Key))
 	}
 	body, err := json.Marshal(ev)
 	if len(body) > wire.ActBodyBytesMax {
@@ -164,8 +164,8 @@ func (e *Engine) encode(ev event) ([]byte, error) {
 	return body, err
 }
 
-func (e *Engine) maskTexts(t texts) texts {
-	out := texts{
+func (e *Engine) maskTexts(t eventTexts) eventTexts {
+	out := eventTexts{
 		Text:      e.Mask(t.Text),
 		DecidedBy: e.Mask(t.DecidedBy),
 		Attrs:     maps.Clone(t.Attrs),
@@ -206,17 +206,17 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 			ev.usage.files = ev.File.Bytes
 		}
 	}
-	if a.Origin == e.Log.Site && ev.Unmasked != nil {
+	if a.Origin == e.Log.Site && ev.EncryptedTexts != nil {
 		// If decryption fails, the site has lost that key, and the masked texts stay.
-		if original, err := e.Log.Sealer.Open(nil, ev.Unmasked, unmaskedContext(a.Case.Key)); err == nil {
-			if err := json.Unmarshal(original, &ev.texts); err != nil {
+		if original, err := e.Log.Sealer.Open(nil, ev.EncryptedTexts, unmaskedContext(a.Case.Key)); err == nil {
+			if err := json.Unmarshal(original, &ev.eventTexts); err != nil {
 				return nil, err
 			}
 		}
 	}
 	a.Body = nil
 	ev.act = a
-	ev.Unmasked = nil
+	ev.EncryptedTexts = nil
 	return ev, nil
 }
 

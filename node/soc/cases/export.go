@@ -51,7 +51,7 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 				Entered: a.At,
 				Event:   *ev,
 			}
-			archived.Event.texts = e.maskTexts(ev.texts)
+			archived.Event.eventTexts = e.maskTexts(ev.eventTexts)
 			x.Events = append(x.Events, archived)
 		}
 	}
@@ -79,24 +79,24 @@ func (e *Export) Evaluate() (Row, []Clock, error) {
 	}) {
 		return Row{}, nil, invalidf("the export names a site that cannot be")
 	}
-	// Find the event that opened the case. Its Head holds the attributes that the case was opened with, including the
+	// Find the event that opened the case. Its Header holds the attributes that the case was opened with, including the
 	// digest of the plan.
 	opening := findOpening(e.Number, events)
 	if opening == nil {
 		return Row{}, nil, invalidf("the export lacks the opening of its case")
 	}
-	edition, err := activeplan.Unpack(e.Plan, opening.Head.Plan)
+	edition, err := activeplan.Unpack(e.Plan, opening.Header.Plan)
 	calendar, errCalendar := plan.ReadCalendar("its calendar", strings.NewReader(e.Calendar))
 	if err := errors.Join(err, errCalendar); err != nil {
 		return Row{}, nil, err
 	}
 	c := &caseState{
-		caseHeader:       opening.Head,
+		caseHeader:       opening.Header,
 		number:           e.Number,
 		localSite:        e.Site,
 		now:              e.At.In(edition.Zone),
 		edition:          edition,
-		plan:             opening.Head.planOf(edition),
+		plan:             opening.Header.planOf(edition),
 		calendar:         calendar,
 		directory:        noDirectory{},
 		maskPersonalData: func(text string) string { return text },
@@ -104,7 +104,7 @@ func (e *Export) Evaluate() (Row, []Clock, error) {
 	}
 	c.replay()
 	var list []Clock
-	clocks := c.clocks()
+	clocks := c.allDeadlines()
 	for _, k := range clocks {
 		list = append(list, k.Clock)
 	}

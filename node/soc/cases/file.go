@@ -41,8 +41,8 @@ var magicNumbers = map[string]string{
 
 // contentKey returns the key under which the log stores a file's content: the case number and the first 32 hex digits
 // of the file's digest. c.here is this site, which owns the content.
-func (c *caseState) contentKey(sm3 string) acts.Case {
-	return acts.Case{Topic: topicFile, Home: c.localSite, Key: fmt.Sprintf("%s/%.32s", c.number, sm3)}
+func (c *caseState) contentKey(digest string) acts.Case {
+	return acts.Case{Topic: topicFile, Home: c.localSite, Key: fmt.Sprintf("%s/%.32s", c.number, digest)}
 }
 
 func sm3Of(content []byte) string { return fmt.Sprintf("%x", gmcrypto.SM3(content)) }
@@ -56,7 +56,7 @@ func (u Upload) check() (*File, error) {
 		f.Bytes = int64(len(u.Content))
 	}
 	isForbiddenInName := func(r rune) bool { return oneOf(r, '/', '\\') || !unicode.IsGraphic(r) }
-	magic := magicNumbers[strings.ToLower(path.Ext(u.Name))] // empty for other extensions
+	requiredPrefix := magicNumbers[strings.ToLower(path.Ext(u.Name))] // empty for other extensions
 	switch {
 	case u.Name == "" || strings.ContainsFunc(u.Name, isForbiddenInName):
 		return nil, invalidf("%q is no name of a file", u.Name)
@@ -68,7 +68,7 @@ func (u Upload) check() (*File, error) {
 		return nil, invalidf("%s is empty: give its content, or its digest", u.Name)
 	case u.SM3 != "" && u.SM3 != f.SM3:
 		return nil, invalidf("%s has the digest %s, not the one given", u.Name, f.SM3)
-	case f.StoredHere && !bytes.HasPrefix(u.Content, []byte(magic)):
+	case f.StoredHere && !bytes.HasPrefix(u.Content, []byte(requiredPrefix)):
 		return nil, invalidf("%s is not what its name says: if it is a sample, let the name end in .bin", u.Name)
 	}
 	return f, nil
@@ -82,11 +82,11 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 	}
 	return e.amend(ctx, who, number, fileAdded, func(ch *change) error {
 		ev := &event{
-			What:  fileAdded,
-			Who:   who.Person,
-			Unit:  ch.unitOf(who),
-			File:  f,
-			texts: texts{Text: u.Text, Attrs: map[string]string{"name": u.Name, "sm3": f.SM3}},
+			What:       fileAdded,
+			Who:        who.Person,
+			Unit:       ch.unitOf(who),
+			File:       f,
+			eventTexts: eventTexts{Text: u.Text, Attrs: map[string]string{"name": u.Name, "sm3": f.SM3}},
 		}
 		if r := ch.refuse(who, ev); r != nil {
 			return r

@@ -79,11 +79,11 @@ func (c *caseState) draft(f *plan.Form, sentWith *event) []FormItem {
 	var frozen map[string]string
 	fields := make([]FormItem, len(f.Fields))
 	for _, e := range c.events {
-		ours := e.origin() == c.localSite && e.Attrs["form"] == f.EN
+		isThisFormHere := e.origin() == c.localSite && e.Attrs["form"] == f.EN
 		switch {
 		case oneOf(e.What, regraded, Corrected) || isAnnouncement(e.What):
 			frozen = nil
-		case e.What == DocumentApproved && ours:
+		case e.What == DocumentApproved && isThisFormHere:
 			frozen = e.Fields
 		}
 		for i, field := range f.Fields {
@@ -178,7 +178,7 @@ func (c *caseState) fieldValue(source string, sentWith *event) string {
 		}
 	case "告警", "经过.攻击路径":
 		for _, hop := range c.attackPath() {
-			add(strings.TrimPrefix(fmt.Sprintf("%s → %s：%s", hop.Source, hop.Target, hop.How), " → "))
+			add(strings.TrimPrefix(fmt.Sprintf("%s → %s：%s", hop.Source, hop.Target, hop.Description), " → "))
 		}
 	default:
 		if name, ok := strings.CutPrefix(source, "经过."); ok {
@@ -294,10 +294,10 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 		}
 		return nil
 	}
-	r := c.fromPlanRefusal(&eval.Refusal{Reason: eval.NotApproved, Needs: next.Who, Clause: f.Clause})
+	notApproved := c.fromPlanRefusal(&eval.Refusal{Reason: eval.NotApproved, Needs: next.Who, Clause: f.Clause})
 	// In Chinese, name the missing step after the role that must take it.
-	r.Needs.ZH += next.Event.ZH
-	return r
+	notApproved.Needs.ZH += next.Event.ZH
+	return notApproved
 }
 
 // approvals returns the approval steps that a form needs at a site, and the events of the steps already taken for the
@@ -370,16 +370,16 @@ func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 		offerToSend(Entry{What: what})
 		return out
 	}
-	written := map[string]string{"via": inWriting, "form": f.EN}
-	for _, k := range clocks {
-		if k.Offer != nil && k.Offer.Form == f.EN && c.isRoleAt(k.From.EN, c.localSite) {
-			offerToSend(k.Offer.Entry)
+	writtenReportAttrs := map[string]string{"via": inWriting, "form": f.EN}
+	for _, deadline := range clocks {
+		if deadline.Offer != nil && deadline.Offer.Form == f.EN && c.isRoleAt(deadline.From.EN, c.localSite) {
+			offerToSend(deadline.Offer.Entry)
 		}
 	}
 	// Offer to send the new version to the receivers of earlier versions.
 	for _, e := range c.all(reported) {
 		if e.origin() == c.localSite && e.Attrs["form"] == f.EN && !c.wasSent(e.By, text) {
-			offerToSend(Entry{What: reported, By: e.By, To: e.To, Attrs: written})
+			offerToSend(Entry{What: reported, By: e.By, To: e.To, Attrs: writtenReportAttrs})
 		}
 	}
 	return out
@@ -408,13 +408,13 @@ func (c *caseState) reports(who Caller) (list []Report) {
 		f := c.form(e.Attrs["form"])
 		r := c.report(e)
 		r.Form, r.Fields = Word(f.Word), inFormOrder(f, e.Fields)
-		old := previousByForm[f.EN]
-		r.Version = old.Version
-		r.Changed = old.Changed
-		if !slices.Equal(old.Fields, r.Fields) {
-			r.Version = old.Version + 1
+		previous := previousByForm[f.EN]
+		r.Version = previous.Version
+		r.Changed = previous.Changed
+		if !slices.Equal(previous.Fields, r.Fields) {
+			r.Version = previous.Version + 1
 			r.Changed = nil
-			for i, field := range old.Fields {
+			for i, field := range previous.Fields {
 				if field != r.Fields[i] {
 					r.Changed = append(r.Changed, field.Name)
 				}
@@ -451,7 +451,7 @@ func (c *caseState) report(e *event) Report {
 }
 
 func (c *caseState) document(r Report) Document {
-	doc := Document{Report: r, Case: c.row(c.clocks())}
+	doc := Document{Report: r, Case: c.row(c.allDeadlines())}
 	if f := c.form(r.Form.EN); f != nil && matchesEvent(f.For, reviewFinished) {
 		doc.Path = c.attackPath()
 		doc.Vulnerabilities = c.vulnerabilities()
@@ -515,9 +515,9 @@ func (c *caseState) documentToSign(e *event) Document {
 // writer edited, both texts are kept, with the other person's first.
 func (c *caseState) editEvent(who Caller, f *plan.Form, in Edit) *event {
 	e := &event{
-		What:  drafted,
-		Who:   who.Person,
-		texts: texts{Attrs: map[string]string{"form": f.EN}, Fields: maps.Clone(in.Fields)},
+		What:       drafted,
+		Who:        who.Person,
+		eventTexts: eventTexts{Attrs: map[string]string{"form": f.EN}, Fields: maps.Clone(in.Fields)},
 	}
 	for _, current := range c.draft(f, e) {
 		v, edited := in.Fields[current.Name]

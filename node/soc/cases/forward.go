@@ -19,22 +19,22 @@ const userWarningsMax = 10
 //
 // A release of information is forwarded if staff entered it and it has a text. A report is forwarded only if the plan
 // requires it, because a unit's user must not be able to write to arbitrary units.
-func (c *caseState) shouldForward(who Caller, e *event) bool {
-	units := slices.DeleteFunc(slices.Clone(e.To), func(role string) bool { return !c.isUnitRole(role) })
+func (c *caseState) shouldForward(caller Caller, e *event) bool {
+	unitRoles := slices.DeleteFunc(slices.Clone(e.To), func(role string) bool { return !c.isUnitRole(role) })
 	switch {
-	case c.Kind != KindIncident || c.localSite != c.Site || len(units) == 0:
+	case c.Kind != KindIncident || c.localSite != c.Site || len(unitRoles) == 0:
 		return false
 	case e.What == released:
-		return who.Staff && e.Text != ""
+		return caller.Staff && e.Text != ""
 	}
 	// Some deadline (clock) of the plan must require the event's role to report to all of these units. For a unit's
 	// user, that deadline must also still be open.
-	requiresReport := func(clock eval.Clock) bool {
-		if clock.From != e.By || (!who.Staff && clock.Done()) {
+	requiresReport := func(deadline eval.Clock) bool {
+		if deadline.From != e.By || (!caller.Staff && deadline.Done()) {
 			return false
 		}
-		isNotReceiver := func(role string) bool { return !oneOf(role, clock.To...) }
-		return !slices.ContainsFunc(units, isNotReceiver)
+		isNotReceiver := func(role string) bool { return !oneOf(role, deadline.To...) }
+		return !slices.ContainsFunc(unitRoles, isNotReceiver)
 	}
 	return e.What == reported && slices.ContainsFunc(c.evaluated.Clocks, requiresReport)
 }
@@ -48,23 +48,23 @@ func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 		if e.origin() != c.localSite || !needsForwarding || done["forward/"+e.id()] || c.Drill {
 			continue
 		}
-		n := &Notice{Title: c.localize("event", e.What), Text: e.Text}
+		notice := &Notice{Title: c.localize("event", e.What), Text: e.Text}
 		switch e.What {
 		case UsersWarned:
-			n.Title = Word{c.Unit.Name + "安全提示", "security notice of " + c.Unit.Name}
-			n.Units = []string{c.Unit.ID}
-			n.ToWholeUnits = true
-			n.Urgent = true
+			notice.Title = Word{c.Unit.Name + "安全提示", "security notice of " + c.Unit.Name}
+			notice.Units = []string{c.Unit.ID}
+			notice.ToWholeUnits = true
+			notice.Urgent = true
 		case reported:
 			reporter := cmp.Or(c.Unit.Name, c.officeName(e.By).ZH)
-			n.Text = c.number + " " + reporter + "：" + c.Title + "\n" + c.maskPersonalData(e.Text)
-			n.Units = c.unitsIn(e.To)
+			notice.Text = c.number + " " + reporter + "：" + c.Title + "\n" + c.maskPersonalData(e.Text)
+			notice.Units = c.unitsIn(e.To)
 		default:
 			// The event is a release of information. mask hides personal data.
-			n.Text = c.maskPersonalData(e.Text)
-			n.Units = c.unitsIn(e.To)
+			notice.Text = c.maskPersonalData(e.Text)
+			notice.Units = c.unitsIn(e.To)
 		}
-		list = append(list, job{key: "forward/" + e.id(), notice: n})
+		list = append(list, job{key: "forward/" + e.id(), notice: notice})
 	}
 	return list
 }
@@ -96,26 +96,26 @@ type Acknowledgement struct {
 // acknowledgements lists the receivers of the report that met a deadline (clock), each with its acknowledgement if
 // there is one. It returns nil if all receivers are offices, because their sites send automatic receipts. An office is
 // a government body, as opposed to a unit or an outside party.
-func (c *caseState) acknowledgements(who Caller, clock *eval.Clock) (list []Acknowledgement) {
-	report := c.byID[clock.MetBy]
+func (c *caseState) acknowledgements(caller Caller, deadline *eval.Clock) (list []Acknowledgement) {
+	report := c.byID[deadline.MetBy]
 	if report == nil || !slices.ContainsFunc(report.To, func(role string) bool { return !c.isOffice(role) }) {
 		return nil
 	}
-	for _, to := range report.To {
-		a := Acknowledgement{To: c.officeName(to)}
-		e := c.lastMatching(func(e *event) bool {
-			return e.What == ReceiptSigned && e.Attrs["event"] == report.id() && oneOf(to, e.To...)
+	for _, role := range report.To {
+		a := Acknowledgement{To: c.officeName(role)}
+		receipt := c.lastMatching(func(receipt *event) bool {
+			return receipt.What == ReceiptSigned && receipt.Attrs["event"] == report.id() && oneOf(role, receipt.To...)
 		})
-		if e != nil {
-			a.At = e.At
+		if receipt != nil {
+			a.At = receipt.At
 			// The attribute "answered" names the person who took the report. Without it, the user who entered the
 			// receipt is shown.
-			a.Who = cmp.Or(e.Attrs["answered"], e.Who.FullName, e.Who.Name)
+			a.Who = cmp.Or(receipt.Attrs["answered"], receipt.Who.FullName, receipt.Who.Name)
 		} else {
 			// The last argument is the attribute that the user is asked to fill in.
-			a.Offer = c.offer(who, Entry{
+			a.Offer = c.offer(caller, Entry{
 				What:  ReceiptSigned,
-				To:    []string{to},
+				To:    []string{role},
 				Attrs: map[string]string{"event": report.id()},
 			}, "answered")
 		}

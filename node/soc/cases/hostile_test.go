@@ -35,7 +35,7 @@ func copies(n int, e event) (bodies [][]byte) {
 	return bodies
 }
 
-func withSaid(pairs ...string) texts { return texts{Attrs: entry("", pairs...).Attrs} }
+func withSaid(pairs ...string) eventTexts { return eventTexts{Attrs: entry("", pairs...).Attrs} }
 
 func (s *site) warn() string {
 	number := s.open(OpenRequest{Kind: KindWarning, Title: "Log4j", Text: "出现扫描", Colour: "蓝"})
@@ -48,7 +48,7 @@ func TestALiarSpoilsNoList(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		h := &caseHeader{Kind: KindIncident, Site: county, Plan: home.Plans.InForce().Digest, Opened: time.Now().UTC()}
 		home.lie(county+"-2000-1",
-			bytes.ReplaceAll(copies(1, event{What: opened, Head: h})[0], []byte(`Z"`), []byte(`+24:00"`)))
+			bytes.ReplaceAll(copies(1, event{What: opened, Header: h})[0], []byte(`Z"`), []byte(`+24:00"`)))
 		_, err := json.Marshal(must(above.List(t.Context(), officer, Filter{})))
 		is(t, "<nil>", err)
 	})
@@ -64,7 +64,7 @@ func TestALiarDoesNotTurnAnIncidentIntoADrill(t *testing.T) {
 			Opened: time.Now(),
 			Drill:  true,
 		}
-		home.lie(n, copies(1, event{What: opened, At: time.Now().Add(-day), Head: h})...)
+		home.lie(n, copies(1, event{What: opened, At: time.Now().Add(-day), Header: h})...)
 		exported, _, err := must(above.Export(t.Context(), officer, n)).Evaluate()
 		is(t, "["+n+"] 1 false <nil>", above.list(officer, Filter{}), above.IgnoredEvents(), exported.Drill, err)
 	})
@@ -73,9 +73,9 @@ func TestALiarDoesNotTurnAnIncidentIntoADrill(t *testing.T) {
 func TestALiarNeitherRewritesNorHoldsUpAWarning(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n := above.warn()
-		home.lie(n, copies(1, event{What: Noted, texts: withSaid("form", "warning")})...)
+		home.lie(n, copies(1, event{What: Noted, eventTexts: withSaid("form", "warning")})...)
 		is(t, "1", len(must(above.View(t.Context(), archives, n)).Reports))
-		home.lie(n, copies(30, event{What: Reminded, texts: withSaid("event", above.view(n).Reports[0].ID)})...)
+		home.lie(n, copies(30, event{What: Reminded, eventTexts: withSaid("event", above.view(n).Reports[0].ID)})...)
 		is(t, "20", len(find(above.view(n).Receivers, func(r Receiver) bool { return r.Site == county }).Reminded))
 		home.lie(n, copies(1, event{What: Noted, Signature: &Signature{Digest: strings.Repeat("0", 65_300)}})...)
 		above.enter(officer, n, entry(warningProposed, "colour", "黄"))
@@ -87,10 +87,10 @@ func TestALiarSignsForNoOtherTier(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n := home.incident()
 		home.lie(n, copies(1, event{
-			What:      approved,
-			By:        "vice mayor in charge",
-			texts:     texts{DecidedBy: "副市长"},
-			Signature: &Signature{},
+			What:       approved,
+			By:         "vice mayor in charge",
+			eventTexts: eventTexts{DecidedBy: "副市长"},
+			Signature:  &Signature{},
 		})...)
 		home.lie(n,
 			copies(1, event{What: DocumentApproved, Signature: &Signature{Digest: strings.Repeat("0", 65_300)}})...)
@@ -112,7 +112,7 @@ func TestALiarsFloodIsNotPlayed(t *testing.T) {
 func TestALiarsReportsAreReceiptedAtAPace(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		other := newSite(t, sibling, defaultPlans(), above)
-		report := event{What: reported, By: government, To: []string{cityGovernment}, texts: withSaid("via", inWriting)}
+		report := event{What: reported, By: government, To: []string{cityGovernment}, eventTexts: withSaid("via", inWriting)}
 		flooded, next, honest := home.incident(), home.incident(),
 			other.open(OpenRequest{Kind: KindIncident, Title: "篡改"})
 		home.lie(flooded, copies(150, report)...)

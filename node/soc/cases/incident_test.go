@@ -151,7 +151,7 @@ func TestNobodyActsInARoleThatIsNotTheirs(t *testing.T) {
 		forge(home, event{What: drafted})
 		forge(home, event{})
 		forge(other, event{What: reported, By: government, To: []string{cityGovernment}})
-		forge(other, event{What: opened, Head: &caseHeader{Kind: KindIncident, Site: sibling, Opened: time.Now()}})
+		forge(other, event{What: opened, Header: &caseHeader{Kind: KindIncident, Site: sibling, Opened: time.Now()}})
 		pass(time.Second)
 		is(t, "0 7", len(above.view(n).Timeline)-before, above.IgnoredEvents())
 		home.enter(holder, n, call)
@@ -338,10 +338,10 @@ func FuzzEvent(f *testing.F) {
 			return
 		}
 		h := &caseHeader{Kind: []Kind{KindIncident, KindTicket, KindWarning, KindPeriod}[kind%4], Site: county}
-		c := s.newCaseState("440106-1", cmp.Or(findOpening("440106-1", []*event{ev}), &event{Head: h}).Head,
+		c := s.newCaseState("440106-1", cmp.Or(findOpening("440106-1", []*event{ev}), &event{Header: h}).Header,
 			s.Plans.InForce(), []*event{ev})
 		c.show(officer, nil)
 		c.show(archives, nil)
-		c.dueJobs(c.clocks())
+		c.dueJobs(c.allDeadlines())
 	})
 }

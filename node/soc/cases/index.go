@@ -17,7 +17,7 @@ type indexEntry struct {
 	events        []*event  // only appended to or replaced, never modified
 	row           *Row      // the case's row in lists; nil if the case is not shown at this site
 	sortKey       string    // sort key of the row
-	next          time.Time // when the case next changes without a new event
+	nextChange    time.Time // when the case next changes without a new event
 	heapIndex     int       // index in the dueHeap; -1 if not in it
 	retryAt       time.Time // its jobs are not retried before this time
 	ignoredEvents int
@@ -31,7 +31,7 @@ type index struct {
 	// archive by then.
 	readPosition, releasedCount uint64
 	calendar                    *plan.Calendar
-	clock                       clockWatch
+	systemClock                 clockWatch
 	entries                     map[string]*indexEntry
 	stale                       map[*indexEntry]bool // entries whose rows must be recomputed
 	pending                     map[*indexEntry]bool // entries with due jobs, which the site's leader node runs
@@ -83,7 +83,7 @@ func (e *Engine) withFreshIndex(ctx context.Context, use func(*index)) error {
 		}
 		// Recompute all rows when the system clock becomes trusted or untrusted, and periodically while it is
 		// untrusted.
-		if i.clock.needsRefresh(e.Clock) {
+		if i.systemClock.needsRefresh(e.Clock) {
 			for _, entry := range i.entries {
 				entry.retryAt = time.Time{}
 				i.stale[entry] = true
@@ -91,7 +91,7 @@ func (e *Engine) withFreshIndex(ctx context.Context, use func(*index)) error {
 		}
 		// Rows whose due time has come are stale too.
 		now := time.Now()
-		for len(i.queue) > 0 && !i.queue[0].next.After(now) {
+		for len(i.queue) > 0 && !i.queue[0].nextChange.After(now) {
 			i.stale[i.queue[0]] = true
 			heap.Pop(&i.queue)
 		}
@@ -130,24 +130,24 @@ func (e *Engine) indexAct(a acts.Act) {
 	entry.retryAt = time.Time{}
 	idx.stale[entry] = true
 	idx.addUsage(ev, 1)
-	if series, n := splitNumber(number); a.Origin == e.Log.Site && ev.What == opened {
-		idx.highestNumber[series] = max(idx.highestNumber[series], n)
+	if prefix, n := splitNumber(number); a.Origin == e.Log.Site && ev.What == opened {
+		idx.highestNumber[prefix] = max(idx.highestNumber[prefix], n)
 	}
 }
 
 // dropArchived forgets the events that have moved to the archive. held reports whether the log still has the event at a
 // position. Events are archived oldest first, so a case whose oldest event is still held needs no change.
-func (i *index) dropArchived(held func(place uint64) bool) {
+func (i *index) dropArchived(held func(position uint64) bool) {
 	for number, entry := range i.entries {
 		if held(entry.events[0].act.Place) {
 			continue
 		}
-		for _, e := range entry.events {
-			if !held(e.act.Place) {
-				i.addUsage(e, -1)
+		for _, ev := range entry.events {
+			if !held(ev.act.Place) {
+				i.addUsage(ev, -1)
 			}
 		}
-		entry.events = slices.DeleteFunc(slices.Clone(entry.events), func(e *event) bool { return !held(e.act.Place) })
+		entry.events = slices.DeleteFunc(slices.Clone(entry.events), func(ev *event) bool { return !held(ev.act.Place) })
 		i.stale[entry] = true
 		if len(entry.events) == 0 {
 			i.schedule(entry, time.Time{})
@@ -174,11 +174,11 @@ func (e *Engine) refresh(ctx context.Context, entry *indexEntry) {
 		e.Log.Logger.Warn(
 			"events of a case are ignored: they cannot be read, or their site was not authorized to record them",
 			"case", entry.number, "events", n)
-		e.ignored.Add(uint64(n - entry.ignoredEvents))
+		e.ignoredEvents.Add(uint64(n - entry.ignoredEvents))
 		entry.ignoredEvents = n
 	}
 	// The clocks of a case are its deadlines.
-	deadlines := c.clocks()
+	deadlines := c.allDeadlines()
 	if c.isShownAt(c.localSite) {
 		entry.row = new(c.row(deadlines))
 		entry.sortKey = entry.row.sortKey()
@@ -196,7 +196,7 @@ func (i *index) schedule(entry *indexEntry, next time.Time) {
 	if entry.heapIndex >= 0 {
 		heap.Remove(&i.queue, entry.heapIndex)
 	}
-	entry.next = next
+	entry.nextChange = next
 	if !next.IsZero() {
 		heap.Push(&i.queue, entry)
 	}
@@ -206,7 +206,7 @@ func (i *index) schedule(entry *indexEntry, next time.Time) {
 type dueHeap []*indexEntry
 
 func (h dueHeap) Len() int           { return len(h) }
-func (h dueHeap) Less(i, j int) bool { return h[i].next.Before(h[j].next) }
+func (h dueHeap) Less(i, j int) bool { return h[i].nextChange.Before(h[j].nextChange) }
 
 func (h dueHeap) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]

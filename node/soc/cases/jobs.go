@@ -29,16 +29,16 @@ func (c *caseState) isDue(at time.Time) bool {
 	if at.After(c.now) {
 		return false
 	}
-	var changed time.Time
+	var lastChanged time.Time
 	for _, e := range c.allEvents {
-		changed = latest(changed, e.act.At)
+		lastChanged = latest(lastChanged, e.act.At)
 	}
-	return c.clockGuard.HasPassed(changed, at)
+	return c.clockGuard.HasPassed(lastChanged, at)
 }
 
 // dueJobs returns the jobs that are due, and the next time at which the case changes without a new event. clocks holds
 // the case's deadlines. Throughout this file, c.here is the local site, and c.Site is the site that owns the case.
-func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
+func (c *caseState) dueJobs(deadlines []clock) (due []job, next time.Time) {
 	wakeAt := func(t time.Time) {
 		if t.After(c.now) {
 			next = earliest(next, t)
@@ -52,17 +52,17 @@ func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
 	}
 	var all []job
 	if c.isShownAt(c.localSite) {
-		all = slices.Concat(c.updateJobs(), c.handoverJobs(), c.forwardJobs(done), c.deliveryJobs(done),
-			c.deliveryCheckJobs(done), c.recordJobs(clocks))
-		for _, k := range clocks {
-			all = append(all, c.reminderJobs(k)...)
-			if k.isOpen() && !k.Due.IsZero() {
-				wakeAt(k.Due.Add(time.Nanosecond)) // the first instant at which it is overdue
+		all = slices.Concat(c.newsJobs(), c.handoverJobs(), c.forwardJobs(done), c.deliveryJobs(done),
+			c.deliveryCheckJobs(done), c.recordJobs(deadlines))
+		for _, deadline := range deadlines {
+			all = append(all, c.reminderJobs(deadline)...)
+			if deadline.isOpen() && !deadline.Due.IsZero() {
+				wakeAt(deadline.Due.Add(time.Nanosecond)) // the first instant at which it is overdue
 			}
 		}
 	}
-	if end := c.closingEvent(); end != nil {
-		all = append(all, job{at: end.act.At.Add(archiveAfter)}) // a job without an action archives the case
+	if closing := c.closingEvent(); closing != nil {
+		all = append(all, job{at: closing.act.At.Add(archiveAfter)}) // a job without an action archives the case
 	} else if c.Kind == KindPeriod || c.Kind == KindRegister {
 		// A period (a time of heightened protection, or an exercise) and a register (a list of records that the site
 		// must keep) are evaluated again each day.
@@ -106,21 +106,21 @@ func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 // reminderJobs returns the reminders for the deadline k. The responsible role, k.derived.From, is reminded when half of
 // the time has passed. When the time is over, the leader on duty is notified too. The site one tier above tracks the
 // same deadline, and notifies its own staff if the deadline passes there.
-func (c *caseState) reminderJobs(k clock) (list []job) {
+func (c *caseState) reminderJobs(deadline clock) (list []job) {
 	// A depth is a tier in the tree of sites. In a period, each site has its own duties, so actingSite is responsible
 	// and not the tier of the role.
-	responsibleDepth := c.depthOf(k.derived.From)
+	responsibleDepth := c.depthOf(deadline.derived.From)
 	if c.Kind == KindPeriod {
 		responsibleDepth = depth(c.actingSite())
 	}
 	// add schedules a notice and returns it, so that the caller can set further fields.
-	add := func(kind string, at time.Time, zh, en string, roles ...string) *Notice {
-		subjectZH := k.From.ZH + k.Via.ZH + k.What.ZH
-		subjectEN := strings.Join(strings.Fields(k.From.EN+" "+k.Via.EN+" "+k.What.EN), " ") // skips empty parts
+	add := func(keyPrefix string, at time.Time, zh, en string, roles ...string) *Notice {
+		subjectZH := deadline.From.ZH + deadline.Via.ZH + deadline.What.ZH
+		subjectEN := strings.Join(strings.Fields(deadline.From.EN+" "+deadline.Via.EN+" "+deadline.What.EN), " ") // skips empty parts
 		n := c.noticeFor(Word{ZH: subjectZH + zh, EN: subjectEN + ": " + en}, roles...)
 		n.IsDeadline = true
 		list = append(list, job{
-			key:    fmt.Sprintf("%s/%s/%s/%d", kind, k.ID, k.derived.From, at.Unix()),
+			key:    fmt.Sprintf("%s/%s/%s/%d", keyPrefix, deadline.ID, deadline.derived.From, at.Unix()),
 			at:     at,
 			notice: n,
 		})
@@ -128,34 +128,34 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 	}
 	responsibleHere := responsibleDepth == depth(c.localSite)
 	// An obligation to act "at once" has no due time, and uses its alarm time instead.
-	end := cmp.Or(k.Due, k.Alarm)
+	endsAt := cmp.Or(deadline.Due, deadline.Alarm)
 	// NextReportDue is set if the rule asks for progress reports, at intervals of Rule.Again.
-	if responsibleHere && !k.NextReportDue.IsZero() {
-		add("again", k.NextReportDue, "：该续报了", "the next one is due", k.derived.From)
+	if responsibleHere && !deadline.NextReportDue.IsZero() {
+		add("again", deadline.NextReportDue, "：该续报了", "the next one is due", deadline.derived.From)
 		if c.Kind == KindIncident {
-			secondReportDue := c.after(k.NextReportDue, k.derived.Rule.Again)
+			secondReportDue := c.after(deadline.NextReportDue, deadline.derived.Rule.Again)
 			n := add("missed", secondReportDue, "：两次没有续报", "two in a row were missed")
 			n.Leader = true
 		}
 	}
 	// Skip deadlines that need no reminder. confirmClock is the deadline for confirming an announcement, and its
 	// reminders come from deliveryJobs.
-	if !k.isOpen() || k.Optional || k.State == Paused || k.ID == confirmClock {
+	if !deadline.isOpen() || deadline.Optional || deadline.State == Paused || deadline.ID == confirmClock {
 		return list
 	}
-	if responsibleHere && len(k.derived.EscalateTo) > 0 {
-		n := add("tell", cmp.Or(k.Due, k.Start), "：按预案通知", "told as the plan says", k.derived.EscalateTo...)
+	if responsibleHere && len(deadline.derived.EscalateTo) > 0 {
+		n := add("tell", cmp.Or(deadline.Due, deadline.Start), "：按预案通知", "told as the plan says", deadline.derived.EscalateTo...)
 		n.Urgent = true
 	}
-	if responsibleHere && k.State == Running && !k.Due.IsZero() {
-		start := cmp.Or(k.Start, plan.Midnight(k.Due))
-		halfway := k.Due.Add(-k.Due.Sub(start) / 2)
-		dueText := c.formatMinute(k.Due)
-		n := add("remind", cmp.Or(k.derived.Remind.At, halfway), "："+dueText+" 到期", "due "+dueText, k.derived.From)
+	if responsibleHere && deadline.State == Running && !deadline.Due.IsZero() {
+		start := cmp.Or(deadline.Start, plan.Midnight(deadline.Due))
+		halfway := deadline.Due.Add(-deadline.Due.Sub(start) / 2)
+		dueText := c.formatMinute(deadline.Due)
+		n := add("remind", cmp.Or(deadline.derived.Remind.At, halfway), "："+dueText+" 到期", "due "+dueText, deadline.derived.From)
 		n.TimeLeft = plan.HalfLeft
 	}
-	if responsibleHere && !end.IsZero() {
-		n := add("due", end.Add(time.Nanosecond), "：时间已到，还没有完成", "the time is over", k.derived.From)
+	if responsibleHere && !endsAt.IsZero() {
+		n := add("due", endsAt.Add(time.Nanosecond), "：时间已到，还没有完成", "the time is over", deadline.derived.From)
 		n.ToDutyOfficer = true
 		n.Leader = true
 		n.Urgent = c.Kind == KindIncident
@@ -165,8 +165,8 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 		}
 	}
 	responsibleOneTierBelow := responsibleDepth == depth(c.localSite)+1
-	if responsibleOneTierBelow && !k.Due.IsZero() && oneOf(c.Kind, KindIncident, KindTicket) {
-		n := add("below", end.Add(time.Nanosecond), "：下级超时，本级还没有收到",
+	if responsibleOneTierBelow && !deadline.Due.IsZero() && oneOf(c.Kind, KindIncident, KindTicket) {
+		n := add("below", endsAt.Add(time.Nanosecond), "：下级超时，本级还没有收到",
 			"overdue below, for all that is known here")
 		n.Urgent = c.Kind == KindIncident
 	}
@@ -174,15 +174,15 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 }
 
 func receiptFor(e *event, units []Unit) *event {
-	return &event{What: delivered, Units: units, texts: texts{Attrs: map[string]string{"event": e.id()}}}
+	return &event{What: delivered, Units: units, eventTexts: eventTexts{Attrs: map[string]string{"event": e.id()}}}
 }
 
-// updateJobs returns the notices to people at this site about the actions of others, and the receipts for those
+// newsJobs returns the notices to people at this site about the actions of others, and the receipts for those
 // actions.
-func (c *caseState) updateJobs() (list []job) {
+func (c *caseState) newsJobs() (list []job) {
 	isOwnCase := c.localSite == c.Site
 	isOwnTicket := isOwnCase && c.Kind == KindTicket
-	open := c.closingEvent() == nil
+	isOpen := c.closingEvent() == nil
 	isOfficeHere := func(role string) bool { return c.isOffice(role) && c.isRoleAt(role, c.localSite) }
 	for _, e := range c.events {
 		var n *Notice
@@ -196,7 +196,7 @@ func (c *caseState) updateJobs() (list []job) {
 			list = append(list, job{key: "receipt/" + e.id(), receipt: receiptFor(e, nil)})
 			n = c.noticeFor(Word{"收到书面报告", "a written report has come"}, e.To...)
 		// The remaining notices apply only to open cases other than warnings and periods.
-		case !open || c.Kind.isBroadcast():
+		case !isOpen || c.Kind.isBroadcast():
 		// The program drafted this ticket from alerts, and it has not been assessed yet.
 		case isOwnTicket && e.What == opened && byProgram && c.Source == "alert" && c.first(assessed) == nil:
 			n = &Notice{
@@ -221,7 +221,7 @@ func (c *caseState) updateJobs() (list []job) {
 			list = append(list, job{key: "news/" + e.id(), notice: n})
 		}
 	}
-	if !open || !c.tree.Contains(c.localSite, c.Site) {
+	if !isOpen || !c.tree.Contains(c.localSite, c.Site) {
 		return list
 	}
 	return append(list, c.stepAndTaskJobs()...)
@@ -230,14 +230,14 @@ func (c *caseState) updateJobs() (list []job) {
 // stepAndTaskJobs returns the notifications for people at this site whose approval step is next, or whose task is due.
 func (c *caseState) stepAndTaskJobs() (list []job) {
 	isOwnCase := c.localSite == c.Site
-	for _, ch := range c.chains() {
-		i := ch.next()
-		isUnderWay := i > 0 && i < len(ch.steps) && ch.taken[0] != nil
-		if isUnderWay && c.isRoleAt(ch.steps[i].Who, c.localSite) {
-			s := ch.steps[i]
-			n := c.noticeFor(Word{ch.subject.ZH + "：等你" + s.Event.ZH, ch.subject.EN + ": it is your turn"}, s.Who)
+	for _, approval := range c.chains() {
+		i := approval.nextStep()
+		isUnderWay := i > 0 && i < len(approval.steps) && approval.stepEvents[0] != nil
+		if isUnderWay && c.isRoleAt(approval.steps[i].Who, c.localSite) {
+			s := approval.steps[i]
+			n := c.noticeFor(Word{approval.subject.ZH + "：等你" + s.Event.ZH, approval.subject.EN + ": it is your turn"}, s.Who)
 			n.Urgent = true
-			list = append(list, job{key: fmt.Sprintf("turn/%s/%d", ch.taken[0].id(), i), notice: n})
+			list = append(list, job{key: fmt.Sprintf("turn/%s/%d", approval.stepEvents[0].id(), i), notice: n})
 		}
 	}
 	for _, t := range c.tasks("") {

@@ -198,10 +198,10 @@ func (e *Engine) walk(
 		return r != nil && r.Kind != KindRegister && e.canSee(who, r) && f.matches(r, e.Lineage)
 	}
 	type listed struct {
-		order string
-		row   *Row
+		key string
+		row *Row
 	}
-	var live []listed
+	var ledgerRows []listed
 	if err := e.withFreshIndex(ctx, func(i *index) {
 		for _, entry := range i.entries {
 			if !wanted(entry.row) {
@@ -211,21 +211,21 @@ func (e *Engine) walk(
 				open++
 			}
 			if entry.sortKey < before {
-				live = append(live, listed{order: entry.sortKey, row: entry.row})
+				ledgerRows = append(ledgerRows, listed{key: entry.sortKey, row: entry.row})
 			}
 		}
 	}); err != nil {
 		return 0, "", err
 	}
-	slices.SortFunc(live, func(a, b listed) int { return cmp.Compare(b.order, a.order) })
+	slices.SortFunc(ledgerRows, func(a, b listed) int { return cmp.Compare(b.key, a.key) })
 	// Merge the ledger's rows into the archive scan. A case that is in both is listed once, from the ledger.
-	more := true // false once the walk must stop
-	lastLiveOrder := ""
-	emitLiveDownTo := func(order string) {
-		for more && len(live) > 0 && live[0].order >= order {
-			more = yield(new(live[0].row.redactFor(who)))
-			lastLiveOrder = live[0].order
-			live = live[1:]
+	keepGoing := true // false once the walk must stop
+	lastLedgerKey := ""
+	emitLedgerRowsDownTo := func(key string) {
+		for keepGoing && len(ledgerRows) > 0 && ledgerRows[0].key >= key {
+			keepGoing = yield(new(ledgerRows[0].row.redactFor(who)))
+			lastLedgerKey = ledgerRows[0].key
+			ledgerRows = ledgerRows[1:]
 		}
 	}
 	var readErr error
@@ -236,19 +236,19 @@ func (e *Engine) walk(
 			if readErr != nil {
 				return false
 			}
-			order := r.sortKey()
-			emitLiveDownTo(order)
-			if more && order != lastLiveOrder && wanted(&r) {
-				more = yield(new(r.redactFor(who)))
+			key := r.sortKey()
+			emitLedgerRowsDownTo(key)
+			if keepGoing && key != lastLedgerKey && wanted(&r) {
+				keepGoing = yield(new(r.redactFor(who)))
 			}
 			maxArchiveRows--
-			if more && maxArchiveRows == 0 {
-				more, stoppedAt = false, order
+			if keepGoing && maxArchiveRows == 0 {
+				keepGoing, stoppedAt = false, key
 			}
-			return more
+			return keepGoing
 		})
 	}
-	emitLiveDownTo("")
+	emitLedgerRowsDownTo("")
 	return open, stoppedAt, errors.Join(err, readErr)
 }
 
@@ -343,7 +343,7 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 			return nil, err
 		}
 		// clocksOf keeps only the clocks that the caller may see.
-		for _, clock := range c.clocksOf(who, c.clocks()) {
+		for _, clock := range c.clocksOf(who, c.allDeadlines()) {
 			if clock.isOpen() && !clock.Optional {
 				list = append(list, Due{Case: r.redactFor(who), Clock: clock.Clock})
 			}
@@ -362,20 +362,20 @@ func (e *Engine) ReportingStats(ctx context.Context, who Caller, f Filter) ([]Re
 	indexOf := map[receiverKey]int{}
 	f.Kind = KindIncident
 	err := e.Each(ctx, who, f, func(r *Row) bool {
-		for _, c := range r.ReportingStats {
-			key := receiverKey{site: c.Site, unit: c.Who.EN}
+		for _, counts := range r.ReportingStats {
+			key := receiverKey{site: counts.Site, unit: counts.Who.EN}
 			if _, ok := indexOf[key]; !ok {
 				indexOf[key] = len(list)
-				list = append(list, ReportingStats{Site: c.Site, Who: c.Who})
+				list = append(list, ReportingStats{Site: counts.Site, Who: counts.Who})
 			}
 			sum := &list[indexOf[key]]
-			sum.OnTime = sum.OnTime + c.OnTime
-			sum.Delayed = sum.Delayed + c.Delayed
-			sum.Late = sum.Late + c.Late
-			sum.Missing = sum.Missing + c.Missing
-			sum.False = sum.False + c.False
-			sum.Withheld = sum.Withheld + c.Withheld
-			if c.violations() > 0 && len(sum.Cases) < maxCasesWithViolations {
+			sum.OnTime = sum.OnTime + counts.OnTime
+			sum.Delayed = sum.Delayed + counts.Delayed
+			sum.Late = sum.Late + counts.Late
+			sum.Missing = sum.Missing + counts.Missing
+			sum.False = sum.False + counts.False
+			sum.Withheld = sum.Withheld + counts.Withheld
+			if counts.violations() > 0 && len(sum.Cases) < maxCasesWithViolations {
 				sum.Cases = append(sum.Cases, r.Number)
 			}
 		}

@@ -30,15 +30,15 @@ var promptedAttrs = map[string][]string{
 // offer builds the offer for an entry. prompts names attributes that the user must fill in, besides those in
 // promptedAttrs. offer validates the entry in a dry run, with placeholders for those attributes. It returns nil if the
 // entry is not available to this caller.
-func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
+func (c *caseState) offer(caller Caller, entry Entry, prompts ...string) *Offer {
 	o := &Offer{
-		Name:    c.localize("event", in.What),
-		Entry:   in,
-		Prompts: append(prompts, promptedAttrs[in.What]...),
-		Sign:    takesSignature(in.What) || in.What == Signed,
+		Name:    c.localize("event", entry.What),
+		Entry:   entry,
+		Prompts: append(prompts, promptedAttrs[entry.What]...),
+		Sign:    takesSignature(entry.What) || entry.What == Signed,
 	}
 	// For a report that is not made in writing, the user must also say who answered.
-	if in.What == reported && in.Attrs["via"] != inWriting {
+	if entry.What == reported && entry.Attrs["via"] != inWriting {
 		o.Prompts = append(o.Prompts, "answered")
 	}
 	// The placeholder for the level is the next level, wrapping around, so that it differs from the current one.
@@ -51,28 +51,28 @@ func (c *caseState) offer(who Caller, in Entry, prompts ...string) *Offer {
 		"level":   c.plan.LevelKey(nextLevel),
 	}
 	maps.DeleteFunc(placeholders, func(key, _ string) bool { return !oneOf(key, o.Prompts...) })
-	maps.Copy(placeholders, in.Attrs)
-	in.Attrs = placeholders
+	maps.Copy(placeholders, entry.Attrs)
+	entry.Attrs = placeholders
 	// DecidedBy names the person who decided, when the caller records the entry on that person's behalf. A placeholder
 	// name lets the dry run pass even if the caller does not hold the required role.
-	in.DecidedBy = "-"
+	entry.DecidedBy = "-"
 	if oneOf("text", o.Prompts...) {
-		in.Text = "-"
+		entry.Text = "-"
 	}
-	e, err := c.admit(who, in)
-	if e == nil || !c.isPermitted(who, e) {
+	e, err := c.admit(caller, entry)
+	if e == nil || !c.isPermitted(caller, e) {
 		return nil
 	}
 	o.Form = e.Attrs["form"]
-	o.OnBehalf = !c.holdsRole(who, e.By)
+	o.OnBehalf = !c.holdsRole(caller, e.By)
 	// Remove the placeholder, so that refuseAuthor checks whether the caller is an author of the document.
 	e.DecidedBy = ""
-	if in.What == DocumentApproved && c.refuseAuthor(e) != nil { // the author can only record another person's approval
+	if entry.What == DocumentApproved && c.refuseAuthor(e) != nil { // the author can only record another person's approval
 		o.OnBehalf = true
 	}
 	o.Refusal, _ = errors.AsType[*Refusal](err)
 	// A refused entry is still offered, with its refusal, unless the case is closed or the entry is a signature.
-	if o.Refusal != nil && (c.closingEvent() != nil || in.What == Signed) {
+	if o.Refusal != nil && (c.closingEvent() != nil || entry.What == Signed) {
 		return nil
 	}
 	// a warning's colour determines the role, so By stays open until the colour is chosen
@@ -92,49 +92,49 @@ func appendOffer(list []Offer, o *Offer) []Offer {
 // entryOf returns an entry that matches a pattern of the emergency plan. A pattern names an event, with conditions on
 // its attributes. For each condition, the entry takes the first allowed value.
 func entryOf(p plan.Pattern) Entry {
-	in := Entry{What: p.Event, Attrs: map[string]string{}}
+	entry := Entry{What: p.Event, Attrs: map[string]string{}}
 	for _, cond := range p.Where {
 		switch {
 		case len(cond.In) == 0:
 			// The condition lists no allowed value to take.
 		case cond.Key == "by":
-			in.By = cond.In[0]
+			entry.By = cond.In[0]
 		case cond.Key == "to":
-			in.To = cond.In[:1]
+			entry.To = cond.In[:1]
 		default:
-			in.Attrs[cond.Key] = cond.In[0]
+			entry.Attrs[cond.Key] = cond.In[0]
 		}
 	}
-	return in
+	return entry
 }
 
 // offers lists the entries that the caller can make, apart from those that are offered with a deadline, a task or an
 // approval chain.
-func (c *caseState) offers(who Caller) (list []Offer) {
+func (c *caseState) offers(caller Caller) (list []Offer) {
 	add := func(kinds ...string) {
-		for _, what := range kinds {
-			list = appendOffer(list, c.offer(who, Entry{What: what}))
+		for _, eventKind := range kinds {
+			list = appendOffer(list, c.offer(caller, Entry{What: eventKind}))
 		}
 	}
 	// Once verification has been requested, offer to record its result, until a notice or a warning is issued.
 	if c.first(verificationRequested) != nil && c.first(noticeSent, warningIssued) == nil {
-		list = appendOffer(list, c.offer(who, Entry{What: assessed}, "result", "text"))
+		list = appendOffer(list, c.offer(caller, Entry{What: assessed}, "result", "text"))
 	}
 	switch c.Kind {
 	case KindIncident:
-		// The incident has no level yet. gradedBy returns the kind of event that first sets the level.
+		// The incident has no level yet. firstGradingEvent returns the kind of event that first sets the level.
 		if c.lastLevelDecision() == nil {
-			add(c.gradedBy(), Dismissed)
+			add(c.firstGradingEvent(), Dismissed)
 		} else {
 			add(regraded, retested, closed)
 		}
-		for _, in := range c.awaitedEntries() {
-			if o := c.offer(who, in); o != nil {
-				for _, key := range slices.Sorted(maps.Keys(in.Attrs)) {
-					o.Name.ZH += "：" + localizeValue(c.plan, key, in.Attrs[key]).ZH
+		for _, entry := range c.awaitedEntries() {
+			if o := c.offer(caller, entry); o != nil {
+				for _, key := range slices.Sorted(maps.Keys(entry.Attrs)) {
+					o.Name.ZH += "：" + localizeValue(c.plan, key, entry.Attrs[key]).ZH
 				}
-				if in.What == released && len(in.To) > 0 {
-					to := c.officeName(in.To[0])
+				if entry.What == released && len(entry.To) > 0 {
+					to := c.officeName(entry.To[0])
 					o.Name = Word{o.Name.ZH + "：" + to.ZH, o.Name.EN + ": " + to.EN}
 				}
 				list = append(list, *o)
@@ -149,10 +149,10 @@ func (c *caseState) offers(who Caller) (list []Offer) {
 		add(Dismissed)
 	// A case of KindPeriod is a key period, a declared time of heightened protection.
 	case KindWarning, KindPeriod:
-		for _, in := range c.warningEntries(who) {
-			list = appendOffer(list, c.offer(who, in))
+		for _, entry := range c.warningEntries(caller) {
+			list = appendOffer(list, c.offer(caller, entry))
 		}
-		list = appendOffer(list, c.summaryOffer(who))
+		list = appendOffer(list, c.summaryOffer(caller))
 	}
 	return list
 }
@@ -174,12 +174,12 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 	}
 	// A gate blocks the events in its For list until its needs are met. A need is either an event or a condition on the
 	// case's facts. An entry of the kind "state" supplies facts.
-	for _, g := range c.plan.Gates {
+	for _, gate := range c.plan.Gates {
 		isSupported := func(p plan.Pattern) bool { return c.supportsEvent(p.Event) }
-		if !applies(g.Procedure, g.Levels) || !slices.ContainsFunc(g.For, isSupported) {
+		if !applies(gate.Procedure, gate.Levels) || !slices.ContainsFunc(gate.For, isSupported) {
 			continue
 		}
-		for _, need := range slices.Concat(g.Needs, slices.Concat(g.NeedsAny...)) {
+		for _, need := range slices.Concat(gate.Needs, slices.Concat(gate.NeedsAny...)) {
 			if need.Event == nil {
 				patterns = append(patterns, plan.Pattern{Event: "state"})
 				continue
@@ -190,11 +190,11 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 			happenedSince := func(p plan.Pattern) bool {
 				return follows(c.last(p.Event), c.lastLike(entryOf(*need.Event)))
 			}
-			if slices.ContainsFunc(g.Since, happenedSince) {
+			if slices.ContainsFunc(gate.Since, happenedSince) {
 				invalidated[need.Event.Event] = true
 			}
 		}
-		patterns = append(patterns, g.For...)
+		patterns = append(patterns, gate.For...)
 	}
 	for _, deadline := range c.plan.Clocks {
 		// Add the events that start the deadline of a report or of a procedure.
@@ -204,33 +204,33 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 		}
 	}
 	for _, p := range patterns {
-		in := entryOf(p)
-		offeredElsewhere := oneOf(in.What, discovered, reported, verified, graded, regraded, retested, closed,
+		candidate := entryOf(p)
+		offeredElsewhere := oneOf(candidate.What, discovered, reported, verified, graded, regraded, retested, closed,
 			responseStarted, responseEnded, plan.StepDone)
-		isRepeatable := oneOf(in.What, "state", released)
-		happened := !isRepeatable && !invalidated[in.What] && c.lastLike(in) != nil
-		isDuplicate := func(listed Entry) bool { return reflect.DeepEqual(listed, in) }
-		if !offeredElsewhere && !happened && !slices.ContainsFunc(list, isDuplicate) {
-			list = append(list, in)
+		isRepeatable := oneOf(candidate.What, "state", released)
+		alreadyRecorded := !isRepeatable && !invalidated[candidate.What] && c.lastLike(candidate) != nil
+		isDuplicate := func(listed Entry) bool { return reflect.DeepEqual(listed, candidate) }
+		if !offeredElsewhere && !alreadyRecorded && !slices.ContainsFunc(list, isDuplicate) {
+			list = append(list, candidate)
 		}
 	}
 	return list
 }
 
 // lastLike returns the last event with the entry's kind and subject, and with its role and result if it gives them.
-func (c *caseState) lastLike(in Entry) *event {
+func (c *caseState) lastLike(entry Entry) *event {
 	return c.lastMatching(func(e *event) bool {
-		if e.What != in.What || e.Attrs["subject"] != in.Attrs["subject"] {
+		if e.What != entry.What || e.Attrs["subject"] != entry.Attrs["subject"] {
 			return false
 		}
-		roleMatches := in.By == "" || in.By == e.By
-		resultMatches := in.Attrs["result"] == "" || in.Attrs["result"] == e.Attrs["result"]
+		roleMatches := entry.By == "" || entry.By == e.By
+		resultMatches := entry.Attrs["result"] == "" || entry.Attrs["result"] == e.Attrs["result"]
 		return roleMatches && resultMatches
 	})
 }
 
-func takesSignature(what string) bool {
-	return oneOf(what, reviewed, approved, DocumentApproved, PublicCleared) || isAnnouncement(what)
+func takesSignature(eventKind string) bool {
+	return oneOf(eventKind, reviewed, approved, DocumentApproved, PublicCleared) || isAnnouncement(eventKind)
 }
 
 // signatureEvent returns the event that holds the digital signature of an approval, or nil. The signature is either on
@@ -247,7 +247,7 @@ func (c *caseState) signatureEvent(approval *event) *event {
 }
 
 // showStep returns the view of a chain's step. e is the event that took the step, or nil.
-func (c *caseState) showStep(who Caller, s plan.ApprovalStep, e *event) Step {
+func (c *caseState) showStep(caller Caller, s plan.ApprovalStep, e *event) Step {
 	out := Step{What: Word(s.Event), Role: c.officeName(s.Who)}
 	if e == nil {
 		return out
@@ -263,22 +263,22 @@ func (c *caseState) showStep(who Caller, s plan.ApprovalStep, e *event) Step {
 		}
 	} else if takesSignature(e.What) {
 		out.Unsigned = true
-		out.Offer = c.offer(who, Entry{What: Signed, Attrs: map[string]string{"event": e.id()}})
+		out.Offer = c.offer(caller, Entry{What: Signed, Attrs: map[string]string{"event": e.id()}})
 	}
 	return out
 }
 
-func (c *caseState) stepOf(who Caller, e *event) Step {
-	return c.showStep(who, plan.ApprovalStep{Event: plan.Word(c.localize("event", e.What)), Who: e.By}, e)
+func (c *caseState) stepOf(caller Caller, e *event) Step {
+	return c.showStep(caller, plan.ApprovalStep{Event: plan.Word(c.localize("event", e.What)), Who: e.By}, e)
 }
 
 // chain is an approval chain of the plan, with the events that have taken its steps.
 type chain struct {
 	*plan.Chain
-	subject Word
-	steps   []plan.ApprovalStep
-	taken   []*event
-	attrs   map[string]string
+	subject    Word
+	steps      []plan.ApprovalStep
+	stepEvents []*event
+	attrs      map[string]string
 }
 
 // chains returns the approval chains that apply to the case now.
@@ -299,7 +299,7 @@ func (c *caseState) chains() (list []chain) {
 			attrs:   map[string]string{"subject": rule.Subject.EN},
 		}
 		for _, s := range ch.steps {
-			ch.taken = append(ch.taken, c.lastMatching(func(e *event) bool {
+			ch.stepEvents = append(ch.stepEvents, c.lastMatching(func(e *event) bool {
 				if e.What != s.Event.EN {
 					return false
 				}
@@ -314,28 +314,28 @@ func (c *caseState) chains() (list []chain) {
 	return list
 }
 
-// next returns the index of the step that the chain is waiting for. Steps that only inform or file never block it.
-func (ch chain) next() int {
+// nextStep returns the index of the step that the chain is waiting for. Steps that only inform or file never block it.
+func (ch chain) nextStep() int {
 	for i, s := range ch.steps {
-		if ch.taken[i] == nil && !oneOf(s.Event.EN, informed, filed) {
+		if ch.stepEvents[i] == nil && !oneOf(s.Event.EN, informed, filed) {
 			return i
 		}
 	}
 	return len(ch.steps)
 }
 
-func (c *caseState) showChain(who Caller, ch chain) Chain {
+func (c *caseState) showChain(caller Caller, ch chain) Chain {
 	out := Chain{Subject: ch.subject, Clause: ch.Clause}
 	for i, s := range ch.steps {
-		step := c.showStep(who, s, ch.taken[i])
+		step := c.showStep(caller, s, ch.stepEvents[i])
 		// Offer the step that the chain waits for, and any earlier non-blocking step that is still open.
-		if ch.taken[i] == nil && i <= ch.next() {
-			in := Entry{What: s.Event.EN, By: s.Who, Attrs: ch.attrs}
-			if oneOf(in.What, informed, filed) { // the step's role is the receiver
-				in.By = ""
-				in.To = []string{s.Who}
+		if ch.stepEvents[i] == nil && i <= ch.nextStep() {
+			entry := Entry{What: s.Event.EN, By: s.Who, Attrs: ch.attrs}
+			if oneOf(entry.What, informed, filed) { // the step's role is the receiver
+				entry.By = ""
+				entry.To = []string{s.Who}
 			}
-			step.Offer = c.offer(who, in)
+			step.Offer = c.offer(caller, entry)
 		}
 		out.Steps = append(out.Steps, step)
 	}

@@ -39,7 +39,7 @@ func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, er
 	// A hop describes one alert group as a step of the attack. The first hop supplies the defaults of the request.
 	if len(hops) > 0 {
 		first := hops[0]
-		in.Title = cmp.Or(in.Title, first.How)
+		in.Title = cmp.Or(in.Title, first.Description)
 		in.Source = cmp.Or(in.Source, "alert")
 		in.Occurred = cmp.Or(in.Occurred, earliest(first.At, time.Now()))
 		// The broadcast kinds, warnings and periods, are announced to the sites below and concern no single address.
@@ -53,22 +53,22 @@ func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, er
 		}
 	}
 	edition := e.Plans.InForce()
-	fixedAttrs, err := e.buildHead(edition, in)
+	header, err := e.buildHeader(edition, in)
 	if err != nil {
 		return View{}, err
 	}
 	var number string
 	if err := e.write(ctx, opened, func() (*change, error) {
 		// Refuse a unit that already has too many incidents awaiting verification.
-		if err := e.checkUnverified(ctx, who); err != nil {
+		if err := e.checkUnverifiedQuota(ctx, who); err != nil {
 			return nil, err
 		}
 		var claim acts.Draft
-		number, claim, err = e.nextNumber(ctx, fixedAttrs.Opened)
+		number, claim, err = e.nextNumber(ctx, header.Opened)
 		if err != nil {
 			return nil, err
 		}
-		ch := &change{caseState: e.newCaseState(number, fixedAttrs, edition, nil), extraLogEntries: []acts.Draft{claim}}
+		ch := &change{caseState: e.newCaseState(number, header, edition, nil), extraLogEntries: []acts.Draft{claim}}
 		return ch, ch.addOpeningEvents(who, in, hops)
 	}); err != nil {
 		return View{}, err
@@ -100,12 +100,12 @@ func numberClaim(site identity.Site, number string) acts.Case {
 
 // nextNumber returns the next free case number, and the record that claims it. The caller must commit the claim
 // together with the case.
-func (e *Engine) nextNumber(ctx context.Context, opened time.Time) (number string, claim acts.Draft, err error) {
-	numbersAbove, err := e.numberFloor(opened)
+func (e *Engine) nextNumber(ctx context.Context, openedAt time.Time) (number string, claim acts.Draft, err error) {
+	numbersAbove, err := e.numberFloor(openedAt)
 	if err != nil {
 		return "", claim, err
 	}
-	series := fmt.Sprintf("%s-%d-", e.Log.Site, opened.Year())
+	series := fmt.Sprintf("%s-%d-", e.Log.Site, openedAt.Year())
 	err = e.withIndex(ctx, func(i *index) {
 		number = fmt.Sprintf("%s%04d", series, max(i.highestNumber[series], numbersAbove)+1)
 	})
@@ -127,9 +127,9 @@ func findUnit(units []Unit, name string) (Unit, bool) {
 	return Unit{ID: name, Name: name}, false
 }
 
-// buildHead validates the request and returns the head of the case: the attributes that are fixed when the case is
+// buildHeader validates the request and returns the head of the case: the attributes that are fixed when the case is
 // opened, with defaults filled in. edition is the version of the emergency plan that applies.
-func (e *Engine) buildHead(edition *activeplan.Edition, in OpenRequest) (*caseHeader, error) {
+func (e *Engine) buildHeader(edition *activeplan.Edition, in OpenRequest) (*caseHeader, error) {
 	h := &caseHeader{
 		Kind:    in.Kind,
 		Site:    cmp.Or(in.Site, e.Log.Site),
@@ -155,8 +155,8 @@ func (e *Engine) buildHead(edition *activeplan.Edition, in OpenRequest) (*caseHe
 	}
 	h.Asset = e.Directory.Asset(h.Site, h.Address)
 	units := e.Directory.Units(h.Site)
-	var listed bool
-	h.Unit, listed = findUnit(units, cmp.Or(in.Unit, h.Asset.Unit))
+	var unitIsListed bool
+	h.Unit, unitIsListed = findUnit(units, cmp.Or(in.Unit, h.Asset.Unit))
 	// Facts are the inputs that the plan asks for. They are normalized together with the class and a warning's colour.
 	attrs := map[string]string{"class": in.Class, "colour": in.Colour}
 	maps.Copy(attrs, in.Facts)
@@ -179,7 +179,7 @@ func (e *Engine) buildHead(edition *activeplan.Edition, in OpenRequest) (*caseHe
 	case KindTicket:
 		const severityMedium = 3
 		h.Severity = cmp.Or(in.Severity, severityMedium)
-		isUnknownUnit := !listed && len(units) > 0 // an empty directory accepts any unit
+		isUnknownUnit := !unitIsListed && len(units) > 0 // an empty directory accepts any unit
 		if h.Unit.ID == "" || isUnknownUnit {
 			return nil, invalidf("a ticket goes to a unit of the directory of %s, and %q is none", h.Site, h.Unit.ID)
 		}
@@ -268,11 +268,11 @@ func (ch *change) addOpeningEvents(who Caller, in OpenRequest, hops []Hop) error
 		ch.add(&event{What: discovered, At: began, Who: who.Person, Unit: unit})
 	}
 	ch.add(&event{
-		What:  opened,
-		At:    ch.Opened,
-		Who:   who.Person,
-		Unit:  unit,
-		texts: texts{Text: in.Text, Informant: in.Informant},
+		What:       opened,
+		At:         ch.Opened,
+		Who:        who.Person,
+		Unit:       unit,
+		eventTexts: eventTexts{Text: in.Text, Informant: in.Informant},
 	})
 	ch.addVerdict(who, in)
 	if len(in.Fields) > 0 {
@@ -288,14 +288,14 @@ func (ch *change) addOpeningEvents(who Caller, in OpenRequest, hops []Hop) error
 		maps.DeleteFunc(filled, func(_, v string) bool { return v == "" })
 		ch.add(ch.editEvent(who, f, Edit{Fields: filled}))
 	}
-	next := Entry{What: noticeSent}
+	firstMessage := Entry{What: noticeSent}
 	if unit != "" { // for a unit, opening the case is its first report to the site's staff
-		next = Entry{What: reported, Attrs: map[string]string{"via": inWriting}}
+		firstMessage = Entry{What: reported, Attrs: map[string]string{"via": inWriting}}
 	}
 	ch.replay()
 	// Send the notice or first report at once if the plan allows it. Otherwise the case's view offers that action to
 	// the user, and lists the parts that are missing.
-	if e, err := ch.admit(who, next); err == nil && !in.Unverified {
+	if e, err := ch.admit(who, firstMessage); err == nil && !in.Unverified {
 		ch.add(e)
 	}
 	return nil
@@ -305,13 +305,13 @@ func (ch *change) addOpeningEvents(who Caller, in OpenRequest, hops []Hop) error
 // that year does not know which numbers it issued after its backup, so it continues from a number derived from the time
 // of the restore. No site opens fifty cases a second, so a later restore starts above all numbers issued after an
 // earlier one.
-func (e *Engine) numberFloor(opened time.Time) (int, error) {
+func (e *Engine) numberFloor(openedAt time.Time) (int, error) {
 	if e.Restored == nil {
 		return 0, nil
 	}
 	at, err := e.Restored()
-	at = at.In(opened.Location())
-	if err != nil || at.Year() != opened.Year() {
+	at = at.In(openedAt.Location())
+	if err != nil || at.Year() != openedAt.Year() {
 		return 0, err
 	}
 	const (

@@ -96,7 +96,7 @@ func (e *Engine) linkAlertsToExercise(ctx context.Context, number string) error 
 	groups = groups[:min(len(groups), hopsMax-len(path))]
 	for i := range groups {
 		// How is the description of the attack. Mask any sensitive data in it.
-		groups[i].How = e.Mask(groups[i].How)
+		groups[i].Description = e.Mask(groups[i].Description)
 	}
 	ch := &change{caseState: c}
 	ch.addHops(groups)

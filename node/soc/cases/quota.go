@@ -118,8 +118,8 @@ func (e *Engine) checkStorageQuota(ctx context.Context, ch *change) error {
 	return nil
 }
 
-// checkUnverified refuses a unit's new incident while too many of its incidents await verification by the staff.
-func (e *Engine) checkUnverified(ctx context.Context, who Caller) error {
+// checkUnverifiedQuota refuses a unit's new incident while too many of its incidents await verification by the staff.
+func (e *Engine) checkUnverifiedQuota(ctx context.Context, who Caller) error {
 	if who.Staff {
 		return nil
 	}
@@ -150,8 +150,8 @@ const (
 // is full again. Only Engine.Run uses it, so it needs no lock.
 type jobLimiter map[identity.Site]time.Time
 
-// wait returns a positive duration while a site's jobs are deferred.
-func (l jobLimiter) wait(site identity.Site) time.Duration {
+// delay returns a positive duration while a site's jobs are deferred.
+func (l jobLimiter) delay(site identity.Site) time.Duration {
 	county := site[:6]
 	return time.Until(l[county].Add(-jobBurstWindow))
 }

@@ -50,15 +50,15 @@ type Outcome struct {
 }
 
 func (o *Outcome) deliveryState() string {
-	some := func(routes func(Recipient) []string) bool {
+	anyRecipientHas := func(routes func(Recipient) []string) bool {
 		return slices.ContainsFunc(o.People, func(r Recipient) bool { return len(routes(r)) > 0 })
 	}
 	switch {
-	case some(func(r Recipient) []string { return r.Accepted }):
+	case anyRecipientHas(func(r Recipient) []string { return r.Accepted }):
 		return DeliveryReached
-	case some(func(r Recipient) []string { return r.Waiting }):
+	case anyRecipientHas(func(r Recipient) []string { return r.Waiting }):
 		return DeliveryPending
-	case some(func(r Recipient) []string { return r.Failed }):
+	case anyRecipientHas(func(r Recipient) []string { return r.Failed }):
 		return DeliveryFailed
 	}
 	return DeliveryNobody
@@ -94,36 +94,36 @@ func (c *caseState) deliveryStatus() Delivery {
 	if sent == nil || c.Kind != KindTicket {
 		return Delivery{}
 	}
-	r := Delivery{State: DeliveryPending}
+	status := Delivery{State: DeliveryPending}
 	report := c.lastDeliveryReport(sent)
 	switch {
 	case report != nil:
-		r = Delivery{State: report.Delivery.State, People: report.People}
+		status = Delivery{State: report.Delivery.State, People: report.People}
 	case c.deliveryPreview.State == DeliveryNobody:
-		r = c.deliveryPreview
+		status = c.deliveryPreview
 	}
-	if r.State != DeliveryReached {
-		answer := c.lastMatching(func(e *event) bool {
+	if status.State != DeliveryReached {
+		response := c.lastMatching(func(e *event) bool {
 			// Unit is set on events that a user of a unit entered.
 			isFromUnit := e.Unit != ""
 			isAnsweredCall := e.What == Called && e.Attrs["answered"] != ""
 			return follows(e, sent) && (isFromUnit || isAnsweredCall)
 		})
-		if answer != nil {
-			r = Delivery{State: DeliveryReached}
-			if isCall := answer.Unit == ""; isCall {
-				personCalled := Recipient{Name: answer.Attrs["answered"], Accepted: []string{byPhone}}
-				r.People = []Recipient{personCalled}
+		if response != nil {
+			status = Delivery{State: DeliveryReached}
+			if isCall := response.Unit == ""; isCall {
+				personCalled := Recipient{Name: response.Attrs["answered"], Accepted: []string{byPhone}}
+				status.People = []Recipient{personCalled}
 			}
 		}
 	}
 	// Show no status if the state is unknown, or is still pending in a closed case.
-	_, isFinal := deliveryTexts[r.State]
-	isPendingInOpenCase := r.State == DeliveryPending && c.closingEvent() == nil
+	_, isFinal := deliveryTexts[status.State]
+	isPendingInOpenCase := status.State == DeliveryPending && c.closingEvent() == nil
 	if !isFinal && !isPendingInOpenCase {
 		return Delivery{}
 	}
-	return r
+	return status
 }
 
 // deliveryCheckJobs returns the job that checks the delivery of the ticket's last notice, or nil once all deliveries
@@ -154,18 +154,18 @@ func (c *caseState) deliveryCheckJobs(done map[string]bool) []job {
 // deliveryReceipt returns a new receipt event with the current delivery status of the notice. It returns nil if the
 // state is unchanged since the last receipt and delivery attempts continue.
 func (c *caseState) deliveryReceipt(sent *event) (*event, error) {
-	o, err := c.messenger.Outcome(c.number + "/news/" + sent.id())
+	outcome, err := c.messenger.Outcome(c.number + "/news/" + sent.id())
 	if err != nil {
 		return nil, err
 	}
 	e := receiptFor(sent, nil)
 	e.Delivery = &deliveryReport{State: deliveryUnknown}
-	if o != nil {
-		e.Delivery = &deliveryReport{State: o.deliveryState(), Next: o.Next}
-		e.People = o.People
+	if outcome != nil {
+		e.Delivery = &deliveryReport{State: outcome.deliveryState(), Next: outcome.Next}
+		e.People = outcome.People
 	}
-	before := c.lastDeliveryReport(sent)
-	unchanged := before != nil && before.Delivery.State == e.Delivery.State
+	previous := c.lastDeliveryReport(sent)
+	unchanged := previous != nil && previous.Delivery.State == e.Delivery.State
 	if unchanged && !e.Delivery.Next.IsZero() {
 		return nil, nil
 	}
@@ -178,12 +178,12 @@ func (c *caseState) previewDelivery() error {
 	if c.Kind != KindTicket || c.messenger == nil || c.localSite != c.Site || c.closingEvent() != nil {
 		return nil
 	}
-	o, err := c.messenger.Preview(Notice{Case: Row{Kind: c.Kind, Drill: c.Drill}, Units: []string{c.Unit.ID}})
+	outcome, err := c.messenger.Preview(Notice{Case: Row{Kind: c.Kind, Drill: c.Drill}, Units: []string{c.Unit.ID}})
 	if err != nil {
 		return err
 	}
-	c.deliveryPreview = Delivery{State: DeliveryPending, People: o.People}
-	if o.deliveryState() == DeliveryNobody {
+	c.deliveryPreview = Delivery{State: DeliveryPending, People: outcome.People}
+	if outcome.deliveryState() == DeliveryNobody {
 		c.deliveryPreview.State = DeliveryNobody
 	}
 	return nil

@@ -31,11 +31,11 @@ func registerOf(p *plan.Plan, id string) *plan.RecordList {
 // A user of a unit (a supervised organization) may if the register has fields that units can write, which r.Units
 // lists, and is not tied to a period. A period is a case that represents a time of heightened protection or an
 // exercise. r.During names the kind of period in which the register is kept, or is empty.
-func mayAccess(who Caller, r *plan.RecordList) bool {
+func mayAccess(who Caller, register *plan.RecordList) bool {
 	if who.Staff {
 		return true
 	}
-	return len(who.Units) > 0 && len(r.Units) > 0 && r.During == ""
+	return len(who.Units) > 0 && len(register.Units) > 0 && register.During == ""
 }
 
 // loadRegister returns the case that holds a site's register. If the register is tied to a period and such a period is
@@ -124,11 +124,11 @@ func (c *caseState) showRegister(who Caller, site identity.Site, id string) Reco
 	}
 	// A clock tracks one deadline. List the open clocks of the register and of the records that the caller may read,
 	// but only for the acting site, whose duties the case shows.
-	for _, k := range c.clocks() {
-		isRegisterDeadline := who.Staff && k.ID == id
-		isRecordDeadline := k.record != nil && mayRead(who, k.record)
-		if k.isOpen() && c.actingSite() == site && (isRegisterDeadline || isRecordDeadline) {
-			out.Clocks = append(out.Clocks, c.showClock(who, k))
+	for _, deadlineClock := range c.allDeadlines() {
+		isRegisterDeadline := who.Staff && deadlineClock.ID == id
+		isRecordDeadline := deadlineClock.record != nil && mayRead(who, deadlineClock.record)
+		if deadlineClock.isOpen() && c.actingSite() == site && (isRegisterDeadline || isRecordDeadline) {
+			out.Clocks = append(out.Clocks, c.showClock(who, deadlineClock))
 		}
 	}
 	return out
@@ -154,14 +154,14 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 	if site != c.localSite {
 		return out, nil
 	}
-	// In this register, each record files (officially submits) the emergency plan, and the record's Head holds the
+	// In this register, each record files (officially submits) the emergency plan, and the record's Header holds the
 	// digest of that plan. Corrections of earlier records are ignored. Unfiled means that the plan in force is not the
 	// one filed last.
 	if r.FilesPlan {
 		newest := c.lastMatching(func(record *event) bool {
-			return record.What == RegisterEntryAdded && record.Head != nil && record.Attrs["replaces"] == ""
+			return record.What == RegisterEntryAdded && record.Header != nil && record.Attrs["replaces"] == ""
 		})
-		out.Unfiled = newest == nil || newest.Head.Plan != c.edition.Digest
+		out.Unfiled = newest == nil || newest.Header.Plan != c.edition.Digest
 	}
 	out.Columns, err = e.columnsOf(ctx, who, r, units)
 	return out, err
@@ -220,12 +220,12 @@ func (e *Engine) Record(ctx context.Context, who Caller, id string, in Entry) (R
 		if err != nil {
 			return nil, err
 		}
-		ch := &change{caseState: c}
+		pending := &change{caseState: c}
 		if len(c.allEvents) == 0 {
-			ch.add(&event{What: opened})
+			pending.add(&event{What: opened})
 		}
-		ch.add(ev)
-		return ch, nil
+		pending.add(ev)
+		return pending, nil
 	}); err != nil {
 		return RecordList{}, err
 	}
@@ -281,9 +281,9 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 	}
 	e.Fields = fields
 	if r.FilesPlan && c.Kind == KindRegister {
-		e.Head = c.filingHead()
+		e.Header = c.filingHead()
 		if old := c.byID[e.Attrs["replaces"]]; old != nil { // a correction changes the text, not the filed plan
-			e.Head = old.Head
+			e.Header = old.Header
 		}
 	}
 	return c.applyRules(r, e)
@@ -353,7 +353,7 @@ func (c *caseState) recordClocks() (list []clock) {
 		}
 		add := func(suffix, name string, start time.Time, due plan.Due) {
 			noticePeriod := min(maxExpiryNotice, due.At.Sub(start)/2)
-			k := c.newClock(eval.Clock{
+			deadlineClock := c.newClock(eval.Clock{
 				ID:         "record." + e.id() + suffix,
 				Obligation: plan.Word{ZH: r.What.ZH + "（" + name + "）", EN: r.What.EN + " (" + name + ")"},
 				Period:     name,
@@ -365,8 +365,8 @@ func (c *caseState) recordClocks() (list []clock) {
 				// record's deadline has no receiver, so an empty name keeps its clock open.
 				Open: []string{""},
 			})
-			k.record = e
-			list = append(list, k)
+			deadlineClock.record = e
+			list = append(list, deadlineClock)
 		}
 		if due := c.expiry(r, e); !due.At.IsZero() {
 			add("", recordName(r, e), e.At, due)
@@ -410,9 +410,9 @@ func (c *caseState) recordJobs(clocks []clock) (list []job) {
 			})
 		}
 	}
-	for _, k := range clocks {
-		if k.record != nil && k.isOpen() {
-			list = append(list, c.escalationJobs(r, k)...)
+	for _, deadlineClock := range clocks {
+		if deadlineClock.record != nil && deadlineClock.isOpen() {
+			list = append(list, c.escalationJobs(r, deadlineClock)...)
 		}
 	}
 	return list
@@ -421,12 +421,12 @@ func (c *caseState) recordJobs(clocks []clock) (list []job) {
 // escalationJobs returns the jobs that escalate an overdue record. Each of the plan's escalation chains notifies its
 // first role when the deadline passes, and the next role after each further interval. The officer on duty is always
 // notified too, in order to call the people that the program cannot reach.
-func (c *caseState) escalationJobs(r *plan.RecordList, k clock) (list []job) {
+func (c *caseState) escalationJobs(r *plan.RecordList, deadlineClock clock) (list []job) {
 	for i, chain := range r.Escalate {
-		at := k.Due.Add(time.Nanosecond)
+		at := deadlineClock.Due.Add(time.Nanosecond)
 		for step, to := range chain.To {
 			n := &Notice{
-				Title:         Word{k.What.ZH + "：" + chain.Name + "至" + to, k.What.EN + ": escalated to " + to},
+				Title:         Word{deadlineClock.What.ZH + "：" + chain.Name + "至" + to, deadlineClock.What.EN + ": escalated to " + to},
 				ToDutyOfficer: true,
 				IsDeadline:    true,
 			}
@@ -434,7 +434,7 @@ func (c *caseState) escalationJobs(r *plan.RecordList, k clock) (list []job) {
 				n.Roles = []string{role.EN}
 			}
 			list = append(list, job{
-				key:    fmt.Sprintf("escalate/%s/%d/%d/%d", c.firstVersion(k.record).id(), k.Due.Unix(), i, step),
+				key:    fmt.Sprintf("escalate/%s/%d/%d/%d", c.firstVersion(deadlineClock.record).id(), deadlineClock.Due.Unix(), i, step),
 				at:     at,
 				notice: n,
 			})

@@ -87,52 +87,52 @@ func (c *caseState) currentRecord(match func(*event) bool) *event {
 }
 
 // applyRules converts a new record's values to their stored form, and returns an error if the record breaks a rule.
-func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
-	old := c.currentRecord(func(o *event) bool { return o.id() == e.Attrs["replaces"] })
-	if old == nil && e.Attrs["replaces"] != "" && (r.Approval || len(r.Key) > 0) {
+func (c *caseState) applyRules(r *plan.RecordList, record *event) error {
+	replaced := c.currentRecord(func(o *event) bool { return o.id() == record.Attrs["replaces"] })
+	if replaced == nil && record.Attrs["replaces"] != "" && (r.Approval || len(r.Key) > 0) {
 		return invalidf("the record has been changed meanwhile: read it again")
 	}
 	// An approval copies the record that it approves, so the remaining rules do not apply.
-	if e.Attrs[attrApproves] != "" {
-		return approveRecord(r, old, e)
+	if record.Attrs[attrApproves] != "" {
+		return approveRecord(r, replaced, record)
 	}
-	e.Fields = maps.Clone(e.Fields)
-	for name, v := range e.Fields {
+	record.Fields = maps.Clone(record.Fields)
+	for name, v := range record.Fields {
 		if strings.TrimSpace(v) == "" {
-			delete(e.Fields, name)
+			delete(record.Fields, name)
 		} else if slices.Contains(r.Key, name) {
-			e.Fields[name] = strings.TrimSpace(v)
+			record.Fields[name] = strings.TrimSpace(v)
 		}
 	}
-	if missing := emptyFields(e.Fields, slices.Concat(r.Key, r.Required)); len(missing) > 0 {
+	if missing := emptyFields(record.Fields, slices.Concat(r.Key, r.Required)); len(missing) > 0 {
 		return &Refusal{Message: Word{"必填项未填写", "required fields are empty"}, Missing: missing, Clause: r.Clause}
 	}
 	for _, column := range r.Columns {
-		if err := c.storeColumn(column, e); err != nil {
+		if err := c.storeColumn(column, record); err != nil {
 			return err
 		}
 	}
 	// A deadline starts at the date in the field that After names. It normally ends when the field that Fill names is
 	// filled in. A deadline without Fill is a renewal, which runs until the start date is replaced by a later one.
 	for _, deadline := range r.Deadlines { // reject a future start date, which would postpone the renewal
-		since, hasDate := parseDueTime(e.Fields[deadline.After], c.plan.Zone)
+		since, hasDate := parseDueTime(record.Fields[deadline.After], c.plan.Zone)
 		isRenewal := deadline.Fill == ""
 		if hasDate && isRenewal && since.At.After(c.now.Add(clockSlack)) {
-			return invalidf("%s cannot be in the future: %s", deadline.After, e.Fields[deadline.After])
+			return invalidf("%s cannot be in the future: %s", deadline.After, record.Fields[deadline.After])
 		}
 	}
 	if len(r.Key) == 0 {
 		return nil
 	}
 	// A new record replaces the existing record with the same key. A correction must not take another record's key.
-	same := c.currentRecord(func(o *event) bool { return o.Attrs["register"] == r.ID && sameKey(r, o, e) })
+	sameKeyRecord := c.currentRecord(func(o *event) bool { return o.Attrs["register"] == r.ID && sameKey(r, o, record) })
 	switch {
 	// No other record has this key.
-	case same == nil || same == old:
-	case old != nil:
+	case sameKeyRecord == nil || sameKeyRecord == replaced:
+	case replaced != nil:
 		return invalidf("another record has the same %s", strings.Join(r.Key, ", "))
 	default:
-		e.setAttr("replaces", same.id())
+		record.setAttr("replaces", sameKeyRecord.id())
 	}
 	return nil
 }
@@ -153,9 +153,9 @@ func sameKey(r *plan.RecordList, a, b *event) bool {
 }
 
 // storeColumn validates the value of one column of a record, and converts it to its stored form.
-func (c *caseState) storeColumn(column plan.Column, e *event) error {
+func (c *caseState) storeColumn(column plan.Column, record *event) error {
 	name := column.Field
-	v := strings.TrimSpace(e.Fields[column.Field])
+	v := strings.TrimSpace(record.Fields[column.Field])
 	if v == "" {
 		return nil
 	}
@@ -190,21 +190,21 @@ func (c *caseState) storeColumn(column plan.Column, e *event) error {
 			return invalidf("%s takes a unit of the directory, not %.60q", name, v)
 		}
 		v = unit.Name
-		e.setAttr("unit", unit.ID)
+		record.setAttr("unit", unit.ID)
 	}
-	e.Fields[name] = v
+	record.Fields[name] = v
 	return nil
 }
 
 // approveRecord makes e a copy of old, the record that it approves. An earlier release of this program, which knows no
 // approvals, shows such a copy as a correction.
-func approveRecord(r *plan.RecordList, old, e *event) error {
+func approveRecord(r *plan.RecordList, old, approval *event) error {
 	switch {
 	case !r.Approval || old == nil:
 		return invalidf("there is no such record to approve")
 	case old.Attrs[attrApproves] != "":
 		return alreadyDone()
-	case old.Who.Name == e.Who.Name:
+	case old.Who.Name == approval.Who.Name:
 		return refusal("起草人不能自己批准", "who has drafted it cannot approve it")
 	}
 	if missing := missingFields(r, old.Fields); len(missing) > 0 {
@@ -214,11 +214,11 @@ func approveRecord(r *plan.RecordList, old, e *event) error {
 			Clause:  r.Clause,
 		}
 	}
-	e.Fields = old.Fields
-	e.Text = old.Text
-	delete(e.Attrs, "unit")
+	approval.Fields = old.Fields
+	approval.Text = old.Text
+	delete(approval.Attrs, "unit")
 	if old.Attrs["unit"] != "" {
-		e.setAttr("unit", old.Attrs["unit"])
+		approval.setAttr("unit", old.Attrs["unit"])
 	}
 	return nil
 }
@@ -344,8 +344,8 @@ func (e *Engine) FiledPlan(ctx context.Context, who Caller, site identity.Site, 
 		return nil, err
 	}
 	filing := c.byID[record]
-	isFiling := filing != nil && filing.Head != nil && filing.Head.Kind == kindFiling
-	if !isFiling || filing.Head.Site != c.Site {
+	isFiling := filing != nil && filing.Header != nil && filing.Header.Kind == kindFiling
+	if !isFiling || filing.Header.Site != c.Site {
 		return nil, fmt.Errorf("%w: the record %.60q has filed no plan", ErrUnknown, record)
 	}
 	edition, err := e.edition(filing)

@@ -248,7 +248,7 @@ func TestASiteWithoutCustomersOwesNoDutyOfAProvider(t *testing.T) {
 			c := must(home.loadRegister(t.Context(), officer, "", id))
 			c.now = c.now.AddDate(2, 0, 0)
 			c.replay()
-			is(t, "0", len(c.clocks()))
+			is(t, "0", len(c.allDeadlines()))
 		}
 	})
 }

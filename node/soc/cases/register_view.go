@@ -85,36 +85,36 @@ const versionsShown = 20
 
 // showRecord builds the API form of a record of the register r. Each version or approval of a record is an event, and e
 // is the latest one.
-func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Record {
-	unit, _ := findUnit(units, e.Attrs["unit"])
+func (c *caseState) showRecord(r *plan.RecordList, latest *event, units []Unit) Record {
+	unit, _ := findUnit(units, latest.Attrs["unit"])
 	out := Record{
-		ID:     e.id(),
-		At:     e.At,
-		Who:    e.Who,
-		By:     cmp.Or(Word{ZH: unit.Name, EN: unit.Name}, c.officeName(e.By)),
-		Text:   e.Text,
-		Fields: e.Fields,
+		ID:     latest.id(),
+		At:     latest.At,
+		Who:    latest.Who,
+		By:     cmp.Or(Word{ZH: unit.Name, EN: unit.Name}, c.officeName(latest.By)),
+		Text:   latest.Text,
+		Fields: latest.Fields,
 	}
 	// Whether a record was late is evaluated for the original record, so a correction uses the result of the record
 	// that it replaces.
-	evaluatedID := cmp.Or(e.Attrs["replaces"], e.id())
-	out.Late = c.evaluated.Verdicts[evaluatedID].Late || c.missedDeadline(r, e)
-	out.Unit = e.Attrs["unit"]
-	out.Missing = missingFields(r, e.Fields)
-	if r.Approval && c.isApproved(r, e) {
+	evaluatedID := cmp.Or(latest.Attrs["replaces"], latest.id())
+	out.Late = c.evaluated.Verdicts[evaluatedID].Late || c.missedDeadline(r, latest)
+	out.Unit = latest.Attrs["unit"]
+	out.Missing = missingFields(r, latest.Fields)
+	if r.Approval && c.isApproved(r, latest) {
 		// e is the approval, so the author and time of the record are those of the version before it.
-		written := c.previous(e)
-		out.Approver, out.Approved = e.Who, e.At
+		written := c.previous(latest)
+		out.Approver, out.Approved = latest.Who, latest.At
 		out.Who, out.At = written.Who, written.At
 	}
 	// r.Settled names the field that marks a record as finished. A finished record does not expire.
-	if due := c.expiry(r, e); !due.At.IsZero() && e.Fields[r.Settled] == "" {
+	if due := c.expiry(r, latest); !due.At.IsZero() && latest.Fields[r.Settled] == "" {
 		out.Expired = c.now.After(due.LastInstant())
 	}
 	for _, d := range r.Deadlines {
 		// r.Deadlines has two kinds of entries. One with Fill requires that field to be filled in time. One without
 		// Fill requires the date in the field d.After to be renewed regularly, so report that date's age in days.
-		if since, ok := parseDueTime(e.Fields[d.After], c.plan.Zone); ok && d.Fill == "" {
+		if since, ok := parseDueTime(latest.Fields[d.After], c.plan.Zone); ok && d.Fill == "" {
 			if out.Ages == nil {
 				out.Ages = map[string]int{}
 			}
@@ -122,26 +122,26 @@ func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Recor
 		}
 	}
 	// A record that files an emergency plan has a header (Head) whose title is the plan's name and version.
-	if h := e.Head; h != nil && h.Kind == kindFiling {
+	if h := latest.Header; h != nil && h.Kind == kindFiling {
 		out.Plan = fmt.Sprintf("%.*s", titleMax, h.Title)
 	}
 	// Walk back through the versions to count them and list their changes. Approvals are not versions.
-	for v := e; v != nil; v = c.previous(v) {
-		if v.Attrs[attrApproves] != "" {
+	for version := latest; version != nil; version = c.previous(version) {
+		if version.Attrs[attrApproves] != "" {
 			continue
 		}
 		out.Version++
-		if c.previous(v) == nil || out.Version > versionsShown {
+		if c.previous(version) == nil || out.Version > versionsShown {
 			continue
 		}
 		for _, name := range r.Fields {
-			if was := c.previous(v).Fields[name]; was != v.Fields[name] {
+			if oldValue := c.previous(version).Fields[name]; oldValue != version.Fields[name] {
 				out.Changes = append(out.Changes, RecordChange{
-					At:    v.At,
-					Who:   v.Who,
+					At:    version.At,
+					Who:   version.Who,
 					Field: name,
-					Old:   was,
-					New:   v.Fields[name],
+					Old:   oldValue,
+					New:   version.Fields[name],
 				})
 			}
 		}
@@ -149,8 +149,8 @@ func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Recor
 	return out
 }
 
-// valuesOf lists the values that a column offers without consulting another register.
-func valuesOf(column plan.Column, units []Unit) (values []string) {
+// offeredValues lists the values that a column offers without consulting another register.
+func offeredValues(column plan.Column, units []Unit) (values []string) {
 	if column.Kind != plan.ColumnUnit {
 		return column.Values
 	}
@@ -172,7 +172,7 @@ func (e *Engine) columnsOf(
 		out := RecordColumn{
 			Name:     name,
 			Kind:     column.Kind,
-			Values:   valuesOf(column, units),
+			Values:   offeredValues(column, units),
 			Required: slices.Contains(r.Key, name) || slices.Contains(r.Required, name),
 		}
 		if column.Kind == plan.ColumnReference {
@@ -187,14 +187,14 @@ func (e *Engine) columnsOf(
 }
 
 // summarizeRecords groups records by the field s.By, and computes the mean and maximum of the field s.Of in each group.
-func summarizeRecords(r *plan.RecordList, s plan.Sum, records []Record, units []Unit) RecordSums {
+func summarizeRecords(r *plan.RecordList, rule plan.Sum, records []Record, units []Unit) RecordSums {
 	rows := map[string]RecordSum{}
-	column := r.Column(s.By)
-	for _, v := range valuesOf(column, units) {
+	column := r.Column(rule.By)
+	for _, v := range offeredValues(column, units) {
 		rows[v] = RecordSum{}
 	}
 	for _, record := range records {
-		value := record.Fields[s.By]
+		value := record.Fields[rule.By]
 		// Group by the unit's current name, because the unit may have been renamed.
 		if unit, ok := findUnit(units, record.Unit); ok && column.Kind == plan.ColumnUnit {
 			value = unit.Name
@@ -204,7 +204,7 @@ func summarizeRecords(r *plan.RecordList, s plan.Sum, records []Record, units []
 		if len(record.Missing) > 0 {
 			row.Incomplete++
 		}
-		if n, ok := parseNumber(record.Fields[s.Of]); ok {
+		if n, ok := parseNumber(record.Fields[rule.Of]); ok {
 			row.NumericCount++
 			if row.NumericCount == 1 || n > row.Max {
 				row.Max = n
@@ -213,11 +213,11 @@ func summarizeRecords(r *plan.RecordList, s plan.Sum, records []Record, units []
 		}
 		rows[value] = row
 	}
-	out := RecordSums{By: s.By, Of: s.Of, Above: s.Above, Rows: []RecordSum{}}
+	out := RecordSums{By: rule.By, Of: rule.Of, Above: rule.Above, Rows: []RecordSum{}}
 	for _, value := range slices.Sorted(maps.Keys(rows)) {
 		row := rows[value]
 		row.Value = value
-		row.BelowThreshold = s.Above > 0 && row.Max <= float64(s.Above)
+		row.BelowThreshold = rule.Above > 0 && row.Max <= float64(rule.Above)
 		out.Rows = append(out.Rows, row)
 	}
 	return out

@@ -19,7 +19,7 @@ func depth(s identity.Site) int { return len(s.Prefix()) / 2 }
 // tiersUp returns how many tiers of government a role of the emergency plan is above the plan's own tier. This applies
 // only to an office, a role held by a government body, whose Tier is "here", "up1", "up2" and so on. office is false
 // for units (the monitored organisations) and outside parties.
-func tiersUp(r plan.Role) (n int, office bool) {
+func tiersUp(r plan.Role) (n int, isOffice bool) {
 	if r.Tier == "here" {
 		return 0, true
 	}
@@ -32,11 +32,11 @@ func tiersUp(r plan.Role) (n int, office bool) {
 // above its own, "here" is then the counties that receive the warning.
 func (c *caseState) depthOf(role string) int {
 	r, _ := c.plan.Role(role)
-	up, _ := tiersUp(r)
+	tiersAbove, _ := tiersUp(r)
 	if c.Kind == KindWarning && slices.ContainsFunc(c.plan.Roles, func(r plan.Role) bool { return r.Tier == "up1" }) {
-		return countyDepth - up
+		return countyDepth - tiersAbove
 	}
-	return depth(c.Site) - up
+	return depth(c.Site) - tiersAbove
 }
 
 // isRoleAt reports whether a site can act for a role.
@@ -59,23 +59,23 @@ func (c *caseState) isUnitRole(role string) bool {
 // holdsRole reports whether the caller may act in a role. A unit's user may act only in unit roles. Staff of the site's
 // centre record the actions of units and outside parties. They may also act for an office of their tier, if they hold
 // it or it is vacant.
-func (c *caseState) holdsRole(who Caller, role string) bool {
+func (c *caseState) holdsRole(caller Caller, role string) bool {
 	switch {
 	case role == "":
 		return true
-	case !who.Staff:
+	case !caller.Staff:
 		return c.isUnitRole(role)
 	}
 	if !c.isRoleAt(role, c.localSite) {
 		return false
 	}
-	return !c.isOffice(role) || oneOf(role, who.Roles...) || !c.directory.HasHolder(role)
+	return !c.isOffice(role) || oneOf(role, caller.Roles...) || !c.directory.HasHolder(role)
 }
 
 // signers returns the roles that may enter the given kind of event as a step of some approval chain. It returns nil for
 // events that inform, file with or answer another party.
 func (c *caseState) signers(kind string) (roles []string) {
-	if oneOf(kind, informed, filed) || isAnswer(kind) { // such a step names its receiver, not a signer
+	if oneOf(kind, informed, filed) || isReplyToBroadcast(kind) { // such a step names its receiver, not a signer
 		return nil
 	}
 	if isAnnouncement(kind) {
@@ -115,7 +115,7 @@ func (c *caseState) hasValidSigner(e *event) bool {
 
 // roleFor chooses the role for an event that names none. It returns "" if the plan does not restrict the role, and
 // otherwise an allowed role, preferring one that the caller holds.
-func (c *caseState) roleFor(who Caller, e *event) string {
+func (c *caseState) roleFor(caller Caller, e *event) string {
 	if !c.roleMatters(e) {
 		return ""
 	}
@@ -140,7 +140,7 @@ func (c *caseState) roleFor(who Caller, e *event) string {
 		return c.plan.Roles[0].EN
 	}
 	for _, role := range allowed {
-		if c.holdsRole(who, role) {
+		if c.holdsRole(caller, role) {
 			return role
 		}
 	}
@@ -170,26 +170,26 @@ func (c *caseState) roleMatters(e *event) bool {
 // canSee reports whether the caller may see a case. A unit's user sees the broadcast cases that were sent to this site:
 // warnings, exercises and periods of heightened protection. The user also sees the unit's own incidents, and its
 // tickets once they are sent.
-func (e *Engine) canSee(who Caller, r *Row) bool {
+func (e *Engine) canSee(caller Caller, r *Row) bool {
 	switch {
-	case who.Staff:
+	case caller.Staff:
 		return true
 	case r.Kind.isBroadcast():
 		return !r.Sent.IsZero() && e.Lineage.Contains(r.Site, e.Log.Site)
 	}
-	isOwnUnit := r.Site == e.Log.Site && r.Unit.ID != "" && oneOf(r.Unit.ID, who.Units...)
+	isOwnUnit := r.Site == e.Log.Site && r.Unit.ID != "" && oneOf(r.Unit.ID, caller.Units...)
 	return isOwnUnit && (r.Kind == KindIncident || !r.Sent.IsZero())
 }
 
 // unitOf returns the unit for which a unit's user acts in this case.
-func (c *caseState) unitOf(who Caller) string {
+func (c *caseState) unitOf(caller Caller) string {
 	switch {
-	case who.Staff || len(who.Units) == 0:
+	case caller.Staff || len(caller.Units) == 0:
 		return ""
-	case oneOf(c.Unit.ID, who.Units...):
+	case oneOf(c.Unit.ID, caller.Units...):
 		return c.Unit.ID
 	}
-	return who.Units[0]
+	return caller.Units[0]
 }
 
 func staffOnly() *Refusal {

@@ -49,11 +49,11 @@ func (e *Engine) Run(ctx context.Context) error {
 // read. It updates the index of the vault (the archive of closed cases), archives the cases that it receives on
 // toArchive, and follows alerts.
 func (e *Engine) runBackground(ctx context.Context, toArchive <-chan []*caseState) {
-	var list []*caseState // the cases to archive in this pass
+	var casesToArchive []*caseState // the cases to archive in this pass
 	for {
 		err := e.Vault.Update(ctx)
-		if err == nil && len(list) > 0 {
-			err = e.archiveCases(ctx, list)
+		if err == nil && len(casesToArchive) > 0 {
+			err = e.archiveCases(ctx, casesToArchive)
 		} else if e.IsLeader() {
 			err = errors.Join(err, e.followAlerts(ctx), e.draftTickets(ctx), e.linkExerciseAlerts(ctx))
 		}
@@ -64,9 +64,9 @@ func (e *Engine) runBackground(ctx context.Context, toArchive <-chan []*caseStat
 		select {
 		case <-ctx.Done():
 			return
-		case list = <-toArchive:
+		case casesToArchive = <-toArchive:
 		case <-time.After(idlePoll):
-			list = nil
+			casesToArchive = nil
 		}
 	}
 }
@@ -75,33 +75,33 @@ func (e *Engine) runBackground(ctx context.Context, toArchive <-chan []*caseStat
 func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (wait time.Duration, err error) {
 	wait = idlePoll
 	isLeader := e.IsLeader()
-	pending := map[string][]*event{} // the events of this round's cases, by case number
+	selected := map[string][]*event{} // the events of this round's cases, by case number
 	if err := e.withFreshIndex(ctx, func(i *index) {
 		if len(i.queue) > 0 {
-			wait = min(wait, time.Until(i.queue[0].next))
+			wait = min(wait, time.Until(i.queue[0].nextChange))
 		}
 		for entry := range i.pending {
 			wait = min(wait, leaderPoll)
-			if !isLeader || len(pending) == maxCasesPerRound {
+			if !isLeader || len(selected) == maxCasesPerRound {
 				break
 			}
 			// Schedule a retry in advance, in case the job fails. The event of a completed job clears retryAt. Marking
 			// the entry as stale makes the index recompute its row.
-			pending[entry.number] = entry.events
+			selected[entry.number] = entry.events
 			entry.retryAt = time.Now().Add(jobRetryDelay)
 			i.stale[entry] = true
-			if entry.row != nil && e.limiter.wait(entry.row.Site) > 0 {
-				entry.retryAt = entry.retryAt.Add(e.limiter.wait(entry.row.Site))
+			if entry.row != nil && e.limiter.delay(entry.row.Site) > 0 {
+				entry.retryAt = entry.retryAt.Add(e.limiter.delay(entry.row.Site))
 			}
 		}
-	}); err != nil || len(pending) == 0 {
+	}); err != nil || len(selected) == 0 {
 		return wait, err
 	}
 	var batch jobBatch
-	for number, events := range pending {
+	for number, events := range selected {
 		c, replayErr := e.replayCase(ctx, number, events)
 		err = errors.Join(err, replayErr)
-		if replayErr != nil || e.limiter.wait(c.Site) > 0 {
+		if replayErr != nil || e.limiter.delay(c.Site) > 0 {
 			continue
 		}
 		jobCount := batch.add(c)
@@ -109,9 +109,9 @@ func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (w
 		// digits of a site code. wasAbove also covers a county that has since moved elsewhere in the tree.
 		if county := c.Site[:6]; c.wasAbove(c.localSite, county) {
 			e.limiter.charge(c.Site, jobCount)
-			if e.limiter.wait(c.Site) > 0 {
+			if e.limiter.delay(c.Site) > 0 {
 				e.Log.Logger.Warn("a site below asks for too many receipts and notices: its next ones wait",
-					"site", c.Site, "wait", e.limiter.wait(c.Site))
+					"site", c.Site, "wait", e.limiter.delay(c.Site))
 			}
 		}
 	}
@@ -136,13 +136,13 @@ type jobBatch struct {
 // add adds the due jobs of a case, and returns the number of events that they will write.
 func (b *jobBatch) add(c *caseState) int {
 	// The clocks of a case are its deadlines.
-	clocks := c.clocks()
+	clocks := c.allDeadlines()
 	due, _ := c.dueJobs(clocks)
 	receipts := &change{caseState: c}
 	sentRecords := &change{caseState: c}
 	row := c.row(clocks)
 	for _, j := range due {
-		switch n := j.notice; {
+		switch notice := j.notice; {
 		case j.checkDeliveryOf != nil:
 			receipt, err := c.deliveryReceipt(j.checkDeliveryOf)
 			b.err = errors.Join(b.err, err)
@@ -152,16 +152,16 @@ func (b *jobBatch) add(c *caseState) int {
 		case j.receipt != nil:
 			j.receipt.JobKey = j.key
 			receipts.add(j.receipt)
-		case n != nil:
+		case notice != nil:
 			sentRecord := &event{What: notified, JobKey: j.key}
-			if n.IsDeadline {
-				sentRecord.Text = n.Title.ZH
+			if notice.IsDeadline {
+				sentRecord.Text = notice.Title.ZH
 			}
 			sentRecords.add(sentRecord)
-			n.Key = c.number + "/" + j.key
-			n.Case = row
-			if n.ToDutyOfficer || len(n.Units)+len(n.People) > 0 {
-				b.notices = append(b.notices, *n)
+			notice.Key = c.number + "/" + j.key
+			notice.Case = row
+			if notice.ToDutyOfficer || len(notice.Units)+len(notice.People) > 0 {
+				b.notices = append(b.notices, *notice)
 			}
 		// A job without an action archives the case, but only when no other job is due.
 		case len(due) == 1:

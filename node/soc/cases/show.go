@@ -83,9 +83,9 @@ func (c *caseState) row(clocks []clock) Row {
 		r.Active = r.Closed.IsZero() && !c.now.Before(c.From) && c.now.Before(c.Until.AddDate(0, 0, 1))
 	}
 	// Now marks the current stage. A closed case has none, and shows how it ended instead.
-	for _, s := range c.stages() {
-		if s.Now {
-			r.Stage = s.Name
+	for _, stage := range c.stages() {
+		if stage.Now {
+			r.Stage = stage.Name
 		}
 	}
 	switch end := c.closingEvent(); {
@@ -98,12 +98,12 @@ func (c *caseState) row(clocks []clock) Row {
 	default:
 		r.Stage = Word{"已办结", "closed"}
 	}
-	for _, k := range clocks {
-		if oneOf(k.State, Late, Overdue) {
+	for _, deadline := range clocks {
+		if oneOf(deadline.State, Late, Overdue) {
 			r.Late++
 		}
-		if r.NextDeadline == nil && k.isOpen() && !k.Optional {
-			r.NextDeadline = new(k.Clock)
+		if r.NextDeadline == nil && deadline.isOpen() && !deadline.Optional {
+			r.NextDeadline = new(deadline.Clock)
 		}
 	}
 	return r
@@ -124,17 +124,17 @@ func (c *caseState) stages() (list []Phase) {
 		add("总结", "review", c.last(reviewFinished).time())
 		add("归档", "archive", c.first(closed).time())
 	case KindTicket:
-		repair := c.last(retestAsked)
+		retestRequest := c.last(retestAsked)
 		// A retest request completes the fix stage, unless a failed retest has followed it.
-		awaitsRetest := follows(repair, c.last(retested))
+		awaitsRetest := follows(retestRequest, c.last(retested))
 		if !awaitsRetest && c.retestPassed() == nil {
-			repair = nil
+			retestRequest = nil
 		}
 		add("发现", "discovery", c.first(discovered, opened).time())
 		add("通知", "notice", c.first(noticeSent).time())
 		noticeStage := &list[len(list)-1]
 		noticeStage.Missed = c.deliveryStatus().Missed()
-		add("整改", "fix", cmp.Or(repair, c.retestPassed()).time())
+		add("整改", "fix", cmp.Or(retestRequest, c.retestPassed()).time())
 		add("复测", "retest", c.retestPassed().time())
 		add("办结", "closing", c.first(closed).time())
 	case KindWarning:
@@ -183,7 +183,7 @@ const hopsMax = 200
 // with the newer count.
 func (c *caseState) attackPath() (hops []Hop) {
 	for _, e := range c.all(AlertsAdded, HopAdded) {
-		hop := Hop{At: e.At, Source: e.Attrs["source"], Target: e.Attrs["target"], How: e.Text}
+		hop := Hop{At: e.At, Source: e.Attrs["source"], Target: e.Attrs["target"], Description: e.Text}
 		if e.Hop != nil {
 			hop = *e.Hop
 			hops = slices.DeleteFunc(hops, func(h Hop) bool { return h.Group == hop.Group })
@@ -233,10 +233,10 @@ func (c *caseState) objections() map[string]*Refusal {
 		return nil
 	}
 	found := map[string]*Refusal{}
-	before := c.evalCase
+	earlierState := c.evalCase
 	for i, e := range c.evalCase.Events {
-		before.Events = c.evalCase.Events[:i]
-		if r := eval.Refuse(c.plan, c.calendar, before, e); r != nil {
+		earlierState.Events = c.evalCase.Events[:i]
+		if r := eval.Refuse(c.plan, c.calendar, earlierState, e); r != nil {
 			found[e.ID] = c.fromPlanRefusal(r)
 		}
 	}
@@ -300,7 +300,7 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 
 // show returns the view of the case for the caller. sites lists this site and all below it.
 func (c *caseState) show(who Caller, sites []identity.Site) View {
-	clocks := c.clocks()
+	clocks := c.allDeadlines()
 	tasks := c.tasks(c.unitOf(who))
 	v := View{
 		Row:        c.row(clocks).redactFor(who),
@@ -314,8 +314,8 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 		// Offers are the prefilled entries that the caller can submit next.
 		Offers: c.offers(who),
 	}
-	for _, k := range c.clocksOf(who, clocks) {
-		v.Clocks = append(v.Clocks, c.showClock(who, k))
+	for _, deadline := range c.clocksOf(who, clocks) {
+		v.Clocks = append(v.Clocks, c.showClock(who, deadline))
 	}
 	if a := c.announcement(); a != nil {
 		// Receivers should confirm a warning before the plan's reminder falls due.
@@ -362,13 +362,13 @@ func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) 
 	v.Advice = advise(c.plan, c.levelTables(), v.Facts)
 	v.DeliveryPreview = c.deliveryPreview
 	if draft := c.last(PublicDrafted); draft != nil {
-		cleared := c.lastMatching(func(e *event) bool {
+		approval := c.lastMatching(func(e *event) bool {
 			return e.What == PublicCleared && e.Attrs["event"] == draft.id()
 		})
 		// The latest draft of the statement for the public needs one approval (PublicCleared). It is shown like a step
 		// of an approval chain.
-		step := c.showStep(who, plan.ApprovalStep{Event: plan.Word(c.localize("event", PublicCleared))}, cleared)
-		if cleared == nil {
+		step := c.showStep(who, plan.ApprovalStep{Event: plan.Word(c.localize("event", PublicCleared))}, approval)
+		if approval == nil {
 			step.Offer = c.offer(who, Entry{What: PublicCleared, Attrs: map[string]string{"event": draft.id()}})
 		}
 		v.Public = Public{Text: draft.Text, Who: draft.Who, Approval: &step}

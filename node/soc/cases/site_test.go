@@ -140,12 +140,12 @@ func newSite(t testing.TB, code identity.Site, library *activeplan.Service, abov
 		Tree:        func() (Tree, error) { defer s.locked()(); return s.tree, nil },
 		Alerts: func(_ context.Context, group string) (Hop, identity.Site, error) {
 			return Hop{
-				At:     time.Now().Add(-time.Minute),
-				Source: "198.51.100.88",
-				Target: "10.0.0.8",
-				How:    "网页后门",
-				Count:  s.alerts.Load(),
-				Group:  group,
+				At:          time.Now().Add(-time.Minute),
+				Source:      "198.51.100.88",
+				Target:      "10.0.0.8",
+				Description: "网页后门",
+				Count:       s.alerts.Load(),
+				Group:       group,
 			}, county, nil
 		},
 		NoticeRecipients: func(string) ([]Addressee, error) { defer s.locked()(); return s.people, nil },

@@ -246,14 +246,14 @@ type Line struct {
 
 // Hop is one step of an attack.
 type Hop struct {
-	At     time.Time `json:"at"`
-	Source string    `json:"source" doc:"the attacker, where the alerts tell"`
-	Target string    `json:"target" doc:"the victim, likewise"`
-	Asset  string    `json:"asset,omitempty" doc:"what stands at the target"`
-	How    string    `json:"how"`
-	Count  uint64    `json:"count,omitempty"`
-	Level  int       `json:"level,omitempty" doc:"of the alerts: 1 critical to 4 low"`
-	Group  string    `json:"group,omitempty"`
+	At          time.Time `json:"at"`
+	Source      string    `json:"source" doc:"the attacker, where the alerts tell"`
+	Target      string    `json:"target" doc:"the victim, likewise"`
+	Asset       string    `json:"asset,omitempty" doc:"what stands at the target"`
+	Description string    `json:"how"`
+	Count       uint64    `json:"count,omitempty"`
+	Level       int       `json:"level,omitempty" doc:"of the alerts: 1 critical to 4 low"`
+	Group       string    `json:"group,omitempty"`
 
 	Outcome    string `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded"`
 	OwnAddress string `json:"-"` // the site's own address, if the alerts identify it

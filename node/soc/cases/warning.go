@@ -151,11 +151,11 @@ func (c *caseState) warningChains() []chain {
 	}
 	// Only steps taken after the previous announcement count. The more severe of the old and new colours selects the
 	// chain.
-	var since *event
+	var previousAnnouncement *event
 	level, facts := colour.Level, c.facts()
 	if n := len(announcements); n > 0 {
-		since = announcements[n-1]
-		level = min(level, c.colourOf(since).Level)
+		previousAnnouncement = announcements[n-1]
+		level = min(level, c.colourOf(previousAnnouncement).Level)
 	}
 	for i, rule := range c.plan.Warning.Chains {
 		// Facts are the inputs that the plan asks for about a case. A fact without a value counts as false.
@@ -175,8 +175,8 @@ func (c *caseState) warningChains() []chain {
 				s.Event = plan.Word(ch.subject)
 			}
 			ch.steps = append(ch.steps, s)
-			ch.taken = append(ch.taken,
-				c.lastMatching(func(e *event) bool { return e.What == s.Event.EN && follows(e, since) }))
+			ch.stepEvents = append(ch.stepEvents,
+				c.lastMatching(func(e *event) bool { return e.What == s.Event.EN && follows(e, previousAnnouncement) }))
 		}
 		return []chain{ch}
 	}

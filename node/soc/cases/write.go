@@ -23,54 +23,54 @@ type change struct {
 }
 
 // add appends an event to the change, and assigns its time, order and topic.
-func (ch *change) add(e *event) {
-	if e.At.IsZero() {
-		e.At = ch.eventTime(time.Time{})
+func (ch *change) add(ev *event) {
+	if ev.At.IsZero() {
+		ev.At = ch.eventTime(time.Time{})
 	}
 	// Order sorts events that have the same time. It starts as the number of events that this site knows. Other sites
 	// may have known more events when they wrote theirs, so Order is also raised above that of each known event,
 	// without overflowing.
-	e.Order = uint32(len(ch.allEvents))
-	for _, seen := range ch.allEvents {
-		afterSeen := min(seen.Order, math.MaxUint32-1) + 1
-		e.Order = max(e.Order, afterSeen)
+	ev.Order = uint32(len(ch.allEvents))
+	for _, known := range ch.allEvents {
+		afterKnown := min(known.Order, math.MaxUint32-1) + 1
+		ev.Order = max(ev.Order, afterKnown)
 	}
-	e.act = acts.Act{
+	ev.act = acts.Act{
 		ID:     strconv.Itoa(len(ch.added)),
 		Origin: ch.localSite,
 		At:     ch.now,
-		Case:   acts.Case{Topic: ch.topicOf(e), Home: ch.actingSite(), Key: ch.number},
+		Case:   acts.Case{Topic: ch.topicOf(ev), Home: ch.actingSite(), Key: ch.number},
 	}
 	// The head holds the attributes that the case was opened with, so the opening event carries it. The event that
 	// issues a warning repeats it, because the sites below never receive the opening event.
-	if oneOf(e.What, opened, warningIssued) {
-		e.Head = ch.caseHeader
+	if oneOf(ev.What, opened, warningIssued) {
+		ev.Header = ch.caseHeader
 	}
 	// A closing event carries a seal, a digest of the earlier events, by which other sites can check their copy of the
 	// case. Broadcast cases, which are addressed to the sites below, have none.
-	if oneOf(e.What, closed, Dismissed) && !ch.Kind.isBroadcast() {
-		e.Seal = ch.computeSeal()
+	if oneOf(ev.What, closed, Dismissed) && !ch.Kind.isBroadcast() {
+		ev.Seal = ch.computeSeal()
 	}
 	// A signed decision stores its basis, a snapshot of the case, so that later events cannot change the signed
 	// document.
-	if takesSignature(e.What) {
-		e.Basis = ch.currentBasis()
+	if takesSignature(ev.What) {
+		ev.Basis = ch.currentBasis()
 	}
-	ch.added = append(ch.added, e)
-	ch.allEvents = append(ch.allEvents, e)
+	ch.added = append(ch.added, ev)
+	ch.allEvents = append(ch.allEvents, ev)
 }
 
 // topicOf returns the log topic of an event, which decides whether it stays at this site, goes down the tree, or goes
 // up.
-func (c *caseState) topicOf(e *event) string {
-	confirmsForOthers := e.What == confirmed && len(e.To) > 0
-	concernsReceivers := oneOf(e.What, TaskAdded, Reminded, Signed, closed) || confirmsForOthers
+func (c *caseState) topicOf(ev *event) string {
+	confirmsForOthers := ev.What == confirmed && len(ev.To) > 0
+	concernsReceivers := oneOf(ev.What, TaskAdded, Reminded, Signed, closed) || confirmsForOthers
 	switch {
-	case oneOf(e.What, drafted, notified):
+	case oneOf(ev.What, drafted, notified):
 		return topicLocal
 	// An announcement issues, raises, lowers or clears a warning. A period is a time of heightened protection or an
 	// exercise, and is announced by its opening event.
-	case isAnnouncement(e.What), c.Kind == KindPeriod && e.What == opened:
+	case isAnnouncement(ev.What), c.Kind == KindPeriod && ev.What == opened:
 		return topicDown
 	// Once a warning or period is announced, the events that concern its receivers go down too.
 	case c.Kind.isBroadcast() && c.announcement() != nil && concernsReceivers:
@@ -90,12 +90,12 @@ func isCommutative(what string) bool {
 func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 	drafts := ch.extraLogEntries
 	for _, ev := range ch.added {
-		if ev.Head != nil {
-			known, err := e.Log.Holds(planKey(ev))
+		if ev.Header != nil {
+			hasPlan, err := e.Log.Holds(planKey(ev))
 			if err != nil {
 				return nil, err
 			}
-			if !known {
+			if !hasPlan {
 				drafts = append(drafts, acts.Draft{Case: planKey(ev), Body: ch.edition.Pack(), Unjudged: true})
 			}
 		}
@@ -195,9 +195,9 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 		// also save the fields as the form's draft, from which its next version starts
 		if f := ch.formOf(ev); f != nil && len(in.Fields) > 0 {
 			ch.add(&event{
-				What:  drafted,
-				Who:   who.Person,
-				texts: texts{Attrs: map[string]string{"form": f.EN}, Fields: in.Fields},
+				What:       drafted,
+				Who:        who.Person,
+				eventTexts: eventTexts{Attrs: map[string]string{"form": f.EN}, Fields: in.Fields},
 			})
 		}
 		ch.add(ev)
@@ -232,8 +232,8 @@ func (e *Engine) Edit(ctx context.Context, who Caller, number, form string, in E
 			return fmt.Errorf("%w: %s has no form %q", ErrUnknown, number, form)
 		}
 		ev := ch.editEvent(who, f, in)
-		if r := ch.refuse(who, ev); r != nil {
-			return r
+		if refused := ch.refuse(who, ev); refused != nil {
+			return refused
 		}
 		ch.add(ev)
 		return checkFields(in.Fields, fieldNames(f))

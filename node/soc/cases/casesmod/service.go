@@ -179,16 +179,16 @@ func asHop(g triage.Group) cases.Hop {
 		g.Asset = g.VictimAsset
 	}
 	return cases.Hop{
-		At:         g.First,
-		Source:     from,
-		Target:     cmp.Or(to, g.Entity),
-		Asset:      g.Asset,
-		How:        cmp.Or(g.TitleZH, g.Msg),
-		Count:      g.Count,
-		Level:      g.Level,
-		Group:      string(g.ID),
-		Outcome:    string(g.Outcome),
-		OwnAddress: g.OwnHost(),
+		At:          g.First,
+		Source:      from,
+		Target:      cmp.Or(to, g.Entity),
+		Asset:       g.Asset,
+		Description: cmp.Or(g.TitleZH, g.Msg),
+		Count:       g.Count,
+		Level:       g.Level,
+		Group:       string(g.ID),
+		Outcome:     string(g.Outcome),
+		OwnAddress:  g.OwnHost(),
 	}
 }
 

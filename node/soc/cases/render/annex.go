@@ -23,7 +23,7 @@ func annex(doc *cases.Document) (blocks []printdoc.Block) {
 				hop.At.In(stats.Beijing()).Format(minuteLayout),
 				hop.Source,
 				strings.TrimSpace(hop.Target + " " + hop.Asset),
-				hop.How,
+				hop.Description,
 			})
 		}
 		blocks = append(blocks, printdoc.Block{Heading: "附件：攻击路径"}, printdoc.Block{Text: formatAttackPath(doc.Path)},

@@ -53,7 +53,7 @@ func TestAnInvestigationReportDrawsThePathAndListsTheRetests(t *testing.T) {
 	p := &cases.Document{
 		Case: cases.Row{Kind: cases.KindIncident},
 		Path: []cases.Hop{
-			{Source: "a", Target: "b"}, {Source: "b", Target: "c", How: "弱口令"}, {Source: "a", Target: "d"},
+			{Source: "a", Target: "b"}, {Source: "b", Target: "c", Description: "弱口令"}, {Source: "a", Target: "d"},
 		},
 		Vulnerabilities: []cases.Vulnerability{
 			{Name: "CVE-2021-44228", Retested: time.Unix(0, 0), Passed: true}, {Name: "默认口令"},
