@@ -11,9 +11,9 @@ import (
 // refuse returns the reason why an event is not allowed now, or nil. It does not check that the caller holds the
 // event's role.
 //
-// In this file, e.What is the kind of an event and e.By the role that acts. c.here is this site, and c.Site is the site
-// that the case belongs to. The plan is the emergency plan under which the case is handled, and grading means deciding
-// an incident's level.
+// In this file, e.What is the kind of an event and e.By the role that acts. c.localSite is this site, and c.Site is the
+// site that the case belongs to. The plan is the emergency plan under which the case is handled. Grading means deciding
+// an incident's level, and a clock is a deadline. The Needs of a refusal names the event or role that is missing.
 //
 // A broadcast is a case that a site sends to the sites below it, such as a warning. Those sites may add only answers to
 // it, such as confirmations and reports.
@@ -32,17 +32,21 @@ func (c *caseState) refuse(who Caller, e *event) *Refusal {
 	case e.What == ReportFaultFound && !c.tree.Above(c.localSite, c.Site):
 		return refusal("谎报、瞒报由上级认定", "a site above finds that")
 	}
-	// The built-in rules come first.
+	// The built-in rules come before those of the plan. They concern the order of events, warnings, authors who approve
+	// their own text, and limits on the number of events.
 	if r := cmp.Or(c.refuseOutOfOrder(e), c.refuseWarning(e), c.refuseAuthor(e), c.refuseExcess(e)); r != nil {
 		return r
 	}
-	// Events that the plan does not evaluate, and the records of a register, need no further checks.
+	// The plan's rules do not apply to bookkeeping events (see isEvaluated), or to new entries in a register, which is
+	// a record book that the site must keep.
 	if !c.isEvaluated(e) || e.What == RegisterEntryAdded {
 		return nil
 	}
 	if r := eval.Refuse(c.plan, c.calendar, c.evalCase, c.toEvalEvent(e)); r != nil {
 		return c.fromPlanRefusal(r)
 	}
+	// A decision must be entered by one of its signers, the roles that the plan's approval chains name for it. The
+	// refusal names the first of them.
 	if !c.hasValidSigner(e) {
 		return c.fromPlanRefusal(&eval.Refusal{Reason: eval.WrongRole, Needs: c.signers(e.What)[0]})
 	}
@@ -78,7 +82,8 @@ func (c *caseState) refuseUntil(what string) *Refusal {
 
 func alreadyDone() *Refusal { return refusal("已经做过了", "that has been done") }
 
-// refuseOutOfOrder enforces the ordering rules that apply under every plan.
+// refuseOutOfOrder enforces the ordering rules that apply under every plan. follows(a, b) reports whether event a has
+// happened, and b happened before it or not at all.
 func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
 	responding := c.isResponding()
 	grading := c.lastLevelDecision() // the event that last decided the level, or nil
@@ -138,7 +143,7 @@ func (c *caseState) isExtendable(clockID string) bool {
 	})
 }
 
-// firstGradingEvent returns the event by which the plan first grades an incident.
+// firstGradingEvent returns the kind of event by which the plan first grades an incident.
 func (c *caseState) firstGradingEvent() string {
 	if matchesEvent(c.plan.Levels.DecidedBy, verified) {
 		return verified
@@ -180,6 +185,7 @@ func (c *caseState) refuseClosing() *Refusal {
 	return nil
 }
 
+// refusalTexts holds the Chinese message for each reason. The English message is the reason itself.
 var refusalTexts = map[eval.Reason]string{
 	eval.WrongRole:      "不属于该角色的职责",
 	eval.WrongIssuer:    "无权发布该级别的预警",
@@ -214,6 +220,7 @@ func (c *caseState) admit(who Caller, in Entry) (*event, error) {
 	if err != nil {
 		return nil, err
 	}
+	// An error in the form is reported only if the event is otherwise allowed.
 	formErr := c.fillForm(e, in.Fields)
 	if r := c.refuse(who, e); r != nil {
 		return e, r

@@ -18,9 +18,10 @@ import (
 // from a backup can still get the case back.
 const archiveAfter = 7 * 24 * time.Hour
 
-// archivedEvent is an event in the archive. The fields other than Event describe the event's act, which is its entry in
-// the log that is replicated between sites. Home is the site that the case belongs to, and Origin is the site that
-// recorded the event. The JSON names are part of the storage format.
+// archivedEvent is an event in the archive. While a case is in the ledger, each of its events is stored as an act, an
+// entry in the log that is replicated between sites. The fields other than Event preserve that act's metadata. Home is
+// the site that the case belongs to, and Origin is the site that recorded the event. The JSON names are part of the
+// storage format.
 type archivedEvent struct {
 	ID      string        `json:"id"`
 	Topic   string        `json:"topic"`
@@ -64,8 +65,8 @@ func mergeEvents(live, archived []*event) []*event {
 	return append(slices.DeleteFunc(archived, func(e *event) bool { return have[e.id()] }), live...)
 }
 
-// archiveCases moves cases out of the ledger. A case is removed only after the neighbouring sites have all of it and it
-// has been read back from the vault.
+// archiveCases moves cases from the ledger to the vault. It releases a case's acts, which deletes them from the ledger,
+// only after the neighbouring sites have all of them and the case has been read back from the vault.
 func (e *Engine) archiveCases(ctx context.Context, candidates []*caseState) error {
 	tree, err := e.Tree()
 	if err != nil {
@@ -80,11 +81,11 @@ func (e *Engine) archiveCases(ctx context.Context, candidates []*caseState) erro
 			}
 			// Schedule another attempt in advance, in case the case is still in the ledger after this one.
 			entry.retryAt = time.Now().Add(archiveRetryDelay)
-			// Have the entry's row in the index recomputed.
+			// Mark the entry as stale, so that the index recomputes its row in the list of cases.
 			idx.stale[entry] = true
 			// A case number consists of a series and a sequence number. The newest case of a series stays, because the
-			// next number is derived from it. A register (a list of records that is stored like a case) has no sequence
-			// number, so its n is 0.
+			// next number is derived from it. A register (a list of records that is stored like a case) has the
+			// sequence number 0, and never needs to stay.
 			series, sequence := splitNumber(c.number)
 			isNewest := sequence != 0 && idx.highestNumber[series] == sequence
 			if !isNewest {
@@ -123,6 +124,7 @@ func (e *Engine) archiveCase(
 	if err != nil {
 		return nil, err
 	}
+	// Archive the files that were attached at this site.
 	for _, added := range c.ownFiles() {
 		fileKey := c.contentKey(added.File.SM3)
 		// pieces are the acts that hold the file's content.
@@ -147,8 +149,8 @@ func (e *Engine) archiveCase(
 	return append(releasable, claimActs[0]...), err
 }
 
-// archiveItem encodes the case for the vault. If the case concerns this site (c.here), the item also gets a list row
-// and search tags, so that it appears in lists.
+// archiveItem encodes the case for the vault. If this site displays the case, the item also gets a list row and search
+// tags, so that it appears in lists.
 func (c *caseState) archiveItem() (item archive.Item, err error) {
 	var stored []archivedEvent
 	for _, e := range c.allEvents {

@@ -18,14 +18,17 @@ import (
 // caseState is the state of a case, derived from its events, as one site sees it at one time.
 //
 // A case is an incident, a ticket, a warning, a period or a register. A period is a time of heightened protection, or
-// an exercise. A register is a list of records that a site must keep. Warnings and periods are broadcast to the sites
-// below. The embedded head holds the attributes that the case was opened with.
+// an exercise. A register is a list of records that a site must keep; a RegisterEntryAdded event adds one record.
+// Warnings and periods are broadcast to the sites below. The embedded caseHeader holds the attributes that the case was
+// opened with.
 //
-// A case is handled under an emergency plan, which defines roles, deadlines, approval chains and registers. An edition
-// is one version of that plan.
+// A case is handled under an emergency plan, which defines roles, deadlines, approval chains and registers. The plan
+// also defines forms, which are documents to complete and send, and facts, which are the properties from which a case's
+// severity level is decided. An edition is one version of that plan.
 //
 // Each event is stored as an entry (an act) in the log that sites replicate to each other. An event's What is its kind,
-// its By is the role that acted, and its origin is the site that entered it.
+// its By is the role that acted, and its origin is the site that entered it. Its home is the site under which the act
+// is filed.
 type caseState struct {
 	*caseHeader
 	number string
@@ -43,21 +46,24 @@ type caseState struct {
 	messenger        Messenger
 	noticeRecipients func(key string) ([]Addressee, error)
 	siteName         func(identity.Site) string
-	installed        time.Time
+	// installed is when the local site was installed.
+	installed time.Time
 
-	allEvents []*event // all events with the case's number
+	allEvents []*event // all events that were stored under the case's number, including those that do not count
 	events    []*event // the events that count, corrected and in order
 	byID      map[string]*event
 	quotaUsed map[quotaKey]int
-	evalCase  eval.Case
+	// evalCase is the case in the form that the plan's evaluator takes as input.
+	evalCase eval.Case
 	// evaluated holds the level, deadlines and approval chains that the plan yields for evalCase.
 	evaluated *eval.View
 
 	deliveryPreview Delivery // set only when the case is shown
 }
 
-// findOpening returns the case's opening, which is the event that carries the head and so defines the case. If there
-// are several, the earliest counts. An opening must come from the site whose code begins the case's number.
+// findOpening returns the case's opening, which is the event that defines the case by carrying its header in the field
+// Header. If there are several, the earliest counts. An opening must come from the site whose code begins the case's
+// number.
 func findOpening(number string, events []*event) (first *event) {
 	for _, e := range events {
 		h := e.Header
@@ -66,7 +72,7 @@ func findOpening(number string, events []*event) (first *event) {
 			continue
 		}
 		opener := e.origin()
-		if h.Kind.isBroadcast() { // a warning or period may be issued by a site above the one that drafted it
+		if h.Kind.isBroadcast() { // the number of a warning or period has the code of the issuing site, although a site below may have drafted it
 			opener = h.Site
 		}
 		isEarliest := first == nil || compareEvents(e, first) < 0
@@ -77,8 +83,11 @@ func findOpening(number string, events []*event) (first *event) {
 	return first
 }
 
-// voidBackdatedOpenings voids any opening that another site sent later but dated before the first one. Such an opening
-// could turn an incident into a drill, or select a more lenient plan. events must be in order of arrival.
+// voidBackdatedOpenings neutralizes any opening from another site that arrived after the first opening, but is dated
+// before it. Such an opening could turn an incident into a drill, or select a more lenient plan.
+//
+// The result has a copy of the event without its header. If the event was only an opening, the copy also has no kind,
+// so isTrusted rejects it. events must be in order of arrival.
 func voidBackdatedOpenings(number string, events []*event, localSite identity.Site) []*event {
 	events = slices.Clone(events)
 	var first *event
@@ -162,7 +171,8 @@ func (c *caseState) replay() {
 	c.applyCorrections()
 
 	// The plan's evaluator accepts the first event without checks, and assumes that its prerequisites are met. The
-	// first event must therefore not be one that a user chose, so a synthetic opening comes first.
+	// first event must therefore not be one that a user chose. A synthetic event of the kind opened is put first
+	// instead.
 	c.evalCase = eval.Case{
 		Facts:  map[string]string{},
 		Events: []eval.Event{{Kind: opened, At: c.Opened.In(c.plan.Zone)}},
@@ -182,6 +192,7 @@ func (c *caseState) replay() {
 			c.evalCase.Facts["class"] = class
 		}
 	}
+	// Tell the evaluator which kind of period (Mode) is in force, and for how long.
 	if c.Kind == KindPeriod {
 		c.evalCase.Modes = map[string]eval.Span{c.Mode: {From: c.From.In(c.plan.Zone), Until: c.Until.In(c.plan.Zone)}}
 	}
@@ -202,8 +213,8 @@ func (c *caseState) replay() {
 // isTrusted reports whether an event's origin is entitled to enter it. The plan's rules are not checked again, because
 // the origin checked them against the events that it knew.
 func (c *caseState) isTrusted(e *event) bool {
-	// Each event is filed under a site, its home. If that is not the case's site, the event counts only if it answers a
-	// warning or period, comes from a site below, and has no form.
+	// An event whose home is not the case's site counts only as a reply to a warning or period. It must come from a
+	// site below, and must not send a form.
 	if home := e.act.Case.Home; home != c.Site {
 		isFromBelow := c.Kind.isBroadcast() && c.wasAbove(c.Site, home)
 		if !isFromBelow || !isReplyToBroadcast(e.What) || e.hasForm() {
@@ -244,8 +255,8 @@ func (e *event) isSignatureAllowed() bool {
 	return e.DecidedBy == "" && isSignable && len(e.Signature.Digest) <= attrMax
 }
 
-// wasAbove reports whether site a is above site b, or was above it before b was moved. Carried reports whether b's data
-// has ever been allowed to pass through a.
+// wasAbove reports whether site a is above site b, or was above it before b was moved. EverCarried reports whether b's
+// data has ever been allowed to pass through a.
 func (c *caseState) wasAbove(a, b identity.Site) bool { return a != b && c.tree.EverCarried(a, b) }
 
 // isReplyToBroadcast reports whether the sites below may add this kind of event to a warning or period.
@@ -263,9 +274,9 @@ func (c *caseState) actingSite() identity.Site {
 	return c.Site
 }
 
-// isEvaluated reports whether the plan's rules apply to an event. In a warning or period, only the acting site's own
-// reports and records count. In other cases, a record counts unless it replaces an earlier one. Built-in and
-// bookkeeping events do not count.
+// isEvaluated reports whether an event is passed to the plan's evaluator. In a warning or period, only the acting
+// site's own reports and register records are passed. In other kinds of case, a register record is passed unless it
+// replaces an earlier one. Built-in and bookkeeping events are never passed.
 func (c *caseState) isEvaluated(e *event) bool {
 	switch {
 	case c.Kind.isBroadcast() && oneOf(e.What, reported, RegisterEntryAdded):
@@ -327,10 +338,12 @@ func (c *caseState) applyCorrections() {
 	}
 }
 
-// isCorrectable reports whether an attribute of an event may be corrected. Only the plan's facts, the time, the class,
-// the person who answered and a stated level may be. The plan's preconditions and approval chains were evaluated on the
-// other attributes, so those must not change. An event with a form is corrected by a new version of the document
-// instead.
+// isCorrectable reports whether an attribute of an event may be corrected. The correctable attributes are the plan's
+// facts, the time, the class, the person who answered, and a level that the event already states. The plan's
+// preconditions and approval chains were evaluated on the other attributes, so those must not change.
+//
+// A step of an approval chain cannot be corrected at all. An event that sent a form is corrected by a new version of
+// the document instead.
 func (c *caseState) isCorrectable(e *event, key string) bool {
 	_, isFact := c.plan.Fact(key)
 	isStatedLevel := key == "level" && e.Attrs[key] != ""
@@ -367,7 +380,7 @@ func (c *caseState) lastMatching(match func(*event) bool) *event {
 	return nil
 }
 
-// follows reports whether a has happened, and b happened before it or not at all.
+// follows reports whether event a exists and comes after event b. A nil b counts as earlier than any event.
 func follows(a, b *event) bool { return a != nil && (b == nil || compareEvents(a, b) > 0) }
 
 // closingEvent returns the event that closed the case, or nil.

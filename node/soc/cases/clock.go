@@ -12,10 +12,12 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// clock is a Clock (a deadline of a case, as it is displayed) together with the data that it was derived from.
+// clock is one deadline of a case. The embedded Clock is the form in which the deadline is displayed. The other fields
+// hold the data from which it was derived.
 //
 // derived is the deadline as computed from the case's emergency plan. Its From is the role that must act, and its To
-// lists the roles to report to. A register is a list of records that the plan requires a site to keep.
+// lists the roles to report to. A role that a government body holds is called an office. A register is a list of
+// records that the plan requires a site to keep.
 type clock struct {
 	Clock
 	derived  eval.Clock
@@ -23,9 +25,12 @@ type clock struct {
 	record   *event // the register record that expires
 }
 
+// isOpen reports whether the obligation can still be met. Past is set once the clock was restarted or its case has
+// ended, which makes State final.
 func (c *Clock) isOpen() bool { return !c.Past && oneOf(c.State, Running, Paused, Overdue) }
 
-// isReport reports whether the clock is met by a report. The rule of such a clock lists no completing events.
+// isReport reports whether the clock is met by a report. Other clocks are met by one of the events that their rule
+// lists in Done, so a rule with an empty Done stands for a report.
 func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.Rule.Done) == 0 }
 
 // bySoonest orders clocks by urgency. Open clocks come first. Among those, required clocks precede optional ones,
@@ -50,10 +55,16 @@ func bySoonest(a, b *Clock) int {
 	return cmp.Or(cmp.Compare(rank(b), rank(a)), timeLimit(a).Compare(timeLimit(b)), a.Start.Compare(b.Start))
 }
 
-// allDeadlines returns all deadlines that are open or have a verdict, such as on time or late.
+// allDeadlines returns all deadlines that are open or have a verdict. A verdict is a final state, such as OnTime or
+// Late.
+//
+// The deadlines come from four sources: the duty to confirm an announcement, the records of a register, the evaluation
+// of the emergency plan, and approvals that lack a signature.
 func (c *caseState) allDeadlines() []clock {
 	list := append(c.confirmationClocks("" /* unit */), c.recordClocks()...)
 	closing := c.closingEvent()
+	// The evaluation yields three lists: deadlines that are running or were met (Clocks), deadlines that were restarted
+	// or terminated (Past), and the deadlines for keeping registers (Registers).
 	for _, derived := range slices.Concat(c.evaluated.Clocks, c.evaluated.Past, c.evaluated.Registers) {
 		// A warning is sent down the tree of sites. Each site shows only the deadlines of the roles at its own depth in
 		// the tree.
@@ -79,8 +90,9 @@ func (c *caseState) allDeadlines() []clock {
 		list = append(list, deadline)
 	}
 	for _, e := range c.events {
-		// An approval that was entered without a signature gets a deadline for signing it. Offices above the province,
-		// which is at depth 1, are exempt because they have no signing key.
+		// An approval that was entered without a signature gets a deadline for signing it. This applies only to cases
+		// of this site and of the sites below it. Offices above the province (the province is at depth 1) are exempt,
+		// because they have no signing key.
 		if takesSignature(e.What) && e.Signature == nil && c.depthOf(e.By) > 0 && c.tree.Contains(c.localSite, c.Site) {
 			list = append(list, c.signatureClock(e))
 		}
@@ -122,7 +134,8 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 	var lastReport time.Time
 	if derived.Rule != nil {
 		result.Within = localizeSpan(c.plan, derived.Rule.Within)
-		// Rule.Again is the interval between progress reports.
+		// Rule.Again is the interval between progress reports. The next one is due that long after the last report by
+		// the responsible role, or after the clock's start if that is later.
 		if !derived.Rule.Again.IsZero() && derived.Ended.IsZero() && c.closingEvent() == nil {
 			lastReport = c.lastMatching(func(e *event) bool {
 				return e.What == reported && e.By == derived.From && c.isEvaluated(e)
@@ -130,6 +143,7 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 			result.NextReportDue = c.after(latest(derived.Start, lastReport), derived.Rule.Again)
 		}
 	} else if u, ok := findUnit(c.directory.Units(c.actingSite()), derived.From); ok {
+		// A register's deadline has no rule, and its From may be the ID of a unit. Show that unit's name.
 		result.From.ZH = u.Name
 	}
 	// An obligation that is due "at once" has no due time. It gets an alarm after the delay that the plan sets.
@@ -162,13 +176,15 @@ func (c *caseState) after(t time.Time, s plan.Span) time.Time {
 	return c.calendar.After(t.In(c.plan.Zone), s).LastInstant()
 }
 
-// evaluateMet sets the verdict of a clock that was met. The verdict is Late if the action itself was late, and Delayed
-// if a report was sent in time but received late. It is Unclear if the action was too close to the deadline to tell.
+// evaluateMet sets the verdict of a clock whose obligation was met by the event metBy, which may be nil. The verdict is
+// Late if the action itself was late, and Delayed if a report was sent in time but received late. It is Unclear if the
+// action was too close to the deadline to tell.
 //
 // A report also needs proof. A written report to a site above is proved by that site's receipt. A call is proved by the
 // name of the person who answered, or by a receipt.
 func (c *caseState) evaluateMet(clock *Clock, metBy *event) {
-	// The tolerance is the uncertainty of the system clock at the site that entered the event.
+	// metBy.Error is the uncertainty of the system time at the site that entered the event. The tolerance is that
+	// uncertainty, up to the limit clockSlack.
 	var tolerance time.Duration
 	if metBy != nil {
 		tolerance = min(metBy.Error.Abs(), clockSlack)
@@ -243,6 +259,7 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 	// Nothing remains to be done, so there is no offer.
 	case !deadline.isOpen() && deadline.NextReportDue.IsZero():
 	case deadline.approval != nil:
+		// The deadline is for a signature. Reuse the offer that is shown with the approval's step.
 		deadline.Offer = c.stepOf(who, deadline.approval).Offer
 	case deadline.ID == confirmClock:
 		deadline.Offer = c.offer(who, Entry{What: confirmed, Attrs: map[string]string{"event": c.announcement().id()}})
@@ -330,7 +347,8 @@ func (c *caseState) reportingStats(clocks []clock) (list []ReportingStats) {
 		}
 	}
 	for _, e := range c.all(ReportFaultFound) {
-		// A site above has found that the first role in To made a false report or withheld one.
+		// A site above has found that a role made a false report or withheld one. That role is the first non-empty
+		// entry of e.To, which cmp.Or returns. It is "" if there is none.
 		counts := countsFor(cmp.Or(e.To...))
 		if e.Attrs["finding"] == "false" {
 			counts.False++

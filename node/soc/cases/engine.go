@@ -37,7 +37,8 @@ type Tree struct {
 
 // Notice is a notification for people of this site.
 type Notice struct {
-	Key           string // idempotency key
+	Key string // idempotency key
+	// Case is the case's row, its summary as shown in lists.
 	Case          Row
 	IsDeadline    bool // the notice is about a deadline
 	Title         Word
@@ -80,17 +81,21 @@ type Config struct {
 	NoticeRecipients func(key string) ([]Addressee, error) // returns the recipients of a notice
 	Groups           func(context.Context, GroupQuery) ([]Hop, error)
 	SiteName         func(identity.Site) string // returns "" if the name is unknown
-	// when this site was installed; required records (registers) are never due before that
+	// Installed is when this site was installed. The records that the plan requires a site to keep are never due before
+	// that.
 	Installed   time.Time
 	Sign        func(ctx context.Context, who Caller, document Document) (Signature, error)
 	Verify      func(Document, *Signature) error
 	SignReceipt func(receipt []byte) ([]byte, error) // signs on behalf of the site
 }
 
-// Engine manages the cases of a site on one of its nodes.
+// Engine manages the cases of a site on one of its nodes. A case is an incident, a ticket, a warning or a similar
+// matter. It is stored as a sequence of events, from which its state is computed.
 type Engine struct {
 	Config
-	index         index
+	// index tracks the cases that are still in the ledger, and when each next needs attention.
+	index index
+	// writeMu serializes the changes that would otherwise conflict and have to be retried.
 	writeMu       ctxMutex
 	editions      editions
 	limiter       jobLimiter
@@ -129,7 +134,7 @@ type editions struct {
 }
 
 // planKey returns the log key under which the plan of a case is replicated. opening is the event that opened the case.
-// Its Header holds the attributes that the case was opened with, including the plan's digest.
+// It carries the attributes that the case was opened with, including the plan's digest.
 func planKey(opening *event) acts.Case {
 	return acts.Case{Topic: opening.act.Case.Topic + planSuffix, Home: opening.Header.Site, Key: opening.Header.Plan}
 }
@@ -164,7 +169,8 @@ func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 				e.editions.byDigest = map[string]*activeplan.Edition{}
 			}
 			e.editions.byDigest[h.Plan] = found
-			// The case is from a site below. Its plan is used even if this site would not allow that plan.
+			// If the case is from a site below, warn if its plan breaks this site's rules for plans. The plan is used
+			// anyway.
 			if e.Lineage.Above(e.Log.Site, h.Site) {
 				if err := e.Plans.Check(found); err != nil {
 					e.Log.Logger.Warn("a case from below is evaluated by a plan that is not allowed here",
@@ -218,10 +224,12 @@ func (e *Engine) load(ctx context.Context, who Caller, number string) (*caseStat
 	if err != nil {
 		return c, err
 	}
-	// c.here is the local site, which may store a case that it does not show.
+	// The local site may store a case that it does not show.
 	if !c.isShownAt(c.localSite) {
 		return nil, unknownCase(number)
 	}
+	// The site's own staff see all cases. Other callers see only those of their units, which is decided by the case's
+	// row without its deadlines.
 	if !who.Staff && !e.canSee(who, new(c.row(nil /* clocks */))) {
 		return nil, unknownCase(number)
 	}
@@ -246,6 +254,7 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 		}
 	}
 	if who.Staff {
+		// Compute whom a ticket would reach if it were sent now.
 		if err := c.previewDelivery(); err != nil { // the case must be shown anyway
 			e.Log.Logger.Warn("cannot tell whom a ticket would reach", "case", number, "error", err)
 		}
@@ -288,10 +297,12 @@ func (e *Engine) Document(ctx context.Context, who Caller, number, formOrEventID
 		doc.Approvals = []Step{c.stepOf(who, approval)}
 		return doc, nil
 	}
+	// Otherwise the argument may name a form, whose current draft is printed.
 	for _, form := range v.Forms {
 		if !oneOf(formOrEventID, form.Name.ZH, form.Name.EN) {
 			continue
 		}
+		// finalText returns the fields as they would leave the site, with sensitive data masked.
 		text, _ := c.finalText(form.Fields, nil)
 		doc := c.document(Report{
 			Form:      form.Name,
@@ -301,7 +312,8 @@ func (e *Engine) Document(ctx context.Context, who Caller, number, formOrEventID
 			Fields:    inFormOrder(c.form(formOrEventID), text),
 			Approvals: form.Approvals,
 		})
-		// Send holds the prefilled entries that would send the form. They give the draft its sender and receivers.
+		// Send holds the prefilled requests with which a user could send the form. They give the draft its sender and
+		// receivers.
 		for _, option := range form.Send {
 			doc.By = c.officeName(option.Entry.By)
 			doc.To = append(doc.To, c.officeNames(option.Entry.To)...)
@@ -340,6 +352,7 @@ func (e *Engine) Advise(ctx context.Context, who Caller, number string, facts ma
 	return advise(c.plan, c.levelTables(), all), err
 }
 
+// loadOrBlank is like load, but for an empty number it returns a blank incident under the plan in force.
 func (e *Engine) loadOrBlank(ctx context.Context, who Caller, number string) (*caseState, error) {
 	if number == "" {
 		return e.newCaseState("", &caseHeader{Kind: KindIncident, Site: e.Log.Site}, e.Plans.InForce(), nil), nil
@@ -354,9 +367,9 @@ type clockWatch struct {
 	refreshed time.Time
 }
 
-// needsRefresh reports whether all rows must be recomputed. That is so when the guard starts or stops trusting the
-// system clock. It is also so every minute while the clock is untrusted, because the deadlines that the guard holds
-// back have no scheduled wake-up.
+// needsRefresh reports whether all rows must be recomputed. That is so when the clock guard starts or stops trusting
+// the system clock. While the clock is untrusted, the guard holds deadlines back, and no timer is set for them. The
+// rows are then recomputed every idlePoll.
 func (w *clockWatch) needsRefresh(guard *clockguard.Guard) bool {
 	untrusted := !guard.Trusted()
 	changed := untrusted != w.untrusted

@@ -16,8 +16,11 @@ const (
 	fieldMax = 4000
 )
 
-// requiredAttrs lists the attributes that each kind of entry must have. An entry is a user's request to add an event to
-// the history of a case. "text" stands for the entry's Text.
+// requiredAttrs lists the attributes that each kind of entry must have. The key "text" stands for the entry's Text.
+//
+// An entry is a user's request to add an event to the history of a case. Cases follow the emergency response plan ("the
+// plan"), which defines roles, levels and deadlines. A clock is one deadline of a case. A unit is an organisation that
+// the site looks after.
 var requiredAttrs = map[string][]string{
 	Noted:        {"text"},
 	Decided:      {"text"},
@@ -36,8 +39,10 @@ var requiredAttrs = map[string][]string{
 }
 
 // parseEntry converts an entry to an event, with defaults filled in and with names in their stored (English) form. It
-// validates the entry itself, but not against the rules of the emergency response plan (c.plan). In both types, What is
-// the kind of event, By is the role that acted, and To lists the receivers.
+// validates the entry itself, but not against the rules of the plan.
+//
+// In both types, What is the kind of event, By is the role that acted, and To lists the receivers. DecidedBy names the
+// person who made the decision, if the caller only records it on that person's behalf.
 func (c *caseState) parseEntry(caller Caller, in Entry) (*event, error) {
 	e := &event{
 		What: c.plan.StoredName("event", in.What),
@@ -100,12 +105,12 @@ func (c *caseState) parseEntry(caller Caller, in Entry) (*event, error) {
 	return e, c.checkTargets(e)
 }
 
-// eventTime returns the time to record for a new event. given is the time that the writer stated, or zero for now. The
-// result is moved forward if necessary, so that the event sorts after those that the writer has already seen. That is
-// needed if another site's clock is ahead, or if the writer gave only the minute.
+// eventTime returns the time to record for a new event. stated is the time that the user gave, or zero for now. The
+// result is moved forward if necessary, so that the event sorts after those that the user has already seen. That is
+// needed if another site's clock is ahead, or if the user gave only the minute.
 func (c *caseState) eventTime(stated time.Time) time.Time {
-	// slack is how much later the true time may be. If a known event lies within that margin, the result is moved
-	// forward to that event's time.
+	// slack is how much later than at the true time may be. If the case has events within that margin, the result is
+	// the time of the last of them.
 	at, slack := stated, time.Duration(0)
 	if stated.IsZero() || stated.After(c.now) {
 		at = c.now
@@ -118,20 +123,22 @@ func (c *caseState) eventTime(stated time.Time) time.Time {
 	return latest(at, lastKnown.time())
 }
 
-// supportsEvent reports whether an event can occur in this kind of case.
+// supportsEvent reports whether an event of the given kind can occur in this kind of case. Two kinds of case are
+// broadcast to the sites below: warnings and periods. A period is a time of heightened protection, or an exercise. An
+// announcement is an event that issues a warning, changes its colour (severity) or clears it.
 func (c *caseState) supportsEvent(eventKind string) bool {
 	isKnown := builtinEvents[eventKind] != "" ||
 		slices.ContainsFunc(c.plan.Events, func(w plan.Word) bool { return w.EN == eventKind })
 	switch {
 	case !isKnown:
 		return false
-	// A register is a list of records that the plan requires the site to keep. A register case accepts only such
-	// records.
+	// A register is a list of records that the plan requires the site to keep. Any case accepts such records if the
+	// plan has registers, and a register case accepts nothing else.
 	case eventKind == RegisterEntryAdded || c.Kind == KindRegister:
 		return eventKind == RegisterEntryAdded && len(c.plan.Registers) > 0
 	case eventKind == warningProposed || isAnnouncement(eventKind):
 		return c.Kind == KindWarning
-	// The broadcast kinds are warnings and periods. A period is a time of heightened protection, or an exercise.
+	// Only a broadcast needs to be confirmed by its receivers, or reminded of.
 	case oneOf(eventKind, confirmed, Reminded):
 		return c.Kind.isBroadcast()
 	case eventKind == verificationRequested:
@@ -159,8 +166,9 @@ func normalizeAttrs(p *plan.Plan, attrs map[string]string) (map[string]string, e
 		if v == "" {
 			continue
 		}
-		// A fact is an input to grading that the plan defines. Answer returns the stored form of the value of a fact,
-		// class, code, level or colour, and rejects a value that the plan does not list.
+		// A fact is a property of an incident that the plan uses to grade it. Answer returns the stored form of a value
+		// that the plan enumerates: that of a fact, class, code, level or colour. It rejects a value that the plan does
+		// not list.
 		v, err := p.Answer(givenKey, v)
 		if err != nil {
 			return nil, invalidf("%v", err)
@@ -177,6 +185,7 @@ func normalizeAttrs(p *plan.Plan, attrs map[string]string) (map[string]string, e
 
 // normalizeAttr returns the stored form of an attribute's value, and reports whether the value is valid.
 func normalizeAttr(p *plan.Plan, key, v string) (string, bool) {
+	// The caller has already validated the value of a fact.
 	if _, ok := p.Fact(key); ok {
 		return v, true
 	}
@@ -191,14 +200,15 @@ func normalizeAttr(p *plan.Plan, key, v string) (string, bool) {
 		layouts := map[string]string{"day": time.DateOnly, "month": "2006-01", "year": "2006"}
 		t, err := time.Parse(layouts[key], v)
 		return v, err == nil && isPlausibleTime(t)
-	// A site above has found a report to be false, or to have been withheld.
+	// "finding" is the verdict of a higher site on a report: the report was false, or it was withheld.
 	case "finding":
 		return v, oneOf(v, "false", "withheld")
 	case "needs":
 		return p.StoredName("event", v), true
 	case "via", "result", "subject", "outcome":
 		name := p.StoredName(key, v)
-		// The plan or the program knows a value if it has a Chinese name for it.
+		// The value is valid if the plan or the program has a Chinese translation for it. For an unknown value,
+		// localize returns the name unchanged.
 		return name, localize(p, key, name).ZH != name
 	case "form":
 		return p.StoredName(key, v), true
@@ -223,7 +233,8 @@ func (c *caseState) checkFactNames(e *event) error {
 	return nil
 }
 
-// fillDefaults fills in the values that follow from the case.
+// fillDefaults fills in the values that follow from the case. Finally, if the event names no acting role and the plan's
+// rules apply to it (isEvaluated), it chooses a role that the plan allows.
 func (c *caseState) fillDefaults(caller Caller, e *event) {
 	setDefault := func(key, value string) {
 		if e.Attrs[key] == "" && value != "" {
@@ -249,20 +260,22 @@ func (c *caseState) fillDefaults(caller Caller, e *event) {
 			setDefault("event", a.id())
 		}
 	case PublicCleared:
-		// Clearing a public statement approves its latest draft.
+		// PublicCleared approves a public statement for release. It refers to the latest draft, and copies its text.
 		if draft := c.last(PublicDrafted); draft != nil {
 			setDefault("event", draft.id())
 			e.Text = draft.Text
 		}
 	case Signed:
 		e.At = c.eventTime(time.Time{})
+		// The event adds a digital signature to an earlier approval. It is made in the approval's role, and never on
+		// another person's behalf.
 		if approval := c.byID[e.Attrs["event"]]; approval != nil {
 			e.By = approval.By
 			e.DecidedBy = ""
 		}
 	case extended:
 		for _, clock := range c.evaluated.Clocks {
-			// A clock is a deadline of the case. Default to the first one that is still open and may be extended.
+			// Default to the first deadline that is still open and may be extended.
 			if clock.Rule.Extend != nil && !clock.Done() {
 				setDefault("clock", clock.ID)
 			}
@@ -272,7 +285,8 @@ func (c *caseState) fillDefaults(caller Caller, e *event) {
 	case ReceiptSigned:
 		e.At = c.eventTime(time.Time{})
 	case assessed:
-		// clients of earlier releases send no result
+		// For a warning whose verification was requested, a missing result means "passed", because clients of earlier
+		// releases send no result.
 		if c.Kind == KindWarning && c.first(verificationRequested) != nil {
 			setDefault("result", "passed")
 		}
@@ -280,7 +294,7 @@ func (c *caseState) fillDefaults(caller Caller, e *event) {
 			// Do not date an assessment before the request for verification, or before an earlier assessment.
 			e.At = latest(e.At, c.last(assessed, verificationRequested).At)
 		}
-	case closed, Dismissed, retested: // the latest such event counts, so it must not be dated before other events
+	case closed, Dismissed, retested: // the latest of these decides the case's state, so date it after all other events
 		e.At = latest(e.At, c.evalCase.Events[len(c.evalCase.Events)-1].At)
 	}
 	if e.By == "" && c.isEvaluated(e) && !oneOf(e.What, reported, RegisterEntryAdded) {
@@ -288,13 +302,13 @@ func (c *caseState) fillDefaults(caller Caller, e *event) {
 	}
 }
 
-// fillReportParties fills in a report's missing sender (By) and receivers (To) from an open clock, that is, a deadline
-// that the report would meet. It prefers a clock that requires the report's channel ("via") to one that accepts any
-// channel.
+// fillReportParties fills in a report's missing sender (By) and receivers (To) from an open clock that the report would
+// meet.
 func (c *caseState) fillReportParties(caller Caller, e *event) {
+	// First try the clocks that require the report's channel ("via"), and then those that accept any channel.
 	for _, via := range []string{e.Attrs["via"], ""} {
 		for _, clock := range c.evaluated.Clocks {
-			// A clock waits for a report if its rule lists no other events (Rule.Done) that complete it.
+			// Rule.Done lists the kinds of event that meet the deadline. If the list is empty, a report meets it.
 			awaitsReport := !clock.Done() && len(clock.Rule.Done) == 0
 			receiversMatch := len(e.To) == 0 || oneOf(e.To[0], clock.To...)
 			if !awaitsReport || clock.Via != via || !receiversMatch {
@@ -312,7 +326,7 @@ func (c *caseState) fillReportParties(caller Caller, e *event) {
 	}
 }
 
-// checkTargets verifies that the tasks, files and events that e refers to exist.
+// checkTargets verifies that the tasks, files and events that e refers to exist, and that e can apply to them.
 func (c *caseState) checkTargets(e *event) error {
 	target := c.byID[e.Attrs["event"]]
 	isValidTarget := true
@@ -322,7 +336,8 @@ func (c *caseState) checkTargets(e *event) error {
 			return invalidf("say by whom and to whom it was reported: no open clock tells")
 		}
 	case TaskDone, TaskReopened:
-		// The step of a procedure is also listed as a task, but is completed by plan.StepDone instead.
+		// t.entry is the entry that completes the task. The steps of a procedure are also listed as tasks, but they are
+		// completed by plan.StepDone, so they are refused here.
 		t := c.task(e.Attrs["task"])
 		isValidTarget = t != nil && t.entry.What == TaskDone
 	case TaskAdded:
@@ -332,11 +347,13 @@ func (c *caseState) checkTargets(e *event) error {
 	case plan.StepDone:
 		isValidTarget = c.task(stepPrefix+e.Attrs["step"]) != nil
 	case FileWithdrawn:
+		// A unit may withdraw only the files that it added itself. Staff, whose Unit is "", may withdraw any.
 		added := c.fileEvent(e.Attrs["sm3"])
 		isValidTarget = added != nil && (e.Unit == "" || added.Unit == e.Unit)
 	case Signed:
 		isValidTarget = target != nil && takesSignature(target.What) && c.signatureEvent(target) == nil
 	case ReceiptSigned:
+		// A receipt must refer to a report, and may name only receivers of that report.
 		isNotReceiverOfReport := func(to string) bool { return !oneOf(to, target.To...) }
 		isValidTarget = target != nil && target.What == reported && !slices.ContainsFunc(e.To, isNotReceiverOfReport)
 	case retested:
@@ -350,6 +367,7 @@ func (c *caseState) checkTargets(e *event) error {
 	case PublicCleared:
 		isValidTarget = target != nil && target == c.last(PublicDrafted)
 	case Corrected:
+		// A site may correct only the events that were entered there.
 		isValidTarget = target != nil && target.origin() == c.localSite
 		if err := c.checkCorrection(e, target, isValidTarget); err != nil {
 			return err
@@ -361,8 +379,9 @@ func (c *caseState) checkTargets(e *event) error {
 	return nil
 }
 
-// checkCorrection checks the fields and the time of a correction e of the event target. isOwn is true if target was
-// entered at this site; only then are the fields checked.
+// checkCorrection checks the attributes and the time of e, which corrects the event target. enteredHere is true if
+// target exists and was entered at this site. Otherwise the attributes are not checked, because the caller rejects the
+// correction anyway.
 func (c *caseState) checkCorrection(e, target *event, enteredHere bool) error {
 	for key := range e.Attrs {
 		if enteredHere && !oneOf(key, "event", "reason") && !c.isCorrectable(target, key) {

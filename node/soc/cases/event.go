@@ -16,14 +16,16 @@ import (
 
 // These are topics of the act log, the log that is replicated between sites. Each event of a case is stored there as
 // one entry, called an act, with the case number as its key. The topic determines which sites hold the act.
+//
+// A case is a matter that people work on under the emergency plan, such as an incident, a warning or a ticket.
 const (
 	topicShared = "case" // held by the case's site and the sites above
-	// topicDown carries announcements to all sites below: of a warning, or of a period (a time of heightened
-	// protection, or an exercise).
+	// topicDown carries announcements to all sites below. They announce a warning or a period. A period is a case that
+	// covers days of heightened protection or an exercise.
 	topicDown   = acts.Down + "case"
 	topicLocal  = acts.Local + "case"   // drafts, and the notices that this site has sent
-	topicFile   = acts.Local + "file"   // for the key, see contentKey
-	topicNumber = acts.Local + "number" // see numberClaim
+	topicFile   = acts.Local + "file"   // the contents of attached files; for the key, see contentKey
+	topicNumber = acts.Local + "number" // reserves case numbers, so that two nodes cannot use the same one
 	// planSuffix is appended to the topic of a case's first event. The result is the topic that stores the case's
 	// emergency plan, with the plan's digest as the key.
 	planSuffix = ".plan"
@@ -51,52 +53,57 @@ type caseHeader struct {
 	From       time.Time         `json:"from,omitzero"`        // first day of a period
 	Until      time.Time         `json:"until,omitzero"`       // last day of a period
 	Tasks      []string          `json:"tasks,omitempty"`      // work in addition to the plan's
-	Register   string            `json:"register,omitempty"`   // ID of the plan's record book that the case holds
+	Register   string            `json:"register,omitempty"`   // ID of the plan's record book whose entries this case stores
 	Drill      bool              `json:"drill,omitempty"`
 }
 
 // eventTexts holds the user input of an event.
 type eventTexts struct {
 	Text string `json:"text,omitempty"`
-	// DecidedBy names the person whose decision the writer records on their behalf.
-	DecidedBy string            `json:"stated,omitempty"`
-	Informant string            `json:"informant,omitempty"`
-	Attrs     map[string]string `json:"said,omitempty"`
-	Fields    map[string]string `json:"fields,omitempty"`
+	// DecidedBy names the person who made the decision, if another user entered it on their behalf.
+	DecidedBy string `json:"stated,omitempty"`
+	// Informant names the person who reported the matter, with contact details.
+	Informant string `json:"informant,omitempty"`
+	// Attrs holds the event's attributes, such as its level or the ID of an event that it refers to.
+	Attrs map[string]string `json:"said,omitempty"`
+	// Fields holds the values entered in the event's form.
+	Fields map[string]string `json:"fields,omitempty"`
 	// People lists the recipients of a notice, and is set together with event.Delivery. Like Informant, it never leaves
 	// the site.
 	People []Recipient `json:"people,omitempty"`
 }
 
-// event is one step in the history of a case, stored as the body of an act. What is its kind, By the role that acted,
-// To the receivers, and Who the user who entered it. Its JSON names are part of the storage format.
+// event is one step in the history of a case, stored as the body of an act. Its JSON names are part of the storage
+// format. The field What is the kind of event. By is the role that acted, To lists the receivers, and Who is the user
+// who entered the event.
 //
 // The origin is the site where the event was entered. A unit is an organisation that a site looks after. A receipt is
 // an event that acknowledges another one.
 type event struct {
 	What string    `json:"what"`
 	At   time.Time `json:"at"`
-	// Order is the number of events that the origin knew of. It orders events with equal times.
+	// Order is the number of the case's events that the origin knew of when this one was entered. It orders events with
+	// equal times.
 	Order uint32        `json:"turn"`
-	Error time.Duration `json:"error,omitempty"` // uncertainty of the origin's clock
+	Error time.Duration `json:"error,omitempty"` // not a failure, but the uncertainty of the origin's clock
 	By    string        `json:"by,omitempty"`
 	To    []string      `json:"to,omitempty"`
 	Who   Person        `json:"who,omitzero"`
 	Unit  string        `json:"unit,omitempty"` // the unit whose user entered it
 	eventTexts
-	EncryptedTexts []byte `json:"unmasked,omitempty"` // Unmasked holds the original texts, encrypted with the origin's key.
+	EncryptedTexts []byte `json:"unmasked,omitempty"` // the texts before masking, encrypted with the origin's key
 	// Header is set on the event that opens the case.
 	Header *caseHeader `json:"head,omitempty"`
-	// Hop is one step of an attack.
+	// Hop is set if the event records one step of an attack, from a source to a target.
 	Hop       *Hop       `json:"hop,omitempty"`
 	File      *File      `json:"file,omitempty"`
-	Units     []Unit     `json:"units,omitempty"`  // the units to which a site has delivered
+	Units     []Unit     `json:"units,omitempty"`  // the units to which a site has delivered a warning
 	Merged    []string   `json:"merged,omitempty"` // draft fields in which concurrent edits were merged
 	Signature *Signature `json:"signature,omitempty"`
 	// Basis is a snapshot of the case at the time of a decision.
 	Basis         basis           `json:"basis,omitzero"`
-	SiteSignature []byte          `json:"voucher,omitempty"` // set on a receipt
-	Delivery      *deliveryReport `json:"reach,omitempty"`   // set on a ticket's receipt
+	SiteSignature []byte          `json:"voucher,omitempty"` // on a receipt: the receiving site's signed proof of delivery
+	Delivery      *deliveryReport `json:"reach,omitempty"`   // on a ticket's receipt: the delivery status of its notice
 	// JobKey names the scheduled job that this event marks as done.
 	JobKey string `json:"chore,omitempty"`
 	// ForwardToUnits means that the site forwards the event to the units that the event names.
@@ -104,8 +111,9 @@ type event struct {
 	// Seal is set on the event that closes the case. It is a digest of the earlier events.
 	Seal *storedSeal `json:"seal,omitempty"`
 
-	act       acts.Act     // without its body
-	usage     storageUsage // set if a unit of this site entered it
+	act   acts.Act     // the act that stores the event, without its body
+	usage storageUsage // the storage charged to Unit, if that is a unit of this site
+	// corrected is set if a later event has corrected this one's time or attributes.
 	corrected bool
 }
 
@@ -191,6 +199,7 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 	if err := json.Unmarshal(a.Body, ev); err != nil {
 		return nil, err
 	}
+	// An event may be dated earlier than the act that stores it, but later only by the error of the clocks.
 	if !isPlausibleTime(ev.At) || ev.At.After(a.At.Add(2*clockSlack)) {
 		return nil, errors.New("the event time is implausible")
 	}

@@ -39,8 +39,8 @@ var magicNumbers = map[string]string{
 	".gz":   "\x1f\x8b",
 }
 
-// contentKey returns the key under which the log stores a file's content: the case number and the first 32 hex digits
-// of the file's digest. c.here is this site, which owns the content.
+// contentKey returns the key under which the case log stores a file's content. The key consists of the case number and
+// the first 32 hex digits of the file's digest. Its Home is this site, which owns the content.
 func (c *caseState) contentKey(digest string) acts.Case {
 	return acts.Case{Topic: topicFile, Home: c.localSite, Key: fmt.Sprintf("%s/%.32s", c.number, digest)}
 }
@@ -74,7 +74,8 @@ func (u Upload) check() (*File, error) {
 	return f, nil
 }
 
-// Attach adds a file to a case. Its digest is replicated, but its content stays at this site.
+// Attach adds a file to a case. Its digest is replicated, but its content stays at this site. e.amend runs the
+// callback, which collects the writes to the case in ch.
 func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload) (View, error) {
 	f, err := u.check()
 	if err != nil {
@@ -88,6 +89,7 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 			File:       f,
 			eventTexts: eventTexts{Text: u.Text, Attrs: map[string]string{"name": u.Name, "sm3": f.SM3}},
 		}
+		// refuse returns the reason why the caller may not add this event, or nil.
 		if r := ch.refuse(who, ev); r != nil {
 			return r
 		}
@@ -126,13 +128,15 @@ func (c *caseState) ownFiles() []*event {
 	})
 }
 
+// fileEvent returns the latest event that attached the file with this digest at this site, or nil.
 func (c *caseState) fileEvent(sm3 string) *event {
 	return c.lastMatching(func(e *event) bool {
 		return e.What == fileAdded && e.origin() == c.localSite && e.Attrs["sm3"] == sm3
 	})
 }
 
-// files lists the case's files without the withdrawn ones. Those stay on the timeline and can still be fetched.
+// files lists the case's files without the withdrawn ones. A withdrawn file stays on the timeline and can still be
+// fetched.
 func (c *caseState) files(who Caller) (list []File) {
 	for _, e := range c.all(fileAdded, FileWithdrawn) {
 		if !c.canRead(who, e) {

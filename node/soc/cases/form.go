@@ -16,7 +16,11 @@ import (
 )
 
 // kindOf returns the kind of case that a form is for. A form is an official document, such as a report or a notice,
-// whose fields the emergency plan defines. Its For lists the kinds of event with which it is sent.
+// whose fields the emergency plan defines. f.For lists the kinds of event with which the form is sent.
+//
+// Throughout this file, an event's What is its kind, and its By is the role that acted. A role is held either by an
+// office (a government body) or by a unit (a monitored organization). Names have a Chinese form (ZH) and an English
+// form (EN).
 func kindOf(f *plan.Form) Kind {
 	switch {
 	case matchesEvent(f.For, warningIssued):
@@ -72,9 +76,9 @@ func (c *caseState) formOf(e *event) *plan.Form {
 
 // draft returns this site's current text of a form, as it would be sent with the event sentWith.
 //
-// Fields that no person has edited are filled in from the case. The first approval freezes those values, until the case
-// is regraded or corrected or a warning is announced. Otherwise an unrelated change, such as a task completed at
-// another site, would alter the text and invalidate its approvals.
+// Fields that no person has edited are filled in from the case. The first approval freezes those values. Otherwise an
+// unrelated change, such as a task completed at another site, would alter the text and invalidate its approvals. The
+// values are unfrozen when the case is regraded or corrected, or a warning is announced.
 func (c *caseState) draft(f *plan.Form, sentWith *event) []FormItem {
 	var frozen map[string]string
 	fields := make([]FormItem, len(f.Fields))
@@ -101,7 +105,8 @@ func (c *caseState) draft(f *plan.Form, sentWith *event) []FormItem {
 					Merged:  oneOf(field.Name, e.Merged...),
 				}
 			case e.hasForm() && fields[i].Version == 0:
-				// a site that forwards a document starts from the text that it received
+				// The event sent this form, and nobody has edited the field. A site that forwards a document thus
+				// starts from the text that it received.
 				fields[i].Value = v
 			}
 		}
@@ -168,7 +173,7 @@ func (c *caseState) fieldValue(source string, sentWith *event) string {
 		for _, hop := range c.attackPath() {
 			if hop.Source != c.Address {
 				add(hop.Source)
-			} else if hop.Asset == "" { // the victim is replying or connecting outward
+			} else if hop.Asset == "" { // the victim is contacting an address that is no known asset
 				add(hop.Target)
 			}
 		}
@@ -178,9 +183,11 @@ func (c *caseState) fieldValue(source string, sentWith *event) string {
 		}
 	case "告警", "经过.攻击路径":
 		for _, hop := range c.attackPath() {
+			// The arrow is trimmed if the hop has no source.
 			add(strings.TrimPrefix(fmt.Sprintf("%s → %s：%s", hop.Source, hop.Target, hop.Description), " → "))
 		}
 	default:
+		// Any other timeline source names a kind of event. Its value is the time of the first such event.
 		if name, ok := strings.CutPrefix(source, "经过."); ok {
 			add(c.formatMinute(c.first(c.plan.StoredName("event", name)).time()))
 		}
@@ -242,7 +249,9 @@ func checkFields(given map[string]string, known []string) error {
 	return nil
 }
 
-// fillForm attaches the form's text to an event. It refuses a form with empty fields or a missing approval.
+// fillForm attaches the form's text to an event. It refuses a form with empty fields or a missing approval. If the
+// event is itself an approval, fillForm checks that it is the next approval step. An entry in a register (a list of
+// records that the site must keep) has fields but no form, and is handled by fillRecord.
 func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 	if e.What == RegisterEntryAdded {
 		return c.fillRecord(e, overrides)
@@ -258,7 +267,7 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 		return err
 	}
 	e.setAttr("form", f.EN)
-	// this program sends an office's report itself, so the event's time is now
+	// This program sends an office's report itself, so the event's time is now. Passing the zero time asks for that.
 	if e.What == reported && c.isOffice(e.By) {
 		e.At = c.eventTime(time.Time{})
 	}
@@ -295,7 +304,7 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 		return nil
 	}
 	notApproved := c.fromPlanRefusal(&eval.Refusal{Reason: eval.NotApproved, Needs: next.Who, Clause: f.Clause})
-	// In Chinese, name the missing step after the role that must take it.
+	// Needs names the role whose approval is missing. In Chinese, append the action that this role must take.
 	notApproved.Needs.ZH += next.Event.ZH
 	return notApproved
 }
@@ -326,6 +335,8 @@ func (c *caseState) approvals(
 	return steps, taken
 }
 
+// approvalSteps returns the approval steps of a form's text for display, each with the approval that completed it, if
+// any.
 func (c *caseState) approvalSteps(who Caller, f *plan.Form, site identity.Site, text map[string]string) (list []Step) {
 	steps, taken := c.approvals(f, site, text)
 	// Pad with nil for the steps that have not been taken yet.
@@ -385,6 +396,7 @@ func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 	return out
 }
 
+// wasSent reports whether the role by has already sent a report with exactly this text.
 func (c *caseState) wasSent(by string, text map[string]string) bool {
 	return c.lastMatching(func(e *event) bool {
 		return e.What == reported && e.By == by && maps.Equal(e.Fields, text)
@@ -450,6 +462,8 @@ func (c *caseState) report(e *event) Report {
 	}
 }
 
+// document returns a report with the data needed to print it. The form that finishes a review also gets the attack path
+// and the vulnerabilities.
 func (c *caseState) document(r Report) Document {
 	doc := Document{Report: r, Case: c.row(c.allDeadlines())}
 	if f := c.form(r.Form.EN); f != nil && matchesEvent(f.For, reviewFinished) {
@@ -494,6 +508,8 @@ func (c *caseState) documentToSign(e *event) Document {
 		opinion = c.maskPersonalData(opinion)
 	}
 	r.Form = Word{"审批单", "approval"}
+	// The fields are the case number, the case's title, the subject, the level, the decision, the opinion and the
+	// previous signature. Empty fields are left out.
 	for _, item := range []FormItem{
 		{Name: "编号", Value: c.number},
 		{Name: "事由", Value: c.Title},

@@ -9,16 +9,18 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// userWarningsMax is how often a unit, an organisation that the site looks after, may warn all its people in one
-// incident.
+// userWarningsMax is how many security warnings a unit may send to all of its own members during one incident. A unit
+// is an organisation that the site looks after.
 const userWarningsMax = 10
 
-// shouldForward reports whether an event is to be forwarded to the units that it names. Only the site that an incident
-// belongs to (c.Site) forwards, so it must be the local site (c.here). An event's What is its kind, By is the role that
-// acted, and To lists the receiving roles. Roles are defined by the emergency plan.
+// shouldForward reports whether an event of an incident is to be forwarded to the units that it names. Only the site
+// that owns the incident (c.Site) forwards its events.
 //
-// A release of information is forwarded if staff entered it and it has a text. A report is forwarded only if the plan
-// requires it, because a unit's user must not be able to write to arbitrary units.
+// An event's What is its kind, By is the role that acted, and To lists the receiving roles. Roles are defined by the
+// emergency plan, and some of them stand for units.
+//
+// A release of information is forwarded if it has a text and the site's own staff entered it. A report is forwarded
+// only if the plan requires it, because a unit's user must not be able to write to arbitrary units.
 func (c *caseState) shouldForward(caller Caller, e *event) bool {
 	unitRoles := slices.DeleteFunc(slices.Clone(e.To), func(role string) bool { return !c.isUnitRole(role) })
 	switch {
@@ -27,8 +29,8 @@ func (c *caseState) shouldForward(caller Caller, e *event) bool {
 	case e.What == released:
 		return caller.Staff && e.Text != ""
 	}
-	// Some deadline (clock) of the plan must require the event's role to report to all of these units. For a unit's
-	// user, that deadline must also still be open.
+	// A report is required if one of the plan's deadlines (eval.Clock) obliges the event's role to report to all of
+	// these roles. If the caller is a unit's user and not staff, that deadline must also still be open.
 	requiresReport := func(deadline eval.Clock) bool {
 		if deadline.From != e.By || (!caller.Staff && deadline.Done()) {
 			return false
@@ -39,9 +41,10 @@ func (c *caseState) shouldForward(caller Caller, e *event) bool {
 	return e.What == reported && slices.ContainsFunc(c.evaluated.Clocks, requiresReport)
 }
 
-// forwardJobs returns one job for each notice that has yet to be sent. The notices forward information releases and
-// reports to units, and pass a unit's warnings to its own people. done holds the keys of the jobs that are complete.
-// Drills are not forwarded, because they concern only their participants.
+// forwardJobs returns one job for each notice that has yet to be sent for the events entered at this site. A notice
+// forwards a release of information or a report to units, or passes a unit's security warning to the members of that
+// unit. done holds the keys of the jobs that are complete. Drills are not forwarded, because they concern only their
+// participants.
 func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 	for _, e := range c.events {
 		needsForwarding := e.ForwardToUnits || e.What == UsersWarned
@@ -53,14 +56,17 @@ func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 		case UsersWarned:
 			notice.Title = Word{c.Unit.Name + "安全提示", "security notice of " + c.Unit.Name}
 			notice.Units = []string{c.Unit.ID}
+			// Notify all members of the unit, not only its contacts.
 			notice.ToWholeUnits = true
 			notice.Urgent = true
 		case reported:
+			// The reporter is the incident's unit or, if there is none, the government office that has the event's
+			// role.
 			reporter := cmp.Or(c.Unit.Name, c.officeName(e.By).ZH)
 			notice.Text = c.number + " " + reporter + "：" + c.Title + "\n" + c.maskPersonalData(e.Text)
 			notice.Units = c.unitsIn(e.To)
 		default:
-			// The event is a release of information. mask hides personal data.
+			// The event is a release of information.
 			notice.Text = c.maskPersonalData(e.Text)
 			notice.Units = c.unitsIn(e.To)
 		}
@@ -84,8 +90,9 @@ func (c *caseState) unitsIn(roles []string) (ids []string) {
 	return ids
 }
 
-// Acknowledgement records when one receiver got a report, and who acknowledged it. Until then, Offer holds a prefilled
-// entry with which the caller can record the acknowledgement.
+// Acknowledgement records when one receiver got a report, and who acknowledged it. While there is no acknowledgement,
+// At and Who are empty and Offer is set instead. An Offer is a prefilled request that the caller can submit to record
+// the acknowledgement.
 type Acknowledgement struct {
 	To    Word      `json:"to"`
 	At    time.Time `json:"at,omitzero"`
@@ -93,9 +100,9 @@ type Acknowledgement struct {
 	Offer *Offer    `json:"offer,omitempty" doc:"to write down that they have it"`
 }
 
-// acknowledgements lists the receivers of the report that met a deadline (clock), each with its acknowledgement if
-// there is one. It returns nil if all receivers are offices, because their sites send automatic receipts. An office is
-// a government body, as opposed to a unit or an outside party.
+// acknowledgements lists the receivers of the report that met a deadline, each with its acknowledgement if there is
+// one. It returns nil if all receivers are offices, because their sites send automatic receipts. An office is a
+// government body, as opposed to a unit or an outside party.
 func (c *caseState) acknowledgements(caller Caller, deadline *eval.Clock) (list []Acknowledgement) {
 	report := c.byID[deadline.MetBy]
 	if report == nil || !slices.ContainsFunc(report.To, func(role string) bool { return !c.isOffice(role) }) {

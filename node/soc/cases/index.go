@@ -11,7 +11,10 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// indexEntry is a node's in-memory state of a case that is in the ledger, that is, not yet archived.
+// indexEntry is a node's in-memory state of a case that is not yet archived. Such a case is in the ledger, the site's
+// replicated store.
+//
+// A case may have jobs. A job is an automatic action, such as sending a notice or archiving the case.
 type indexEntry struct {
 	number        string
 	events        []*event  // only appended to or replaced, never modified
@@ -117,7 +120,7 @@ func (e *Engine) eventsOf(ctx context.Context, number string) (events []*event, 
 func (e *Engine) indexAct(a acts.Act) {
 	idx, number := &e.index, a.Case.Key
 	ev, err := e.decode(a)
-	if err != nil { // keep an empty event: it has no effect, but the next event must list it as seen
+	if err != nil { // Keep an unreadable act as an empty event. It has no effect on the case, but a new event must still record that it comes after this act.
 		a.Body = nil
 		ev = &event{act: a}
 	}
@@ -130,13 +133,15 @@ func (e *Engine) indexAct(a acts.Act) {
 	entry.retryAt = time.Time{}
 	idx.stale[entry] = true
 	idx.addUsage(ev, 1)
+	// Track the highest number of the cases that this site has opened.
 	if prefix, n := splitNumber(number); a.Origin == e.Log.Site && ev.What == opened {
 		idx.highestNumber[prefix] = max(idx.highestNumber[prefix], n)
 	}
 }
 
-// dropArchived forgets the events that have moved to the archive. held reports whether the log still has the event at a
-// position. Events are archived oldest first, so a case whose oldest event is still held needs no change.
+// dropArchived forgets the events that have moved to the archive. held reports whether the log still has the act at a
+// position (an act's Place). Events are archived oldest first, so a case whose oldest event is still held needs no
+// change.
 func (i *index) dropArchived(held func(position uint64) bool) {
 	for number, entry := range i.entries {
 		if held(entry.events[0].act.Place) {
@@ -170,6 +175,7 @@ func (e *Engine) refresh(ctx context.Context, entry *indexEntry) {
 		idx.schedule(entry, time.Now().Add(archiveRetryDelay))
 		return
 	}
+	// c.events holds only the events that take effect. Warn if more events are ignored than at the last refresh.
 	if n := len(c.allEvents) - len(c.events); n > entry.ignoredEvents {
 		e.Log.Logger.Warn(
 			"events of a case are ignored: they cannot be read, or their site was not authorized to record them",
@@ -192,6 +198,7 @@ func (e *Engine) refresh(ctx context.Context, entry *indexEntry) {
 	idx.schedule(entry, next)
 }
 
+// schedule queues entry to be refreshed at the time next. A zero time only removes it from the queue.
 func (i *index) schedule(entry *indexEntry, next time.Time) {
 	if entry.heapIndex >= 0 {
 		heap.Remove(&i.queue, entry.heapIndex)

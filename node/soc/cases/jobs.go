@@ -11,19 +11,19 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// job is an automatic action that a site must take for a case. An event of this site with the job's key marks it as
-// done.
+// job is an automatic action that a site must take for a case. A case is a log of events. The job counts as done once
+// that log has an event from this site with the job's key.
 type job struct {
 	key string
 	at  time.Time // zero: immediately
 
 	checkDeliveryOf *event  // if set, check the delivery of this event's notice
-	receipt         *event  // if set, enter this receipt
+	receipt         *event  // if set, add this event, which records that something was received
 	notice          *Notice // if set, send this notice; if all three are nil, archive the case
 }
 
-// isDue reports whether a job that is scheduled for the time at should run. If the system clock has jumped forward
-// since the case last changed, the guard keeps the jump from making the job due. If the case changed after the jump,
+// isDue reports whether a job that is scheduled for the time at should run. A forward jump of the system clock must not
+// make a job due, so c.clockGuard discounts any jump since the case last changed. If the case changed after the jump,
 // the new time applies.
 func (c *caseState) isDue(at time.Time) bool {
 	if at.After(c.now) {
@@ -36,8 +36,9 @@ func (c *caseState) isDue(at time.Time) bool {
 	return c.clockGuard.HasPassed(lastChanged, at)
 }
 
-// dueJobs returns the jobs that are due, and the next time at which the case changes without a new event. clocks holds
-// the case's deadlines. Throughout this file, c.here is the local site, and c.Site is the site that owns the case.
+// dueJobs returns the jobs that are due, and the next time at which the case changes without a new event. The type
+// clock describes one deadline of the case. Throughout this file, c.localSite is this site, and c.Site is the site that
+// owns the case.
 func (c *caseState) dueJobs(deadlines []clock) (due []job, next time.Time) {
 	wakeAt := func(t time.Time) {
 		if t.After(c.now) {
@@ -89,8 +90,10 @@ func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 	n := &Notice{Title: title, ToDutyOfficer: len(roles) == 0}
 	for _, role := range roles {
 		switch {
+		// The role is the ID of one of the case's units.
 		case oneOf(role, c.evalCase.Units...):
 			n.Units = append(n.Units, role)
+		// The role stands for the unit that the case concerns, which only the owning site notifies.
 		case c.isUnitRole(role) && c.Unit.ID != "" && c.localSite == c.Site:
 			n.Units = []string{c.Unit.ID}
 		case c.isOffice(role) && c.isRoleAt(role, c.localSite):
@@ -103,17 +106,19 @@ func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 	return n
 }
 
-// reminderJobs returns the reminders for the deadline k. The responsible role, k.derived.From, is reminded when half of
-// the time has passed. When the time is over, the leader on duty is notified too. The site one tier above tracks the
-// same deadline, and notifies its own staff if the deadline passes there.
+// reminderJobs returns the reminders for a deadline. deadline.derived is the deadline as computed from the emergency
+// plan, and its From is the role that must act. That role is reminded when half of the time has passed. When the time
+// is over, the leader on duty is notified too. The site one tier above tracks the same deadline, and notifies its own
+// staff if the deadline passes there.
 func (c *caseState) reminderJobs(deadline clock) (list []job) {
-	// A depth is a tier in the tree of sites. In a period, each site has its own duties, so actingSite is responsible
-	// and not the tier of the role.
+	// A depth is a tier in the tree of sites. Normally the tier of the responsible role must act. In a case of
+	// KindPeriod each site has its own duties, so the site whose duties are shown (actingSite) must act instead.
 	responsibleDepth := c.depthOf(deadline.derived.From)
 	if c.Kind == KindPeriod {
 		responsibleDepth = depth(c.actingSite())
 	}
-	// add schedules a notice and returns it, so that the caller can set further fields.
+	// add schedules a notice and returns it, so that the caller can set further fields. The title names the deadline by
+	// who must act, by which channel and what they must do, and ends with the Chinese or English text.
 	add := func(keyPrefix string, at time.Time, zh, en string, roles ...string) *Notice {
 		subjectZH := deadline.From.ZH + deadline.Via.ZH + deadline.What.ZH
 		subjectEN := strings.Join(strings.Fields(deadline.From.EN+" "+deadline.Via.EN+" "+deadline.What.EN), " ") // skips empty parts
@@ -129,7 +134,8 @@ func (c *caseState) reminderJobs(deadline clock) (list []job) {
 	responsibleHere := responsibleDepth == depth(c.localSite)
 	// An obligation to act "at once" has no due time, and uses its alarm time instead.
 	endsAt := cmp.Or(deadline.Due, deadline.Alarm)
-	// NextReportDue is set if the rule asks for progress reports, at intervals of Rule.Again.
+	// NextReportDue is set if the plan asks for repeated progress reports. Rule.Again is the interval between them. For
+	// an incident, the leader on duty is notified when two reports in a row are missed.
 	if responsibleHere && !deadline.NextReportDue.IsZero() {
 		add("again", deadline.NextReportDue, "：该续报了", "the next one is due", deadline.derived.From)
 		if c.Kind == KindIncident {
@@ -143,6 +149,7 @@ func (c *caseState) reminderJobs(deadline clock) (list []job) {
 	if !deadline.isOpen() || deadline.Optional || deadline.State == Paused || deadline.ID == confirmClock {
 		return list
 	}
+	// The plan names further roles to notify when the deadline arrives, or at its start if it has no due time.
 	if responsibleHere && len(deadline.derived.EscalateTo) > 0 {
 		n := add("tell", cmp.Or(deadline.Due, deadline.Start), "：按预案通知", "told as the plan says", deadline.derived.EscalateTo...)
 		n.Urgent = true
@@ -160,6 +167,7 @@ func (c *caseState) reminderJobs(deadline clock) (list []job) {
 		n.Leader = true
 		n.Urgent = c.Kind == KindIncident
 		n.TimeLeft = plan.NoneLeft
+		// During an emergency response, also notify the roles that the plan lists for emergencies.
 		if c.isResponding() {
 			n.Roles = append(n.Roles, c.noticeFor(n.Title, c.plan.Notify.Emergency...).Roles...)
 		}
@@ -173,12 +181,12 @@ func (c *caseState) reminderJobs(deadline clock) (list []job) {
 	return list
 }
 
+// receiptFor returns an event which records that e was delivered to the given units, or to this site if units is nil.
 func receiptFor(e *event, units []Unit) *event {
 	return &event{What: delivered, Units: units, eventTexts: eventTexts{Attrs: map[string]string{"event": e.id()}}}
 }
 
-// newsJobs returns the notices to people at this site about the actions of others, and the receipts for those
-// actions.
+// newsJobs returns the notices to people at this site about the actions of others, and the receipts for those actions.
 func (c *caseState) newsJobs() (list []job) {
 	isOwnCase := c.localSite == c.Site
 	isOwnTicket := isOwnCase && c.Kind == KindTicket
@@ -192,10 +200,12 @@ func (c *caseState) newsJobs() (list []job) {
 		reportedToHere := e.What == reported && c.tree.Above(c.localSite, e.origin()) &&
 			slices.ContainsFunc(e.To, isOfficeHere)
 		switch {
+		// A site below has sent a written report to an office at this site.
 		case reportedToHere && e.Attrs["via"] == inWriting:
 			list = append(list, job{key: "receipt/" + e.id(), receipt: receiptFor(e, nil)})
 			n = c.noticeFor(Word{"收到书面报告", "a written report has come"}, e.To...)
-		// The remaining notices apply only to open cases other than warnings and periods.
+		// The remaining cases apply only to open cases other than warnings and periods. For any other, this empty case
+		// leaves n nil, so that no notice is sent.
 		case !isOpen || c.Kind.isBroadcast():
 		// The program drafted this ticket from alerts, and it has not been assessed yet.
 		case isOwnTicket && e.What == opened && byProgram && c.Source == "alert" && c.first(assessed) == nil:
@@ -231,6 +241,8 @@ func (c *caseState) newsJobs() (list []job) {
 func (c *caseState) stepAndTaskJobs() (list []job) {
 	isOwnCase := c.localSite == c.Site
 	for _, approval := range c.chains() {
+		// A chain is a sequence of approval steps. taken holds the event that completed each step, and i is the index
+		// of the next step.
 		i := approval.nextStep()
 		isUnderWay := i > 0 && i < len(approval.steps) && approval.stepEvents[0] != nil
 		if isUnderWay && c.isRoleAt(approval.steps[i].Who, c.localSite) {
@@ -240,6 +252,7 @@ func (c *caseState) stepAndTaskJobs() (list []job) {
 			list = append(list, job{key: fmt.Sprintf("turn/%s/%d", approval.stepEvents[0].id(), i), notice: n})
 		}
 	}
+	// The empty argument selects no particular unit.
 	for _, t := range c.tasks("") {
 		if isOwnCase && t.Done.IsZero() && !t.Due.IsZero() {
 			list = append(list, job{
@@ -285,7 +298,7 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 				list = append(list, job{key: key, receipt: receiptFor(announcement, units)})
 			}
 		}
-		return list // the notices follow in a later call, because these receipts determine their recipients
+		return list // a later call adds the notices, whose recipients depend on these receipts
 	}
 	// addNotice schedules a notice. Once the notice is due, it is addressed to those receivers at this site that have
 	// not confirmed and for which include returns true.
@@ -323,8 +336,8 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	if c.closingEvent() != nil {
 		return list
 	}
-	// Pass on the reminders that people at this site or above have entered, each to the receivers that it applies to.
-	// Carried reports whether the event's origin is this site, or is or was above it.
+	// Pass on the reminders that people have entered, if they did so at this site or at a site that is or was above it.
+	// Each reminder goes to the receivers whose list of reminder times includes it.
 	for _, e := range c.all(Reminded) {
 		if c.tree.EverCarried(e.origin(), c.localSite) {
 			addNotice("news/"+e.id(), time.Time{}, reminder, func(r Receiver) bool {

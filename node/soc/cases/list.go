@@ -27,7 +27,9 @@ func sortKeyAt(t time.Time) string { return fmt.Sprintf("%016x", max(0, t.UnixNa
 
 func (r *Row) sortKey() string { return sortKeyAt(r.Opened) + r.Number }
 
-// tags returns the keys by which the archive finds a row without decoding it.
+// tags returns the keys by which the archive finds a row without decoding it. A Row summarizes one case, such as an
+// incident or a warning. Current cases are in the ledger, the site's replicated state. Closed ones move to the archive,
+// Engine.Vault.
 func (r *Row) tags() []string {
 	tags := []string{
 		"kind " + string(r.Kind),
@@ -42,7 +44,8 @@ func (r *Row) tags() []string {
 	return tags
 }
 
-// tags returns the tags that an archived row must have in order to match the filter.
+// tags returns the tags that an archived row must have in order to match the filter. A unit is a monitored
+// organisation. A caller who is not staff sees only the cases of the caller's own units.
 func (f *Filter) tags(who Caller) []string {
 	tags := []string{
 		"group " + f.Group,
@@ -68,7 +71,8 @@ func (f *Filter) tags(who Caller) []string {
 	return slices.DeleteFunc(tags, func(tag string) bool { return strings.HasSuffix(tag, " ") })
 }
 
-// matches reports whether a row passes every filter that is set.
+// matches reports whether a row passes every filter that is set. The Drill filter always applies, so drills and real
+// cases are never listed together.
 func (f *Filter) matches(r *Row, tree *topology.Lineage) bool {
 	kindMatches := f.Kind == "" || f.Kind == r.Kind
 	unitMatches := f.Unit == "" || f.Unit == r.Unit.ID
@@ -115,8 +119,8 @@ func (f *Filter) matchesScope(r *Row, tree *topology.Lineage) bool {
 	if scope == "" || scope == r.Site {
 		return true
 	}
-	// Carried reports whether the data of r.Site may pass through scope on its way up, or once could. Contains, below,
-	// considers only the present chain of authority.
+	// EverCarried reports whether the data of r.Site may pass through scope on its way up, or once could. Contains,
+	// below, considers only the present hierarchy of sites.
 	if !withoutSubtree && tree.EverCarried(scope, r.Site) {
 		return true
 	}
@@ -218,7 +222,8 @@ func (e *Engine) walk(
 		return 0, "", err
 	}
 	slices.SortFunc(ledgerRows, func(a, b listed) int { return cmp.Compare(b.key, a.key) })
-	// Merge the ledger's rows into the archive scan. A case that is in both is listed once, from the ledger.
+	// Merge the ledger's rows into the archive scan, newest first. Before each archived row, emit the ledger's rows
+	// that are at least as new. A case that is in both is listed once, from the ledger.
 	keepGoing := true // false once the walk must stop
 	lastLedgerKey := ""
 	emitLedgerRowsDownTo := func(key string) {
@@ -248,10 +253,12 @@ func (e *Engine) walk(
 			return keepGoing
 		})
 	}
+	// Emit the remaining rows of the ledger.
 	emitLedgerRowsDownTo("")
 	return open, stoppedAt, errors.Join(err, readErr)
 }
 
+// updateArchiveIndex brings the archive's index up to date, unless f selects only open cases, which are never archived.
 func (e *Engine) updateArchiveIndex(ctx context.Context, f Filter) error {
 	if f.State == "open" {
 		return nil
@@ -287,7 +294,8 @@ func (e *Engine) List(ctx context.Context, who Caller, f Filter) (Listing, error
 	return out, err
 }
 
-// WarningsFor returns the newest warnings in force that apply to a site code below this site, as a unit would see them.
+// WarningsFor returns the newest warnings in force that are addressed to site, which is below this site. It reads them
+// as the zero Caller, who is not staff, and so gets the view that a unit would.
 func (e *Engine) WarningsFor(ctx context.Context, site identity.Site, limit int) (list []View, err error) {
 	var numbers []string
 	if err := e.Each(ctx, Caller{}, Filter{Kind: KindWarning, State: "open"}, func(r *Row) bool {
@@ -320,6 +328,7 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	if err := e.withFreshIndex(ctx, func(i *index) {
 		for _, entry := range i.entries {
 			r := entry.row
+			// Active marks a warning or key period that is in force.
 			mayHaveDeadline := r != nil && (r.NextDeadline != nil || r.Active)
 			if mayHaveDeadline && e.canSee(who, r) && f.matches(r, e.Lineage) {
 				rows = append(rows, r)
@@ -353,6 +362,8 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	return list[:min(len(list), limit)], nil
 }
 
+// violations counts the reports that were sent late, were never sent, were false or were concealed. A Delayed report is
+// no violation, because it was sent in time and only arrived late.
 func (s *ReportingStats) violations() int { return s.Late + s.Missing + s.False + s.Withheld }
 
 // ReportingStats summarizes how offices and units have reported the matching incidents, ordered by most violations

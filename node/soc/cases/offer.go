@@ -10,13 +10,16 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// promptedAttrs lists, by kind of event, the attributes that a user must fill in before submitting an offer. An entry
-// is a request to record an event in a case. An offer is a prefilled entry that the caller may submit.
+// promptedAttrs lists, by kind of event, the attributes that a user must fill in before submitting an offer.
+//
+// An Entry is a request to record an event in a case. In both, What is the kind of event, By is the role that acted,
+// and To lists the recipients. An Offer is a prefilled entry that the caller may submit.
 var promptedAttrs = map[string][]string{
-	verified:        {"class", "facts", "level"},
-	graded:          {"class", "facts", "level"},
-	regraded:        {"facts", "level", "reason"},
-	retested:        {"result"},
+	verified: {"class", "facts", "level"},
+	graded:   {"class", "facts", "level"},
+	regraded: {"facts", "level", "reason"},
+	retested: {"result"},
+	// An entry of the kind "state" supplies facts about the case.
 	"state":         {"facts"},
 	released:        {"text"},
 	Summarised:      {"text"},
@@ -41,7 +44,8 @@ func (c *caseState) offer(caller Caller, entry Entry, prompts ...string) *Offer 
 	if entry.What == reported && entry.Attrs["via"] != inWriting {
 		o.Prompts = append(o.Prompts, "answered")
 	}
-	// The placeholder for the level is the next level, wrapping around, so that it differs from the current one.
+	// Levels are ranked from 1. The placeholder for the level is the next rank, wrapping around, so that it differs
+	// from the current level.
 	nextLevel := plan.Level(c.level().Rank%len(c.plan.Levels.Names) + 1)
 	placeholders := map[string]string{
 		"reason":  "-",
@@ -59,23 +63,28 @@ func (c *caseState) offer(caller Caller, entry Entry, prompts ...string) *Offer 
 	if oneOf("text", o.Prompts...) {
 		entry.Text = "-"
 	}
+	// admit validates the entry and returns the event that it would record. If the plan refuses the entry, admit
+	// returns the event together with a *Refusal. The event is nil only if the entry is invalid.
 	e, err := c.admit(caller, entry)
 	if e == nil || !c.isPermitted(caller, e) {
 		return nil
 	}
 	o.Form = e.Attrs["form"]
 	o.OnBehalf = !c.holdsRole(caller, e.By)
-	// Remove the placeholder, so that refuseAuthor checks whether the caller is an author of the document.
+	// Remove the placeholder, so that refuseAuthor checks the caller rather than the placeholder name. Authors may not
+	// approve their own document.
 	e.DecidedBy = ""
 	if entry.What == DocumentApproved && c.refuseAuthor(e) != nil { // the author can only record another person's approval
 		o.OnBehalf = true
 	}
 	o.Refusal, _ = errors.AsType[*Refusal](err)
-	// A refused entry is still offered, with its refusal, unless the case is closed or the entry is a signature.
+	// An entry that the plan refuses for now is still offered, with the reason for the refusal. It is left out if the
+	// case is closed or the entry is a signature.
 	if o.Refusal != nil && (c.closingEvent() != nil || entry.What == Signed) {
 		return nil
 	}
-	// a warning's colour determines the role, so By stays open until the colour is chosen
+	// The role that may act on a warning depends on the warning's colour, so By stays empty if the user has yet to
+	// choose the colour.
 	if !oneOf("colour", o.Prompts...) {
 		o.Entry.By = e.By
 	}
@@ -108,8 +117,8 @@ func entryOf(p plan.Pattern) Entry {
 	return entry
 }
 
-// offers lists the entries that the caller can make, apart from those that are offered with a deadline, a task or an
-// approval chain.
+// offers lists the entries that the caller can make on the case as a whole. Entries that belong to a deadline, a task
+// or an approval chain are offered with that item instead.
 func (c *caseState) offers(caller Caller) (list []Offer) {
 	add := func(kinds ...string) {
 		for _, eventKind := range kinds {
@@ -130,6 +139,7 @@ func (c *caseState) offers(caller Caller) (list []Offer) {
 		}
 		for _, entry := range c.awaitedEntries() {
 			if o := c.offer(caller, entry); o != nil {
+				// Several offers can have the same kind of event, so add the attribute values to the Chinese name.
 				for _, key := range slices.Sorted(maps.Keys(entry.Attrs)) {
 					o.Name.ZH += "：" + localizeValue(c.plan, key, entry.Attrs[key]).ZH
 				}
@@ -158,8 +168,11 @@ func (c *caseState) offers(caller Caller) (list []Offer) {
 }
 
 // awaitedEntries returns entries for the events that the emergency plan still expects in this incident. It collects
-// them from three kinds of plan rules: the flow of states, the gates (preconditions) and the clocks (deadlines).
+// them from three parts of the plan: Flow (the states of a case and the events that lead to them), Gates (preconditions
+// of events) and Clocks (deadlines).
 func (c *caseState) awaitedEntries() (list []Entry) {
+	// A plan rule can be restricted to a procedure and to incident levels. c.evaluated holds those that apply to this
+	// case.
 	applies := func(procedure string, levels []plan.Level) bool {
 		return (len(levels) == 0 || oneOf(c.evaluated.Level, levels...)) &&
 			(procedure == "" ||
@@ -197,7 +210,8 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 		patterns = append(patterns, gate.For...)
 	}
 	for _, deadline := range c.plan.Clocks {
-		// Add the events that start the deadline of a report or of a procedure.
+		// Add the events that start a deadline, if the deadline is for a report or belongs to one of the plan's
+		// procedures.
 		isReport := len(deadline.Done) == 0 // a deadline that lists no completing event is the deadline of a report
 		if applies(deadline.Procedure, deadline.Levels) && (isReport || deadline.Procedure != "") {
 			patterns = append(patterns, deadline.After...)
@@ -217,7 +231,8 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 	return list
 }
 
-// lastLike returns the last event with the entry's kind and subject, and with its role and result if it gives them.
+// lastLike returns the last event that has the entry's kind and "subject" attribute. If the entry gives a role or a
+// "result" attribute, the event must have those too.
 func (c *caseState) lastLike(entry Entry) *event {
 	return c.lastMatching(func(e *event) bool {
 		if e.What != entry.What || e.Attrs["subject"] != entry.Attrs["subject"] {
@@ -246,7 +261,8 @@ func (c *caseState) signatureEvent(approval *event) *event {
 	})
 }
 
-// showStep returns the view of a chain's step. e is the event that took the step, or nil.
+// showStep returns the view of one step of an approval chain. In the plan's step s, Who is the role that must act. e is
+// the event that completed the step, or nil. In an event and in the view, Who is the person who acted.
 func (c *caseState) showStep(caller Caller, s plan.ApprovalStep, e *event) Step {
 	out := Step{What: Word(s.Event), Role: c.officeName(s.Who)}
 	if e == nil {
@@ -268,11 +284,13 @@ func (c *caseState) showStep(caller Caller, s plan.ApprovalStep, e *event) Step 
 	return out
 }
 
+// stepOf returns the view of an event as a completed approval step.
 func (c *caseState) stepOf(caller Caller, e *event) Step {
 	return c.showStep(caller, plan.ApprovalStep{Event: plan.Word(c.localize("event", e.What)), Who: e.By}, e)
 }
 
-// chain is an approval chain of the plan, with the events that have taken its steps.
+// chain is an approval chain of the plan. stepEvents[i] is the event that completed steps[i], or nil. attrs holds the
+// attributes for the entries that are offered for its steps.
 type chain struct {
 	*plan.Chain
 	subject    Word
@@ -281,7 +299,8 @@ type chain struct {
 	attrs      map[string]string
 }
 
-// chains returns the approval chains that apply to the case now.
+// chains returns the approval chains that apply to the case now. The plan names events and subjects in both languages,
+// and the English name (EN) serves as the identifier.
 func (c *caseState) chains() (list []chain) {
 	if c.Kind == KindWarning {
 		return c.warningChains()
@@ -295,8 +314,9 @@ func (c *caseState) chains() (list []chain) {
 		ch := chain{
 			Chain:   rule.Chain,
 			subject: Word(rule.Subject),
-			steps:   slices.Concat(rule.Steps, rule.Then),
-			attrs:   map[string]string{"subject": rule.Subject.EN},
+			// Then lists the steps that are allowed once all of Steps are signed.
+			steps: slices.Concat(rule.Steps, rule.Then),
+			attrs: map[string]string{"subject": rule.Subject.EN},
 		}
 		for _, s := range ch.steps {
 			ch.stepEvents = append(ch.stepEvents, c.lastMatching(func(e *event) bool {
@@ -314,7 +334,8 @@ func (c *caseState) chains() (list []chain) {
 	return list
 }
 
-// nextStep returns the index of the step that the chain is waiting for. Steps that only inform or file never block it.
+// nextStep returns the index of the step that the chain is waiting for, or len(ch.steps) if there is none. Steps that
+// only inform a role or file a document with it never block the chain.
 func (ch chain) nextStep() int {
 	for i, s := range ch.steps {
 		if ch.stepEvents[i] == nil && !oneOf(s.Event.EN, informed, filed) {

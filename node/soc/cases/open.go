@@ -22,8 +22,9 @@ const (
 	periodMax = 366 * 24 * time.Hour // length of a period case, such as an exercise or a time of heightened protection
 )
 
-// Open opens a case under the emergency plan in force. A caller who is not on the site's staff belongs to a unit, an
-// organisation that the site looks after. Such a caller may only report an incident of that unit.
+// Open opens a case under the emergency plan in force. A case is an incident, a ticket (a task for a unit), a warning
+// or a period. A caller who is not on the site's staff belongs to a unit, an organisation that the site looks after.
+// Such a caller may only report an incident of that unit.
 func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, error) {
 	if !who.Staff {
 		report, err := e.unitReport(who, in)
@@ -32,6 +33,8 @@ func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, er
 		}
 		in = report
 	}
+	// in.Groups names the alert groups that the case is about, and site is where they originated. e.Log.Site is this
+	// site.
 	hops, site, err := e.hopsOfGroups(ctx, cmp.Or(in.Site, e.Log.Site), in.Groups)
 	if err != nil {
 		return View{}, err
@@ -58,6 +61,8 @@ func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, er
 		return View{}, err
 	}
 	var number string
+	// write commits the change that the callback returns, and calls it again after a conflict. opened is the action
+	// that the audit trail shows.
 	if err := e.write(ctx, opened, func() (*change, error) {
 		// Refuse a unit that already has too many incidents awaiting verification.
 		if err := e.checkUnverifiedQuota(ctx, who); err != nil {
@@ -115,7 +120,7 @@ func (e *Engine) nextNumber(ctx context.Context, openedAt time.Time) (number str
 // splitNumber splits a case number such as 440106-2026-0042 into its series, 440106-2026-, and its sequence number.
 func splitNumber(number string) (series string, n int) {
 	i := strings.LastIndexByte(number, '-') + 1
-	n, _ = strconv.Atoi(number[i:]) // 0 for a record book of the plan, whose key ends in no number
+	n, _ = strconv.Atoi(number[i:]) // 0 for a register (a list of records stored like a case), whose key has no number
 	return number[:i], n
 }
 
@@ -127,7 +132,7 @@ func findUnit(units []Unit, name string) (Unit, bool) {
 	return Unit{ID: name, Name: name}, false
 }
 
-// buildHeader validates the request and returns the head of the case: the attributes that are fixed when the case is
+// buildHeader validates the request and returns the header of the case: the attributes that are fixed when the case is
 // opened, with defaults filled in. edition is the version of the emergency plan that applies.
 func (e *Engine) buildHeader(edition *activeplan.Edition, in OpenRequest) (*caseHeader, error) {
 	h := &caseHeader{
@@ -143,7 +148,7 @@ func (e *Engine) buildHeader(edition *activeplan.Edition, in OpenRequest) (*case
 		Indicators: in.Indicators,
 		Drill:      in.Drill,
 	}
-	// A case that is opened for a site below comes, as that site sees it, from above.
+	// If the case is opened for a site below, its default source is "above", which is how that site sees it.
 	if in.Source == "" && h.Site != e.Log.Site {
 		h.Source = "above"
 	}
@@ -157,7 +162,8 @@ func (e *Engine) buildHeader(edition *activeplan.Edition, in OpenRequest) (*case
 	units := e.Directory.Units(h.Site)
 	var unitIsListed bool
 	h.Unit, unitIsListed = findUnit(units, cmp.Or(in.Unit, h.Asset.Unit))
-	// Facts are the inputs that the plan asks for. They are normalized together with the class and a warning's colour.
+	// Facts are the answers to what the plan asks about a case. They are normalized together with the incident's class
+	// and a warning's colour. The class is then stored among the facts, and the colour separately.
 	attrs := map[string]string{"class": in.Class, "colour": in.Colour}
 	maps.Copy(attrs, in.Facts)
 	facts, err := normalizeAttrs(edition.Plan, attrs)
@@ -236,8 +242,9 @@ func (e *Engine) checkSites(h *caseHeader) error {
 // assetFacts returns the facts of the plan that follow from an asset's directory entry.
 func assetFacts(p *plan.Plan, a Asset) map[string]string {
 	facts := map[string]string{}
-	// applies holds the values of facts that are true of the asset. "cii" stands for critical information
-	// infrastructure. a.Data is itself the value of a fact.
+	// Each fact of the plan lists its possible values. applies holds the values that are true of the asset, and each
+	// fact gets the first of its values that applies. "cii" stands for critical information infrastructure. a.Data
+	// already holds such a value.
 	applies := map[string]bool{
 		"cii":                  a.CII,
 		"especially_important": a.Vital,
@@ -274,6 +281,7 @@ func (ch *change) addOpeningEvents(who Caller, in OpenRequest, hops []Hop) error
 		Unit:       unit,
 		eventTexts: eventTexts{Text: in.Text, Informant: in.Informant},
 	})
+	// For a ticket or warning, record that verification was requested, and the analyst's verdict if there is one.
 	ch.addVerdict(who, in)
 	if len(in.Fields) > 0 {
 		// The fields belong to the case's first form. Without a form, every field is refused.
@@ -288,23 +296,27 @@ func (ch *change) addOpeningEvents(who Caller, in OpenRequest, hops []Hop) error
 		maps.DeleteFunc(filled, func(_, v string) bool { return v == "" })
 		ch.add(ch.editEvent(who, f, Edit{Fields: filled}))
 	}
+	// The first message of a case is normally the notice to its recipients.
 	firstMessage := Entry{What: noticeSent}
 	if unit != "" { // for a unit, opening the case is its first report to the site's staff
 		firstMessage = Entry{What: reported, Attrs: map[string]string{"via": inWriting}}
 	}
+	// Recompute the case's state from the new events, so that admit can check the first message against the plan.
 	ch.replay()
-	// Send the notice or first report at once if the plan allows it. Otherwise the case's view offers that action to
-	// the user, and lists the parts that are missing.
+	// Send the first message at once if the plan allows it, unless the request's text still awaits an analyst's verdict
+	// (Unverified). Otherwise the case's view offers that action to the user, and lists the parts that are missing.
 	if e, err := ch.admit(who, firstMessage); err == nil && !in.Unverified {
 		ch.add(e)
 	}
 	return nil
 }
 
-// numberFloor returns the number above which cases opened at the given time are numbered. A site that was restored in
-// that year does not know which numbers it issued after its backup, so it continues from a number derived from the time
-// of the restore. No site opens fifty cases a second, so a later restore starts above all numbers issued after an
-// earlier one.
+// numberFloor returns the number above which cases opened at the given time are numbered. It is 0 unless the site was
+// restored from a backup in that year.
+//
+// A restored site does not know which numbers it issued after its backup. It therefore continues from a floor that
+// grows by fifty for each second between New Year and the restore. No site opens fifty cases a second, so a later
+// restore starts above all numbers issued after an earlier one.
 func (e *Engine) numberFloor(openedAt time.Time) (int, error) {
 	if e.Restored == nil {
 		return 0, nil

@@ -19,7 +19,7 @@ const (
 	modeSpecialCheck = "special_check"
 )
 
-const attackersMax = 200 // addresses and networks
+const attackersMax = 200 // maximum number of addresses and networks of an attacking team
 
 func parseNetworks(text string) (list []netip.Prefix, err error) {
 	for word := range strings.FieldsFuncSeq(text, func(r rune) bool {
@@ -37,7 +37,8 @@ func parseNetworks(text string) (list []netip.Prefix, err error) {
 	return list, nil
 }
 
-// attackers returns the networks of an exercise's attacking team, from the latest entry that names them.
+// attackers returns the networks of an exercise's attacking team, from the latest entry in the case's history that
+// names them.
 func (c *caseState) attackers() []netip.Prefix {
 	e := c.last(AttackersNamed)
 	if e == nil {
@@ -47,8 +48,9 @@ func (c *caseState) attackers() []netip.Prefix {
 	return list
 }
 
-// linkExerciseAlerts adds the attacking team's alerts to each open exercise of this site, so that those alerts show the
-// exercise among their cases. It skips an exercise that already has the maximum of hopsMax alert groups.
+// linkExerciseAlerts adds the attacking team's alerts to each open exercise of this site. The alerts then list the
+// exercise as one of their cases. Alerts are added in groups of related alerts, and an exercise that already has the
+// maximum of hopsMax groups is skipped.
 func (e *Engine) linkExerciseAlerts(ctx context.Context) error {
 	if e.Groups == nil {
 		return nil
@@ -77,6 +79,7 @@ func (e *Engine) linkAlertsToExercise(ctx context.Context, number string) error 
 		return err
 	}
 	attackers := c.attackers()
+	// Until is the exercise's last day, so the exercise ends one day after it.
 	end := c.Until.AddDate(0, 0, 1)
 	pastCutoff := c.now.After(end.Add(maxGroupAge)) && c.now.After(c.last(AttackersNamed).time().Add(maxGroupAge))
 	if attackers == nil || c.now.Before(c.From) || pastCutoff {
@@ -122,8 +125,10 @@ func (c *caseState) summaryOffer(who Caller) *Offer {
 	}
 	var confirmed, finished int
 	// The receivers are the sites and units (member organizations) to which the period was announced. Each one confirms
-	// the announcement and completes the tasks separately.
+	// the announcement and completes the tasks separately. With nil, receivers lists only those that have reported
+	// back.
 	receivers := c.receivers(nil)
+	// The empty unit selects the tasks of the site itself.
 	tasks := len(c.tasks(""))
 	for _, r := range receivers {
 		if !r.Confirmed.IsZero() {

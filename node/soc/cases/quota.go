@@ -12,17 +12,17 @@ import (
 // whose processing time is quadratic in their number.
 const (
 	costlyEventsMax = 500    // per category of costly events
-	eventsMax       = 30_000 // all other events; equals the capacity of three topics of the replicated event log
+	eventsMax       = 30_000 // all other events; three times what the replicated log holds per case and topic
 )
 
-// Quotas of one unit (an organisation that the site looks after), which leave capacity for the staff and for other
-// units.
+// These quotas limit one unit, which is an organisation that the site looks after. They leave capacity for the site's
+// own staff and for other units. The first three apply per case, and the others to all of the unit's cases together.
 const (
-	unitCostlyEventsMax = 50 // per case; all units together get half of costlyEventsMax
+	unitCostlyEventsMax = 50 // all units together may use half of costlyEventsMax
 	unitEventsMax       = 200
 	unitFilesMax        = 20
 	unitUnverifiedMax   = 10      // incidents that await verification; each has alerted the officer on duty
-	unitEventBytesMax   = 8 << 20 // in the ledger
+	unitEventBytesMax   = 8 << 20 // in the ledger, the site's replicated database
 	unitFileBytesMax    = 128 << 20
 )
 
@@ -35,8 +35,11 @@ type quotaKey struct {
 // quotaOf returns the quota that an event counts against, and its limit. Events whose processing time is quadratic have
 // smaller quotas of their own.
 func (c *caseState) quotaOf(origin identity.Site, e *event) (key quotaKey, limit int) {
-	// The first six digits of a site code identify its county. The events that the rules of the emergency plan evaluate
-	// share one category, "played". Entries in the plan's registers (Recorded) are excluded from that category.
+	// The first six digits of a site code identify its county.
+	//
+	// All events that the rules of the emergency plan evaluate share one category, whose key is "played". The exception
+	// is entries in registers, the lists of records that the plan requires. Each other costly kind of event has a
+	// category of its own. All remaining events share the empty category.
 	switch county := origin[:6]; {
 	case c.isEvaluated(e) && e.What != RegisterEntryAdded:
 		return quotaKey{county: county, category: "played"}, costlyEventsMax
@@ -51,8 +54,8 @@ func (c *caseState) quotaOf(origin identity.Site, e *event) (key quotaKey, limit
 // refuseExcess refuses an event that exceeds a quota. A confirmation, by which a person acknowledges an announcement,
 // is exempt from the quotas of units, because there is only one per person and announcement.
 func (c *caseState) refuseExcess(e *event) *Refusal {
-	// A stored event names the site that it originates from, but e is not stored yet. Its quota depends on the origin,
-	// so check a copy whose origin is this site, c.here.
+	// An event's quota depends on the site that it originates from. That origin is set only when the event is stored,
+	// so check a copy of e whose origin is this site.
 	withOrigin := *e
 	withOrigin.act.Origin = c.localSite
 	if key, limit := c.quotaOf(c.localSite, &withOrigin); c.quotaUsed[key] >= limit {
@@ -138,24 +141,27 @@ func (e *Engine) checkUnverifiedQuota(ctx context.Context, who Caller) error {
 	return err
 }
 
-// A job is an automatic action for a case, such as recording a receipt or sending a notice. The cases of one county get
-// a burst of 300 jobs, and then 300 an hour. They are limited because they use this site's ledger space and its
-// people's attention.
+// A job is an automatic action for a case, such as recording a receipt or sending a notice. Jobs are limited because
+// they use this site's ledger space and the attention of its staff. The cases of one county may cause one job per
+// jobInterval, which is 300 an hour. Up to jobBurstWindow of that allowance, again 300 jobs, may be used at once.
 const (
 	jobInterval    = 12 * time.Second
 	jobBurstWindow = time.Hour
 )
 
 // jobLimiter rate-limits the jobs of each county below this site. It maps a county to the time at which its allowance
-// is full again. Only Engine.Run uses it, so it needs no lock.
+// is full again. Each job moves that time jobInterval further into the future. Jobs are deferred while the time is more
+// than jobBurstWindow ahead. Only Engine.Run uses the limiter, so it needs no lock.
 type jobLimiter map[identity.Site]time.Time
 
-// delay returns a positive duration while a site's jobs are deferred.
+// delay returns how long the jobs of a site's county must still wait. A zero or negative result means that they may run
+// now.
 func (l jobLimiter) delay(site identity.Site) time.Duration {
 	county := site[:6]
 	return time.Until(l[county].Add(-jobBurstWindow))
 }
 
+// charge deducts jobs from the allowance of a site's county.
 func (l jobLimiter) charge(site identity.Site, jobs int) {
 	county := site[:6]
 	l[county] = latest(l[county], time.Now()).Add(time.Duration(jobs) * jobInterval)

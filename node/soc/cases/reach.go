@@ -7,7 +7,8 @@ import (
 
 // States of a Delivery.
 const (
-	// no channel has accepted the notice yet, or the ticket's site has not reported a status
+	// DeliveryPending means that no channel has accepted the notice yet, or that the ticket's site has not reported a
+	// status.
 	DeliveryPending = "pending"
 	DeliveryReached = "reached"
 	DeliveryNobody  = "nobody" // the unit has no person who is reachable by a channel or the inbox
@@ -17,7 +18,8 @@ const (
 )
 
 // Delivery is the delivery status of a ticket's notice. A ticket is a kind of case that is addressed to a unit, an
-// organisation that the site supervises. The notice is the message that informs the unit's people.
+// organisation that the site supervises. The notice is the message that informs the unit's people. It reaches them
+// through the console's inbox, or through channels such as mail or SMS.
 type Delivery struct {
 	State  string      `json:"state" enum:"pending,reached,nobody,failed" doc:"nobody: the unit has no person with an account or a channel; failed: every channel has given up"`
 	People []Recipient `json:"people,omitempty" doc:"named only at the ticket's own site"`
@@ -64,9 +66,9 @@ func (o *Outcome) deliveryState() string {
 	return DeliveryNobody
 }
 
-// deliveryReport is the delivery status that a ticket's site reports for its notice. It is stored in a receipt, an
-// event of the case that acknowledges another event, because earlier releases can read receipts too. Its JSON names are
-// part of the storage format.
+// deliveryReport is the delivery status that a ticket's site reports for its notice. It is stored in a receipt, which
+// is an event of the case that acknowledges another event. A receipt is used because earlier releases already know that
+// kind of event. The JSON names are part of the storage format.
 type deliveryReport struct {
 	State string    `json:"state"`
 	Next  time.Time `json:"next,omitzero"` // when to check again
@@ -79,8 +81,8 @@ var deliveryTexts = map[string]Word{
 	DeliveryFailed:  {"未通知到任何人：所有通道均发送失败", "nobody was notified: every channel has failed"},
 }
 
-// lastDeliveryReport returns the latest receipt in which the ticket's site reported on the notice of the event sent, or
-// nil.
+// lastDeliveryReport returns the latest receipt in which the ticket's site reported on a notice, or nil. sent is the
+// event that sent the notice.
 func (c *caseState) lastDeliveryReport(sent *event) *event {
 	return c.lastMatching(func(e *event) bool {
 		return e.Delivery != nil && e.origin() == c.Site && e.Attrs["event"] == sent.id()
@@ -99,12 +101,13 @@ func (c *caseState) deliveryStatus() Delivery {
 	switch {
 	case report != nil:
 		status = Delivery{State: report.Delivery.State, People: report.People}
+	// There is no report yet, but previewDelivery has found that nobody can be reached.
 	case c.deliveryPreview.State == DeliveryNobody:
 		status = c.deliveryPreview
 	}
 	if status.State != DeliveryReached {
 		response := c.lastMatching(func(e *event) bool {
-			// Unit is set on events that a user of a unit entered.
+			// Unit is set on events that a user of a unit entered. What is the kind of the event.
 			isFromUnit := e.Unit != ""
 			isAnsweredCall := e.What == Called && e.Attrs["answered"] != ""
 			return follows(e, sent) && (isFromUnit || isAnsweredCall)
@@ -126,10 +129,8 @@ func (c *caseState) deliveryStatus() Delivery {
 	return status
 }
 
-// deliveryCheckJobs returns the job that checks the delivery of the ticket's last notice, or nil once all deliveries
-// have ended. Only the ticket's own site runs the job: c.here is the local site, and c.Site is the ticket's site. The
-// notice must have been sent. done holds the keys of completed jobs, and the key of the sending job begins with
-// "news/".
+// deliveryCheckJobs returns the job that checks the delivery of the ticket's last notice. It returns nil if there is
+// nothing to check, or once all deliveries have ended. done holds the keys of completed jobs.
 func (c *caseState) deliveryCheckJobs(done map[string]bool) []job {
 	sent := c.last(noticeSent)
 	isOwnTicket := c.localSite == c.Site
@@ -154,6 +155,7 @@ func (c *caseState) deliveryCheckJobs(done map[string]bool) []job {
 // deliveryReceipt returns a new receipt event with the current delivery status of the notice. It returns nil if the
 // state is unchanged since the last receipt and delivery attempts continue.
 func (c *caseState) deliveryReceipt(sent *event) (*event, error) {
+	// A notice's key is the case number followed by the key of the job that sent it.
 	outcome, err := c.messenger.Outcome(c.number + "/news/" + sent.id())
 	if err != nil {
 		return nil, err
@@ -173,7 +175,8 @@ func (c *caseState) deliveryReceipt(sent *event) (*event, error) {
 	return e, nil
 }
 
-// previewDelivery computes which people an open ticket of this site would reach if it were sent now.
+// previewDelivery computes which people an open ticket of this site would reach if it were sent now, and stores the
+// result in c.deliveryPreview.
 func (c *caseState) previewDelivery() error {
 	if c.Kind != KindTicket || c.messenger == nil || c.localSite != c.Site || c.closingEvent() != nil {
 		return nil

@@ -28,9 +28,11 @@ func registerOf(p *plan.Plan, id string) *plan.RecordList {
 }
 
 // mayAccess reports whether the caller may read and write a register. Staff, who work at the site's centre, always may.
-// A user of a unit (a supervised organization) may if the register has fields that units can write, which r.Units
-// lists, and is not tied to a period. A period is a case that represents a time of heightened protection or an
-// exercise. r.During names the kind of period in which the register is kept, or is empty.
+// A user of a unit (a supervised organization) may under two conditions. The register must have fields that units can
+// write, which register.Units lists. It must also not be tied to a period.
+//
+// A period is a case that represents a time of heightened protection or an exercise. register.During names the kind of
+// period in which the register is kept, or is empty.
 func mayAccess(who Caller, register *plan.RecordList) bool {
 	if who.Staff {
 		return true
@@ -54,6 +56,8 @@ func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Sit
 	case r == nil:
 		return nil, fmt.Errorf("%w: the plan has no register %q", ErrUnknown, id)
 	}
+	// This is the number of the register's dedicated case. It is replaced if a period of the right kind has begun at
+	// the site.
 	number := fmt.Sprintf("%s-register-%s", site, id)
 	if r.During != "" {
 		if err := e.Each(ctx, who, Filter{Kind: KindPeriod, State: "open"}, func(period *Row) bool {
@@ -71,8 +75,8 @@ func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Sit
 	// to the unit's own records.
 	c, err := e.load(ctx, Caller{Staff: true}, number)
 	if errors.Is(err, ErrUnknown) {
-		// The register has no record yet, so build an empty case. A head holds the attributes that a case is opened
-		// with.
+		// The register has no record yet, so build an empty case under the edition (version) of the plan that is in
+		// force.
 		return e.newCaseState(number, &caseHeader{
 			Kind:     KindRegister,
 			Site:     site,
@@ -119,11 +123,14 @@ func (c *caseState) showRegister(who Caller, site identity.Site, id string) Reco
 		Clause: r.Clause,
 		Count:  len(c.recordsFor(who, site, id)),
 	}
+	// A register is due either once in each calendar day, month or year (r.Each), or at an interval after its last
+	// update (r.Every).
 	if !r.Every.IsZero() {
 		out.Cycle = localizeCycle(c.plan, r.Every)
 	}
-	// A clock tracks one deadline. List the open clocks of the register and of the records that the caller may read,
-	// but only for the acting site, whose duties the case shows.
+	// A clock tracks one deadline. List the open clocks of the register and of the records that the caller may read. A
+	// case that spans several sites computes the clocks of only one of them, its acting site, so no clocks are listed
+	// for any other site.
 	for _, deadlineClock := range c.allDeadlines() {
 		isRegisterDeadline := who.Staff && deadlineClock.ID == id
 		isRecordDeadline := deadlineClock.record != nil && mayRead(who, deadlineClock.record)
@@ -154,9 +161,9 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 	if site != c.localSite {
 		return out, nil
 	}
-	// In this register, each record files (officially submits) the emergency plan, and the record's Header holds the
-	// digest of that plan. Corrections of earlier records are ignored. Unfiled means that the plan in force is not the
-	// one filed last.
+	// In this register, each record files (officially submits) the emergency plan. The record's Header is a case header
+	// that holds the digest of that plan. Corrections of earlier records are ignored. Unfiled means that the plan in
+	// force is not the one filed last.
 	if r.FilesPlan {
 		newest := c.lastMatching(func(record *event) bool {
 			return record.What == RegisterEntryAdded && record.Header != nil && record.Attrs["replaces"] == ""
@@ -221,6 +228,7 @@ func (e *Engine) Record(ctx context.Context, who Caller, id string, in Entry) (R
 			return nil, err
 		}
 		pending := &change{caseState: c}
+		// The first record also opens the register's case.
 		if len(c.allEvents) == 0 {
 			pending.add(&event{What: opened})
 		}
@@ -232,6 +240,7 @@ func (e *Engine) Record(ctx context.Context, who Caller, id string, in Entry) (R
 	return e.Register(ctx, who, "", id)
 }
 
+// admitRecord validates a user's request to add a record, and returns the event to store.
 func (e *Engine) admitRecord(ctx context.Context, c *caseState, who Caller, in Entry) (ev *event, err error) {
 	r := cmp.Or(registerOf(c.plan, in.Attrs["register"]), &plan.RecordList{})
 	if who.Staff {
@@ -271,8 +280,8 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 	if _, ok := parseDueTime(fields[r.Expires], c.plan.Zone); !ok && fields[r.Expires] != "" {
 		return refusal(r.Expires+"要写成 2027-03-31 的样子，没有就空着", r.Expires+" takes a day such as 2027-03-31, or nothing")
 	}
-	// r.From lists the roles that must keep the register. A record without a role would count for all of them, so
-	// attribute it to the first.
+	// r.From lists the roles that must keep the register, and e.By is the role that made the record. A record without a
+	// role would count for all of them, so attribute it to the first.
 	if e.By == "" && c.Kind == KindRegister {
 		e.By = cmp.Or(r.From...)
 	}
@@ -280,6 +289,7 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 		return err
 	}
 	e.Fields = fields
+	// A record that files the plan carries a case header, which identifies the plan in force.
 	if r.FilesPlan && c.Kind == KindRegister {
 		e.Header = c.filingHead()
 		if old := c.byID[e.Attrs["replaces"]]; old != nil { // a correction changes the text, not the filed plan
@@ -351,6 +361,7 @@ func (c *caseState) recordClocks() (list []clock) {
 		if r == nil || e.Fields[r.Settled] != "" {
 			continue
 		}
+		// add appends a clock for this record. suffix distinguishes the IDs of the record's clocks.
 		add := func(suffix, name string, start time.Time, due plan.Due) {
 			noticePeriod := min(maxExpiryNotice, due.At.Sub(start)/2)
 			deadlineClock := c.newClock(eval.Clock{
@@ -372,6 +383,7 @@ func (c *caseState) recordClocks() (list []clock) {
 			add("", recordName(r, e), e.At, due)
 		}
 		for i, d := range r.Deadlines {
+			// A deadline is open until the field that d.Fill names has been filled in.
 			if e.Fields[d.Fill] == "" {
 				start, due := c.deadline(d, e)
 				add("."+strconv.Itoa(i), recordName(r, e)+" "+cmp.Or(d.Fill, d.After), start, due)
@@ -423,6 +435,7 @@ func (c *caseState) recordJobs(clocks []clock) (list []job) {
 // notified too, in order to call the people that the program cannot reach.
 func (c *caseState) escalationJobs(r *plan.RecordList, deadlineClock clock) (list []job) {
 	for i, chain := range r.Escalate {
+		// The first step is taken at the first instant after the deadline.
 		at := deadlineClock.Due.Add(time.Nanosecond)
 		for step, to := range chain.To {
 			n := &Notice{

@@ -18,7 +18,8 @@ import (
 )
 
 // attrApproves is the attribute by which a record approves the record that it replaces. A record is an event in a
-// register, which is a list that the emergency plan requires a site to keep.
+// register. A register is a list that the emergency plan requires a site to keep, and a plan.RecordList holds its
+// rules. A record is never edited: a correction is a new record whose attribute "replaces" names the earlier one.
 const attrApproves = "approves"
 
 // ParseNetwork reads the value of an address column.
@@ -89,6 +90,7 @@ func (c *caseState) currentRecord(match func(*event) bool) *event {
 // applyRules converts a new record's values to their stored form, and returns an error if the record breaks a rule.
 func (c *caseState) applyRules(r *plan.RecordList, record *event) error {
 	replaced := c.currentRecord(func(o *event) bool { return o.id() == record.Attrs["replaces"] })
+	// The record to be replaced is no longer current. That is an error in a register with approvals or a key.
 	if replaced == nil && record.Attrs["replaces"] != "" && (r.Approval || len(r.Key) > 0) {
 		return invalidf("the record has been changed meanwhile: read it again")
 	}
@@ -112,8 +114,9 @@ func (c *caseState) applyRules(r *plan.RecordList, record *event) error {
 			return err
 		}
 	}
-	// A deadline starts at the date in the field that After names. It normally ends when the field that Fill names is
-	// filled in. A deadline without Fill is a renewal, which runs until the start date is replaced by a later one.
+	// A deadline starts at the date in the field that deadline.After names. It normally ends when the field that
+	// deadline.Fill names is filled in. A deadline without Fill is a renewal, which runs until the start date is
+	// replaced by a later one.
 	for _, deadline := range r.Deadlines { // reject a future start date, which would postpone the renewal
 		since, hasDate := parseDueTime(record.Fields[deadline.After], c.plan.Zone)
 		isRenewal := deadline.Fill == ""
@@ -127,7 +130,7 @@ func (c *caseState) applyRules(r *plan.RecordList, record *event) error {
 	// A new record replaces the existing record with the same key. A correction must not take another record's key.
 	sameKeyRecord := c.currentRecord(func(o *event) bool { return o.Attrs["register"] == r.ID && sameKey(r, o, record) })
 	switch {
-	// No other record has this key.
+	// No other record has this key, so there is nothing to change.
 	case sameKeyRecord == nil || sameKeyRecord == replaced:
 	case replaced != nil:
 		return invalidf("another record has the same %s", strings.Join(r.Key, ", "))
@@ -184,6 +187,7 @@ func (c *caseState) storeColumn(column plan.Column, record *event) error {
 			v = network.Addr().String()
 		}
 	case plan.ColumnUnit:
+		// If the directory has no units at all, any text is accepted. findUnit then returns it as both name and ID.
 		units := c.directory.Units(c.localSite)
 		unit, ok := findUnit(units, v)
 		if !ok && len(units) > 0 {
@@ -196,8 +200,8 @@ func (c *caseState) storeColumn(column plan.Column, record *event) error {
 	return nil
 }
 
-// approveRecord makes e a copy of old, the record that it approves. An earlier release of this program, which knows no
-// approvals, shows such a copy as a correction.
+// approveRecord makes approval a copy of old, the record that it approves. An earlier release of this program, which
+// knows no approvals, shows such a copy as a correction.
 func approveRecord(r *plan.RecordList, old, approval *event) error {
 	switch {
 	case !r.Approval || old == nil:
@@ -320,9 +324,9 @@ func (e *Engine) checkReferences(ctx context.Context, r *plan.RecordList, record
 
 // kindFiling marks a record that files (officially submits) the site's emergency plan to the sites above.
 //
-// The event that opens a case carries a head, which holds the case's fixed attributes and names its plan. That plan is
-// replicated along with the event. A filing record carries a head of this kind only to have the plan replicated in the
-// same way. It opens no case.
+// The first event of a case carries a caseHeader in its field Header. The header holds the case's fixed attributes and
+// names an edition (a version) of the plan. That edition is replicated along with the event. A filing record carries a
+// header of this kind only to have the plan replicated in the same way. It opens no case.
 const kindFiling Kind = "filing"
 
 func (c *caseState) filingHead() *caseHeader {
@@ -334,7 +338,8 @@ func (c *caseState) filingHead() *caseHeader {
 	}
 }
 
-// FiledPlan returns the text of the plan that a record of this site, or of one below, has filed.
+// FiledPlan returns the text of a filed plan. site is this site or one below, id is the ID of the register, and record
+// is the ID of the filing record.
 func (e *Engine) FiledPlan(ctx context.Context, who Caller, site identity.Site, id, record string) ([]byte, error) {
 	if !who.Staff {
 		return nil, staffOnly()

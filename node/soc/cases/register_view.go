@@ -17,15 +17,15 @@ import (
 type RecordListDetails struct {
 	Columns []RecordColumn `json:"columns,omitempty" doc:"the fields that the caller may write"`
 	Sums    []RecordSums   `json:"sums,omitempty"`
-	// Approval means that a second person must approve each record, by posting the attributes "replaces" and
-	// "approves".
+	// Approval means that a second person must approve each record. They do so by posting an entry with the attributes
+	// "replaces" and "approves".
 	Approval bool `json:"approval,omitempty" doc:"somebody else approves each record: post said.replaces and said.approves"`
 	// Unfiled applies to a register that records the filing (official submission) of emergency plans. It means that the
 	// plan in force is not the one that was filed last.
 	Unfiled bool `json:"unfiled,omitempty" doc:"the register files plans, and the one in force at this site is not its newest"`
 }
 
-// RecordColumn describes the values that a field accepts.
+// RecordColumn describes the values that a field accepts. An empty Kind means free text.
 type RecordColumn struct {
 	Name     string   `json:"name"`
 	Kind     string   `json:"kind,omitempty" enum:"number,date,address,unit,choice,suggested,reference" doc:"absent: text"`
@@ -33,7 +33,8 @@ type RecordColumn struct {
 	Required bool     `json:"required,omitempty"`
 }
 
-// RecordSums counts the records by the values of a field.
+// RecordSums groups the records by the value of the field named By, and counts them. Of optionally names a numeric
+// field, whose mean and maximum are computed for each group.
 type RecordSums struct {
 	By string `json:"by"`
 	Of string `json:"of,omitempty" doc:"the field of mean and max"`
@@ -44,7 +45,8 @@ type RecordSums struct {
 	Rows []RecordSum `json:"rows" doc:"with units and choices that have no record"`
 }
 
-// RecordSum is one row of RecordSums.
+// RecordSum is one row of RecordSums. Incomplete counts the records that have missing fields. NumericCount counts the
+// records with a number in the field Of, from which Mean and Max are computed.
 type RecordSum struct {
 	Value        string  `json:"value"`
 	Count        int     `json:"count"`
@@ -57,6 +59,11 @@ type RecordSum struct {
 }
 
 // RecordDetails holds the data derived for a record from its register's rules and from its earlier versions.
+//
+// Unit is the ID of the unit that the record belongs to. Version counts from 1, and an approval does not increase it.
+// Missing lists the fields that are still empty or fail a requirement of the register. Ages gives, by field, the age in
+// days of each date that must be renewed regularly. Changes covers the last 20 versions, newest first. Plan is the name
+// and version of the emergency plan whose filing the record documents, if any.
 type RecordDetails struct {
 	Unit     string         `json:"unit,omitempty" doc:"the ID of the unit whose record it is"`
 	Version  int            `json:"version,omitempty" doc:"from 1; an approval is no new version"`
@@ -83,8 +90,9 @@ type RecordChange struct {
 
 const versionsShown = 20
 
-// showRecord builds the API form of a record of the register r. Each version or approval of a record is an event, and e
-// is the latest one.
+// showRecord builds the API form of a record of the register r. Each version or approval of a record is an event, and
+// latest is the newest one. In the result, Who is the user who wrote the record, and By is the unit or role for which
+// they acted.
 func (c *caseState) showRecord(r *plan.RecordList, latest *event, units []Unit) Record {
 	unit, _ := findUnit(units, latest.Attrs["unit"])
 	out := Record{
@@ -102,7 +110,7 @@ func (c *caseState) showRecord(r *plan.RecordList, latest *event, units []Unit) 
 	out.Unit = latest.Attrs["unit"]
 	out.Missing = missingFields(r, latest.Fields)
 	if r.Approval && c.isApproved(r, latest) {
-		// e is the approval, so the author and time of the record are those of the version before it.
+		// latest is the approval, so the author and time of the record are those of the version before it.
 		written := c.previous(latest)
 		out.Approver, out.Approved = latest.Who, latest.At
 		out.Who, out.At = written.Who, written.At
@@ -121,7 +129,8 @@ func (c *caseState) showRecord(r *plan.RecordList, latest *event, units []Unit) 
 			out.Ages[d.After] = int(c.now.Sub(since.At).Hours() / 24)
 		}
 	}
-	// A record that files an emergency plan has a header (Head) whose title is the plan's name and version.
+	// A record that documents the filing of an emergency plan has a header (Head) whose title is the plan's name and
+	// version.
 	if h := latest.Header; h != nil && h.Kind == kindFiling {
 		out.Plan = fmt.Sprintf("%.*s", titleMax, h.Title)
 	}
@@ -186,7 +195,8 @@ func (e *Engine) columnsOf(
 	return list, nil
 }
 
-// summarizeRecords groups records by the field s.By, and computes the mean and maximum of the field s.Of in each group.
+// summarizeRecords groups records by the field rule.By, and computes the mean and maximum of the field rule.Of in each
+// group.
 func summarizeRecords(r *plan.RecordList, rule plan.Sum, records []Record, units []Unit) RecordSums {
 	rows := map[string]RecordSum{}
 	column := r.Column(rule.By)
@@ -230,10 +240,12 @@ func (e *Engine) KeyedRecords(ctx context.Context, id string) ([]Record, error) 
 	if r == nil || len(r.Key) == 0 {
 		return nil, nil
 	}
+	// The empty site code selects this site. A register is stored as a case.
 	c, err := e.loadRegister(ctx, Caller{Staff: true}, "", id)
 	if err != nil {
 		return nil, err
 	}
+	// The nil argument is the list of units, which only supplies display names.
 	return c.showRecords(r, c.localSite, Caller{Staff: true}, nil), nil
 }
 
@@ -251,13 +263,14 @@ const (
 	cellMax     = 200 // characters
 )
 
-// Attachments returns the masked records that this site's registers attach to a kind of report. It omits records that
-// were marked as finished before the time from.
+// Attachments returns the records that this site's registers attach to a kind of report, with personal data masked. It
+// omits records that were marked as finished before the time from.
 func (e *Engine) Attachments(ctx context.Context, report string, from time.Time) (list []Attachment, _ error) {
 	registers := e.Plans.InForce().Registers
 	staff := Caller{Staff: true}
 	for i := range registers {
 		r := &registers[i]
+		// r.Attach lists the rules that select records for reports. Keep the rules for this kind of report.
 		rules := slices.DeleteFunc(slices.Clone(r.Attach), func(a plan.Attachment) bool {
 			return !slices.Contains(a.To, report)
 		})

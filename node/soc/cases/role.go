@@ -16,9 +16,11 @@ const countyDepth = 3
 // depth returns a site's depth in the tree. The prefix of a site code has two digits for each tier.
 func depth(s identity.Site) int { return len(s.Prefix()) / 2 }
 
-// tiersUp returns how many tiers of government a role of the emergency plan is above the plan's own tier. This applies
-// only to an office, a role held by a government body, whose Tier is "here", "up1", "up2" and so on. office is false
-// for units (the monitored organisations) and outside parties.
+// tiersUp returns how many tiers of government a role is above the tier for which the emergency plan is written. The
+// plan defines the roles that take part in a case, and the events that each may enter.
+//
+// Only an office, a role held by a government body, has such a position. Its Tier is "here", "up1", "up2" and so on.
+// isOffice is false for units (the monitored organisations) and outside parties.
 func tiersUp(r plan.Role) (n int, isOffice bool) {
 	if r.Tier == "here" {
 		return 0, true
@@ -27,9 +29,11 @@ func tiersUp(r plan.Role) (n int, isOffice bool) {
 	return n, err == nil
 }
 
-// depthOf returns the depth in the tree at which a role is held. Normally the plan's tier "here" is the site of the
-// case. A warning is different, because its site is the issuer, which is above the receivers. If the plan has tiers
-// above its own, "here" is then the counties that receive the warning.
+// depthOf returns the depth in the tree of the site that holds a role. It counts up from the plan's tier "here", which
+// is normally the site of the case.
+//
+// The site of a warning, however, is its issuer, which is above the receivers. So for a warning under a plan that has
+// higher tiers, "here" means the counties that receive the warning.
 func (c *caseState) depthOf(role string) int {
 	r, _ := c.plan.Role(role)
 	tiersAbove, _ := tiersUp(r)
@@ -39,7 +43,8 @@ func (c *caseState) depthOf(role string) int {
 	return depth(c.Site) - tiersAbove
 }
 
-// isRoleAt reports whether a site can act for a role.
+// isRoleAt reports whether a site can act for a role. An office must be at the site's depth. Any site can act for the
+// plan's other roles.
 func (c *caseState) isRoleAt(role string, site identity.Site) bool {
 	_, known := c.plan.Role(role)
 	return known && (!c.isOffice(role) || c.depthOf(role) == depth(site))
@@ -56,9 +61,11 @@ func (c *caseState) isUnitRole(role string) bool {
 	return r.IsUnitKind()
 }
 
-// holdsRole reports whether the caller may act in a role. A unit's user may act only in unit roles. Staff of the site's
-// centre record the actions of units and outside parties. They may also act for an office of their tier, if they hold
-// it or it is vacant.
+// holdsRole reports whether the caller may act in a role. Anyone may act without a role.
+//
+// A unit's user may act only in unit roles. Staff, the people of the site's operations centre, may act on behalf of
+// units and outside parties. They may also act for an office of their site's tier, if they hold that office or nobody
+// does.
 func (c *caseState) holdsRole(caller Caller, role string) bool {
 	switch {
 	case role == "":
@@ -72,8 +79,9 @@ func (c *caseState) holdsRole(caller Caller, role string) bool {
 	return !c.isOffice(role) || oneOf(role, caller.Roles...) || !c.directory.HasHolder(role)
 }
 
-// signers returns the roles that may enter the given kind of event as a step of some approval chain. It returns nil for
-// events that inform, file with or answer another party.
+// signers returns the roles that may enter the given kind of event as a step of an approval chain, which is a sequence
+// of sign-offs in the plan. It returns nil for an event that informs another party, files a report with it, or answers
+// it.
 func (c *caseState) signers(kind string) (roles []string) {
 	if oneOf(kind, informed, filed) || isReplyToBroadcast(kind) { // such a step names its receiver, not a signer
 		return nil
@@ -84,6 +92,7 @@ func (c *caseState) signers(kind string) (roles []string) {
 	}
 	add := func(steps []plan.ApprovalStep) {
 		for _, s := range steps {
+			// Events and roles are identified by their English name, EN.
 			if s.Event.EN == kind {
 				roles = append(roles, s.Who)
 			}
@@ -101,9 +110,11 @@ func (c *caseState) signers(kind string) (roles []string) {
 
 func (c *caseState) inChain(kind string) bool { return len(c.signers(kind)) > 0 }
 
-// hasValidSigner reports whether the event's role, e.By, may enter this kind of event. An event that decides something
-// needs one of its signers. An intermediate step of an approval chain may have any role but not an empty one. That is
-// harmless, because the event satisfies only the step that is assigned to its role.
+// hasValidSigner reports whether the role e.By may enter an event of the kind e.What. Any role may if the kind has no
+// signers.
+//
+// An event that decides something needs one of its signers. An intermediate step of an approval chain needs only a
+// non-empty role. That is harmless, because the event satisfies only the step that is assigned to its role.
 func (c *caseState) hasValidSigner(e *event) bool {
 	signers := c.signers(e.What)
 	decides := isAnnouncement(e.What) || oneOf(e.What, warningProposed, responseStarted, responseEnded)
@@ -121,6 +132,7 @@ func (c *caseState) roleFor(caller Caller, e *event) string {
 	}
 	var allowed []string
 	evalEvent := c.toEvalEvent(e)
+	// Try each role on the plan's evaluator, and keep the roles that it does not refuse because of the role.
 	for _, r := range c.plan.Roles {
 		evalEvent.By = r.EN
 		refused := eval.Refuse(c.plan, c.calendar, c.evalCase, evalEvent)
@@ -136,7 +148,7 @@ func (c *caseState) roleFor(caller Caller, e *event) string {
 		if len(allowed) == 0 {
 			return ""
 		}
-	case len(allowed) == 0: // with this role, the evaluator will refuse the event and give the reason
+	case len(allowed) == 0: // no role is allowed; return any, so that the evaluator refuses the event and gives the reason
 		return c.plan.Roles[0].EN
 	}
 	for _, role := range allowed {
@@ -149,11 +161,13 @@ func (c *caseState) roleFor(caller Caller, e *event) string {
 
 // roleMatters reports whether any rule could depend on the role that enters an event.
 func (c *caseState) roleMatters(e *event) bool {
+	// The role always matters for an extension, and for a step of an approval chain.
 	if e.What == extended || c.inChain(e.What) {
 		return true
 	}
 
-	// A gate is a precondition in the plan. It may restrict its events to the roles in By.
+	// A gate is a precondition that the plan sets for the events in its For list. It may restrict those events to the
+	// roles in By.
 	isProcedureStep := e.Attrs["step"] != ""
 	for _, g := range c.plan.Gates {
 		if len(g.By) > 0 && (matchesEvent(g.For, e.What) || isProcedureStep) {
@@ -175,6 +189,7 @@ func (e *Engine) canSee(caller Caller, r *Row) bool {
 	case caller.Staff:
 		return true
 	case r.Kind.isBroadcast():
+		// r.Site is the site that issued the case, and e.Log.Site is this site.
 		return !r.Sent.IsZero() && e.Lineage.Contains(r.Site, e.Log.Site)
 	}
 	isOwnUnit := r.Site == e.Log.Site && r.Unit.ID != "" && oneOf(r.Unit.ID, caller.Units...)

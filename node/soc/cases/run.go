@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	maxCasesPerRound  = 100                   // the jobs of all cases in a round are committed in one command
+	maxCasesPerRound  = 100                   // a round is one pass over the cases with due jobs; it commits their jobs together
 	debounceDelay     = 10 * time.Millisecond // between two rounds, so that a burst of events is replayed once
 	leaderPoll        = time.Second           // how soon a new leader takes over pending jobs
 	idlePoll          = time.Minute           // how soon a new calendar or a changed system clock is noticed
@@ -19,8 +19,11 @@ const (
 )
 
 // Run keeps this node's rows (the list entries of the cases) current until ctx ends. While the node leads its site, it
-// also runs the jobs that fall due. A job is an automatic action for a case: entering a receipt, sending a notice,
-// checking a notice's delivery, or archiving the case.
+// also runs the jobs that fall due.
+//
+// A job is an automatic action for a case: sending a notice, checking a notice's delivery, adding a receipt, or
+// archiving the case. A receipt is an event of the case that records the delivery of an earlier event to its
+// recipients.
 func (e *Engine) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	background := goroutines.Group{Stop: cancel}
@@ -46,8 +49,9 @@ func (e *Engine) Run(ctx context.Context) error {
 }
 
 // runBackground does the slow work that reads the journal, so that no reminder has to wait while an archive segment is
-// read. It updates the index of the vault (the archive of closed cases), archives the cases that it receives on
-// toArchive, and follows alerts.
+// read. Each pass updates the index of the vault, which is the archive of closed cases. It then archives the cases
+// received on toArchive. If there are none, the leader instead links new alerts to open incidents and exercises, and
+// drafts tickets for unclaimed alerts.
 func (e *Engine) runBackground(ctx context.Context, toArchive <-chan []*caseState) {
 	var casesToArchive []*caseState // the cases to archive in this pass
 	for {
@@ -75,18 +79,21 @@ func (e *Engine) runBackground(ctx context.Context, toArchive <-chan []*caseStat
 func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (wait time.Duration, err error) {
 	wait = idlePoll
 	isLeader := e.IsLeader()
-	selected := map[string][]*event{} // the events of this round's cases, by case number
+	selected := map[string][]*event{} // by case number, the events of each case that this round handles
 	if err := e.withFreshIndex(ctx, func(i *index) {
 		if len(i.queue) > 0 {
 			wait = min(wait, time.Until(i.queue[0].nextChange))
 		}
+		// i.pending holds the cases with due jobs. Only the leader runs these jobs. Another node just shortens its
+		// wait, in case it becomes the leader.
 		for entry := range i.pending {
 			wait = min(wait, leaderPoll)
 			if !isLeader || len(selected) == maxCasesPerRound {
 				break
 			}
-			// Schedule a retry in advance, in case the job fails. The event of a completed job clears retryAt. Marking
-			// the entry as stale makes the index recompute its row.
+			// Select the case, and schedule a retry in advance in case its job fails. The event of a completed job
+			// clears retryAt. The retry is delayed further while the case's site is over its rate limit. Marking the
+			// entry as stale makes the index recompute its row.
 			selected[entry.number] = entry.events
 			entry.retryAt = time.Now().Add(jobRetryDelay)
 			i.stale[entry] = true
@@ -105,8 +112,8 @@ func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (w
 			continue
 		}
 		jobCount := batch.add(c)
-		// Charge the rate limit only for cases from the counties below this site (c.here). A county is the first six
-		// digits of a site code. wasAbove also covers a county that has since moved elsewhere in the tree.
+		// Charge the rate limit only for cases from the counties that are below this site, or were below it before a
+		// move. A county's code is the first six digits of a site code.
 		if county := c.Site[:6]; c.wasAbove(c.localSite, county) {
 			e.limiter.charge(c.Site, jobCount)
 			if e.limiter.delay(c.Site) > 0 {
@@ -126,7 +133,7 @@ func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (w
 
 // jobBatch holds the jobs of one round.
 type jobBatch struct {
-	// sentRecords holds the events that record notices as sent.
+	// receipts holds the new receipt events of each case. sentRecords holds the events that record notices as sent.
 	receipts, sentRecords []*change
 	notices               []Notice
 	closed                []*caseState
@@ -135,7 +142,7 @@ type jobBatch struct {
 
 // add adds the due jobs of a case, and returns the number of events that they will write.
 func (b *jobBatch) add(c *caseState) int {
-	// The clocks of a case are its deadlines.
+	// clocks returns the deadlines of the case.
 	clocks := c.allDeadlines()
 	due, _ := c.dueJobs(clocks)
 	receipts := &change{caseState: c}
@@ -163,7 +170,8 @@ func (b *jobBatch) add(c *caseState) int {
 			if notice.ToDutyOfficer || len(notice.Units)+len(notice.People) > 0 {
 				b.notices = append(b.notices, *notice)
 			}
-		// A job without an action archives the case, but only when no other job is due.
+		// A job with none of these three fields set is the job that archives the case. It runs only when no other job
+		// is due.
 		case len(due) == 1:
 			b.closed = append(b.closed, c)
 		}
@@ -185,8 +193,8 @@ func (e *Engine) runJobs(ctx context.Context, batch *jobBatch) error {
 	return errors.Join(receiptErr, e.commitChanges(ctx, batch.sentRecords))
 }
 
-// commitChanges appends the events of the changes to the replicated log, in which each event is one entry, called an
-// act.
+// commitChanges appends the events of the changes to the replicated log. Each event becomes one log entry, which is
+// called an act.
 func (e *Engine) commitChanges(ctx context.Context, changes []*change) error {
 	var all []acts.Draft
 	for _, ch := range changes {

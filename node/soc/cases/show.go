@@ -13,8 +13,8 @@ import (
 // openingEvent returns the event that opened the case, or an empty event if there is none.
 func (c *caseState) openingEvent() *event { return cmp.Or(c.first(opened), &event{}) }
 
-// level returns the case's severity level under its emergency plan. A warning has the level of its colour. Any other
-// case has no level until an event has graded it.
+// level returns the case's severity level under its emergency plan. A warning is issued with a colour, such as red or
+// orange, and the plan maps that colour to a level. Any other case has no level until an event has assigned one.
 func (c *caseState) level() Level {
 	switch {
 	case c.Kind == KindWarning:
@@ -29,6 +29,9 @@ func (c *caseState) level() Level {
 //
 // A case is an incident, a ticket, a warning or a period. A ticket asks a unit (a monitored organization) to fix a
 // problem. A period is an exercise or a time of heightened protection.
+//
+// A case consists of events, whose kind is in the field What. c.first and c.last return the first and the last event of
+// any of the given kinds, or nil. The time of a nil event is zero.
 func (c *caseState) row(clocks []clock) Row {
 	class, _ := c.plan.Class(c.evalCase.Facts["class"])
 	r := Row{
@@ -61,11 +64,14 @@ func (c *caseState) row(clocks []clock) Row {
 		if e.act.Case.Topic != topicLocal {
 			r.Changed = latest(r.Changed, e.act.At)
 		}
-		// Any event that the unit's user has entered counts as an answer to a ticket.
+		// Answered is the time of the first reaction to the case, such as its verification or a fix. In a ticket, any
+		// event that the unit's user has entered counts too.
 		if e.Unit != "" && c.Kind == KindTicket {
 			r.Answered = earliest(r.Answered, e.At)
 		}
 	}
+	// Collect the addresses and assets from the case itself and from each step (hop) of the attack. hop.Group is the ID
+	// of the alert group from which a step was taken, if any.
 	r.addEndpoints(Hop{Target: c.Address, Asset: c.Asset.Name})
 	for _, hop := range c.attackPath() {
 		r.addEndpoints(hop)
@@ -133,6 +139,7 @@ func (c *caseState) stages() (list []Phase) {
 		add("发现", "discovery", c.first(discovered, opened).time())
 		add("通知", "notice", c.first(noticeSent).time())
 		noticeStage := &list[len(list)-1]
+		// Missed means that the notice was sent, but has reached nobody.
 		noticeStage.Missed = c.deliveryStatus().Missed()
 		add("整改", "fix", cmp.Or(retestRequest, c.retestPassed()).time())
 		add("复测", "retest", c.retestPassed().time())
@@ -184,6 +191,7 @@ const hopsMax = 200
 func (c *caseState) attackPath() (hops []Hop) {
 	for _, e := range c.all(AlertsAdded, HopAdded) {
 		hop := Hop{At: e.At, Source: e.Attrs["source"], Target: e.Attrs["target"], Description: e.Text}
+		// An event that adds an alert group carries a complete step. Other events describe a step in their attributes.
 		if e.Hop != nil {
 			hop = *e.Hop
 			hops = slices.DeleteFunc(hops, func(h Hop) bool { return h.Group == hop.Group })
@@ -196,6 +204,7 @@ func (c *caseState) attackPath() (hops []Hop) {
 	return hops
 }
 
+// members returns the people who have joined the case and have not left it.
 func (c *caseState) members() (list []Member) {
 	for _, e := range c.all(MemberJoined, MemberLeft) {
 		list = slices.DeleteFunc(list, func(m Member) bool { return m.Name == e.Attrs["name"] })
@@ -224,8 +233,9 @@ func (c *caseState) canRead(who Caller, e *event) bool {
 	return e.origin() == c.localSite && e.Unit != "" && oneOf(e.Unit, who.Units...)
 }
 
-// objections finds the events that the plan would have refused, and returns the refusals by event ID. Each event is
-// checked against all earlier events. The site that accepted the event may not yet have received some of those.
+// objections finds the events that the emergency plan would have refused, and returns the refusals by event ID. Each
+// event is checked against all earlier events. Such an event can exist because the site that accepted it had not yet
+// received some of the earlier ones.
 func (c *caseState) objections() map[string]*Refusal {
 	// Registers, which are lists of records that a site must keep, are not checked. Neither is a case of a site above,
 	// such as a warning: this site does not know the proposals that preceded its events.
@@ -243,9 +253,11 @@ func (c *caseState) objections() map[string]*Refusal {
 	return found
 }
 
-// deliveryKey identifies one delivery status of a ticket's notice.
+// deliveryKey identifies one delivery status of a ticket's notice. sent is the ID of the event that sent the notice.
 type deliveryKey struct{ sent, state string }
 
+// timeline returns one line for each event that is shown to the caller. tasks supplies the descriptions of the tasks to
+// which events refer.
 func (c *caseState) timeline(who Caller, tasks []task) []Line {
 	lines := []Line{}
 	objections := c.objections()
@@ -274,7 +286,8 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 			Objection: objections[e.id()],
 			Unsigned:  e.act.Unsigned,
 		}
-		// A delivery status is shown only if it is final and differs from the previous one.
+		// A delivery status is shown only if it is final and differs from the previous one. deliveryTexts has a text
+		// only for the final states, so l.What is empty for the others.
 		if e.Delivery != nil {
 			status := deliveryKey{sent: e.Attrs["event"], state: e.Delivery.State}
 			l.What = deliveryTexts[status.state]
@@ -287,6 +300,7 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 		for key, v := range e.Attrs {
 			l.Attrs[key] = localizeValue(c.plan, key, v)
 		}
+		// An event names its task either by ID, or by the procedure step that the task stands for.
 		isEventsTask := func(t task) bool { return oneOf(t.ID, e.Attrs["task"], stepPrefix+e.Attrs["step"]) }
 		if i := slices.IndexFunc(tasks, isEventsTask); i >= 0 {
 			// A task's text in the plan may begin with a generic term for an office. Replace that term with the
@@ -303,9 +317,10 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 	clocks := c.allDeadlines()
 	tasks := c.tasks(c.unitOf(who))
 	v := View{
-		Row:        c.row(clocks).redactFor(who),
-		Now:        c.now,
-		Asset:      c.Asset,
+		Row:   c.row(clocks).redactFor(who),
+		Now:   c.now,
+		Asset: c.Asset,
+		// c.edition is the version of the emergency plan that applies to the case.
 		Plan:       planNameOf(c.edition),
 		Stages:     c.stages(),
 		Timeline:   c.timeline(who, tasks),
@@ -324,6 +339,7 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 	if c.Kind == KindPeriod || c.canRead(who, c.openingEvent()) {
 		v.Text = c.openingEvent().Text
 	}
+	// A unit's user sees nothing further of an incident.
 	if !who.Staff && c.Kind == KindIncident {
 		return v
 	}
@@ -352,8 +368,8 @@ func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) 
 	v.InCharge = c.inCharge()
 	v.Confirmations = c.confirmations()
 	v.Vulnerabilities = c.vulnerabilities()
-	// The seal is a digest in the closing event, by which this site's copy of the case is compared with the closing
-	// site's.
+	// The seal is a digest that the closing site has stored in the closing event. checkSeal compares it with this
+	// site's copy of the case.
 	v.Seal = c.checkSeal()
 	v.Summary = cmp.Or(c.last(Summarised), &event{}).Text
 	for _, network := range c.attackers() {
@@ -373,7 +389,8 @@ func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) 
 		}
 		v.Public = Public{Text: draft.Text, Who: draft.Who, Approval: &step}
 	}
-	// Approval chains and draft forms are shown only at the case's site and above it.
+	// Approval chains (the approvals that an action needs, in order) and draft forms are shown only at the case's site
+	// and above it.
 	if !c.tree.Contains(c.localSite, c.Site) {
 		return
 	}
@@ -387,6 +404,7 @@ func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) 
 	}
 }
 
+// levelTables returns the plan's tables that map the facts of a case to a severity level.
 func (c *caseState) levelTables() []plan.Table {
 	if c.Kind == KindWarning {
 		return c.plan.Warning.Tables

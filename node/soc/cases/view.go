@@ -28,8 +28,9 @@ type Row struct {
 	Drill       bool     `json:"drill,omitempty"`
 	Class       Word     `json:"class,omitzero"`
 	ParentClass Word     `json:"family,omitzero" doc:"the class above it"`
-	Level       Level    `json:"level,omitzero" doc:"as decided; of a warning, that of its colour"`
-	Colour      Word     `json:"colour,omitzero"`
+	// Level is the level that was decided. For a warning, it is the level that corresponds to the warning's Colour.
+	Level  Level `json:"level,omitzero" doc:"as decided; of a warning, that of its colour"`
+	Colour Word  `json:"colour,omitzero"`
 	// Severity is the severity of a ticket, from 1 (critical) to 4 (low).
 	Severity int  `json:"severity,omitempty"`
 	Stage    Word `json:"stage"`
@@ -41,7 +42,9 @@ type Row struct {
 	Occurred time.Time `json:"occurred,omitzero"`
 	Opened   time.Time `json:"opened"`
 	Sent     time.Time `json:"sent,omitzero" doc:"when a ticket, warning or period first went out"`
-	Delivery Delivery  `json:"reach,omitzero" doc:"of a ticket that was sent, for staff: whom it has reached"`
+	// Delivery shows staff which people the notice of a sent ticket has reached.
+	Delivery Delivery `json:"reach,omitzero" doc:"of a ticket that was sent, for staff: whom it has reached"`
+	// Answered is when the case was verified, or when the unit first responded.
 	Answered time.Time `json:"answered,omitzero" doc:"verified, or first answered by the unit"`
 	Changed  time.Time `json:"changed"`
 	Closed   time.Time `json:"closed,omitzero" doc:"from then on it is read-only"`
@@ -52,13 +55,15 @@ type Row struct {
 	// ReportingStats shows how punctually each party has reported.
 	ReportingStats []ReportingStats `json:"conduct,omitempty"`
 
+	// SourceIPs holds the sources in the case's attack path. TargetIPs holds the targets in that path and the case's
+	// own address. These two fields and AssetNames are shown only to staff.
 	SourceIPs []string `json:"source_ips,omitempty" doc:"the sources of its path; this and the next two are for staff"`
 	TargetIPs []string `json:"target_ips,omitempty" doc:"its address, and the targets of its path"`
 	// AssetNames holds the names of the assets at TargetIPs.
 	AssetNames []string `json:"asset_names,omitempty" doc:"what stands at these"`
 }
 
-// Listing is a page of cases, the newest first.
+// Listing is a page of cases, the newest first. Open counts the open cases that match the filter, on all pages.
 type Listing struct {
 	Rows []Row  `json:"rows"`
 	Open int    `json:"open" doc:"open cases that fit, on all pages"`
@@ -75,43 +80,51 @@ type Level struct {
 // View is the full state of a case, derived from its events, for one caller at one time.
 type View struct {
 	Row
-	Now       time.Time         `json:"now"`
-	Text      string            `json:"text,omitempty"`
-	Informant string            `json:"informant,omitempty"`
-	Asset     Asset             `json:"asset,omitzero"`
-	Plan      PlanName          `json:"plan"`
-	Facts     map[string]string `json:"facts,omitempty"`
-	Advice    Advice            `json:"advice,omitzero"`
-	Stages    []Phase           `json:"stages,omitempty"`
-	Clocks    []Clock           `json:"clocks,omitempty" doc:"open ones first, the soonest first"`
-	Timeline  []Line            `json:"timeline" doc:"the oldest first"`
-	Path      []Hop             `json:"path,omitempty"`
-	Tasks     []Task            `json:"tasks,omitempty"`
-	Chains    []Chain           `json:"chains,omitempty"`
-	Forms     []Form            `json:"forms,omitempty" doc:"this site's drafts"`
-	Reports   []Report          `json:"reports,omitempty" doc:"papers that were sent; the last is what a warning or notice says now"`
-	Members   []Member          `json:"members,omitempty"`
-	Files     []File            `json:"files,omitempty"`
-	Receivers []Receiver        `json:"receivers,omitempty" doc:"of a warning or period: sites from this one down, and their units"`
+	Now  time.Time `json:"now"`
+	Text string    `json:"text,omitempty"`
+	// Informant names the person who reported the matter.
+	Informant string   `json:"informant,omitempty"`
+	Asset     Asset    `json:"asset,omitzero"`
+	Plan      PlanName `json:"plan"`
+	// Facts holds the properties of the incident that the plan asks for, from which the level is advised.
+	Facts    map[string]string `json:"facts,omitempty"`
+	Advice   Advice            `json:"advice,omitzero"`
+	Stages   []Phase           `json:"stages,omitempty"`
+	Clocks   []Clock           `json:"clocks,omitempty" doc:"open ones first, the soonest first"`
+	Timeline []Line            `json:"timeline" doc:"the oldest first"`
+	Path     []Hop             `json:"path,omitempty"`
+	Tasks    []Task            `json:"tasks,omitempty"`
+	Chains   []Chain           `json:"chains,omitempty"`
+	Forms    []Form            `json:"forms,omitempty" doc:"this site's drafts"`
+	// Reports holds the documents that were sent. For a warning or notice, the last one is the current text.
+	Reports   []Report   `json:"reports,omitempty" doc:"papers that were sent; the last is what a warning or notice says now"`
+	Members   []Member   `json:"members,omitempty"`
+	Files     []File     `json:"files,omitempty"`
+	Receivers []Receiver `json:"receivers,omitempty" doc:"of a warning or period: sites from this one down, and their units"`
 	// DeliveryPreview shows whom an open ticket would reach if it were sent now.
-	DeliveryPreview Delivery  `json:"reach_if_sent,omitzero" doc:"of an open ticket, for the staff of its own site: whom it would reach now; pending or nobody"`
-	ConfirmBy       time.Time `json:"confirm_by,omitzero"`
-	Indicators      string    `json:"indicators,omitempty"`
-	Public          Public    `json:"public,omitzero"`
+	DeliveryPreview Delivery `json:"reach_if_sent,omitzero" doc:"of an open ticket, for the staff of its own site: whom it would reach now; pending or nobody"`
+	// ConfirmBy is the time by which the receivers should confirm a warning.
+	ConfirmBy  time.Time `json:"confirm_by,omitzero"`
+	Indicators string    `json:"indicators,omitempty"`
+	Public     Public    `json:"public,omitzero"`
 	// Offers lists the further entries that the plan allows now.
 	Offers       []Offer `json:"offers,omitempty" doc:"what else the plan lets happen now"`
 	SimilarCases []Row   `json:"like,omitempty" doc:"closed incidents of the same class"`
 
+	// InCharge is the group of roles that currently leads an incident.
 	InCharge        InCharge        `json:"in_charge,omitzero" doc:"of an incident"`
 	Confirmations   []Confirmation  `json:"people,omitempty" doc:"of a warning or period: who was notified at this site, or has confirmed here"`
 	Vulnerabilities []Vulnerability `json:"vulnerabilities,omitempty"`
-	Attackers       []string        `json:"attackers,omitempty" doc:"of an exercise; not shown below its site"`
-	Summary         string          `json:"summary,omitempty" doc:"of a period"`
+	// Attackers lists the addresses of an exercise's attacking team. It is hidden from the sites below the exercise's
+	// site.
+	Attackers []string `json:"attackers,omitempty" doc:"of an exercise; not shown below its site"`
+	Summary   string   `json:"summary,omitempty" doc:"of a period"`
 	// Seal compares this site's copy of a closed case with the copy of the site that closed it.
 	Seal Seal `json:"seal,omitzero" doc:"of a closed incident or ticket"`
 }
 
-// Asset is the directory's entry for the address at the time the case was opened.
+// Asset is the directory's entry for the address at the time the case was opened. CII marks critical information
+// infrastructure. Data is the most sensitive kind of data that the asset holds, as a term of the plan.
 type Asset struct {
 	Name      string `json:"name,omitempty"`
 	System    string `json:"system,omitempty"`
@@ -123,7 +136,8 @@ type Asset struct {
 	Data      string `json:"data,omitempty" doc:"the gravest kind that it holds, in the words of plans"`
 }
 
-// PlanName identifies an edition of a plan.
+// PlanName identifies an edition of a plan. For a case from a site below, Conflict says how its plan conflicts with the
+// plans in force at this site.
 type PlanName struct {
 	ID      string `json:"id"`
 	Name    Word   `json:"name"`
@@ -133,7 +147,8 @@ type PlanName struct {
 	Conflict string `json:"conflict,omitempty" doc:"of a case from below: where its plan departs from the plans in force here"`
 }
 
-// Advice is the level that the plan's tables recommend for a set of facts.
+// Advice is the level that the plan's tables recommend for a set of facts. Because lists the facts that determine the
+// level. Unanswered lists the missing facts that could each raise the level.
 type Advice struct {
 	Level   Level  `json:"level,omitzero"`
 	Clause  string `json:"clause,omitempty"`
@@ -142,7 +157,8 @@ type Advice struct {
 	Unanswered []Word `json:"unanswered,omitempty" doc:"questions whose answer alone may raise the level"`
 }
 
-// Phase is a stage in the progress of a case.
+// Phase is a stage in the progress of a case. At is when the stage was passed, and Now marks the current stage. Missed
+// marks the notice stage of a ticket whose notice has reached nobody.
 type Phase struct {
 	Name   Word      `json:"name"`
 	At     time.Time `json:"at,omitzero" doc:"when it was passed"`
@@ -159,7 +175,8 @@ type Offer struct {
 	Prompts []string `json:"ask,omitempty" doc:"keys of said for the person to fill: level, class, facts, reason, result, colour, until, answered, outcome"`
 	// Form names the form whose draft is submitted with the entry.
 	Form string `json:"form,omitempty" doc:"whose draft goes with it"`
-	Sign bool   `json:"sign,omitempty" doc:"is signed with the person's own key"`
+	// Sign means that the user must sign the entry with their personal key.
+	Sign bool `json:"sign,omitempty" doc:"is signed with the person's own key"`
 	// OnBehalf means that the caller does not hold the role, so Entry.DecidedBy must name the person who decided.
 	OnBehalf bool `json:"foreign,omitempty" doc:"the role is not the caller's: it takes stated"`
 	// Refusal says why the entry cannot be submitted yet. It is nil if it can.
@@ -224,7 +241,9 @@ type Due struct {
 }
 
 // Line is an event on the timeline. At is when it happened, and Entered is when it was recorded. What is the kind of
-// event, By the role that acted, and To the receivers.
+// event, By the role that acted, and To the receivers. Who is the user who entered the event, and is zero if the
+// program did. DecidedBy names the person on whose behalf it was entered. Corrected means that a later event has
+// corrected it.
 type Line struct {
 	ID        string          `json:"id"`
 	At        time.Time       `json:"at"`
@@ -244,7 +263,8 @@ type Line struct {
 	Objection *Refusal `json:"objection,omitempty" doc:"it stands, but by what is known now the plan would have refused it"`
 }
 
-// Hop is one step of an attack.
+// Hop is one step of an attack. Source is the attacker and Target the victim, if the alerts distinguish them. Asset
+// names the asset at Target, How describes the step, and Group is the alert group that it comes from.
 type Hop struct {
 	At          time.Time `json:"at"`
 	Source      string    `json:"source" doc:"the attacker, where the alerts tell"`
@@ -271,6 +291,8 @@ type Task struct {
 	// Offer is the entry that marks the task as done. Its Refusal is set while the task is blocked.
 	Offer *Offer `json:"offer,omitempty" doc:"its refusal is the lock"`
 
+	// Act names the response action that the site's devices carry out when the task is marked as done. ResponseAction
+	// is its full definition.
 	Act            string    `json:"act,omitempty" enum:"block,isolate" doc:"what the site's devices do when it is ticked off"`
 	ResponseAction *plan.Act `json:"-"`
 }
@@ -282,7 +304,7 @@ type Chain struct {
 	Clause  string `json:"clause,omitempty"`
 }
 
-// Step is one step of a Chain.
+// Step is one step of a Chain. Offer is set on the next step to be taken, and on a step that still has to be signed.
 type Step struct {
 	What      Word      `json:"what"`
 	Role      Word      `json:"role"`
@@ -295,13 +317,15 @@ type Step struct {
 	Offer     *Offer     `json:"offer,omitempty" doc:"of the next step, and of one that is owed a signature"`
 }
 
-// Signature is a person's signature over a document.
+// Signature is a person's signature over a document. Digest is the SM3 hash of the printed document. Proof holds the
+// signer's key, the signature, and the evidence that authenticates them.
 type Signature struct {
 	Digest string `json:"digest" doc:"SM3 of the printed paper"`
 	Proof  []byte `json:"proof" doc:"key, signature and what vouches for them"`
 }
 
-// Form is this site's draft of a form.
+// Form is this site's draft of a form. Begun means that someone has written in it. Digest identifies its text, and an
+// approval counts only for the text that was approved.
 type Form struct {
 	Name      Word       `json:"name"`
 	Clause    string     `json:"clause,omitempty"`
@@ -314,7 +338,8 @@ type Form struct {
 	Send []Offer `json:"send,omitempty" doc:"one for each who owes it; once it was sent, for a new version"`
 }
 
-// FormItem is one field of a form.
+// FormItem is one field of a form. If the program filled it in, Source names the data that it used, in the plan's
+// notation. Merged means that two people edited the field at the same time, so that it holds both texts.
 type FormItem struct {
 	Name    string    `json:"name"`
 	Value   string    `json:"value"`
@@ -382,8 +407,10 @@ type File struct {
 	StoredHere bool          `json:"here,omitempty" doc:"it can be fetched from this site"`
 }
 
-// Receiver is a site or unit that a warning or period is addressed to. A warning's colour shows its severity, and the
-// receiver must confirm the warning again whenever the colour changes.
+// Receiver is a site or unit that a warning or period is addressed to. Unit is zero if the receiver is the site itself.
+// Via is empty if the confirmation was made on the platform. Done lists the IDs of the completed tasks.
+//
+// A warning's colour shows its severity, and the receiver must confirm the warning again whenever the colour changes.
 type Receiver struct {
 	Site      identity.Site `json:"site"`
 	Unit      Unit          `json:"unit,omitzero" doc:"absent: the site itself"`
@@ -402,7 +429,8 @@ type Public struct {
 	Approval *Step  `json:"approval,omitempty"`
 }
 
-// ReportingStats counts an office's or unit's reports by outcome.
+// ReportingStats counts the reports of an office (a government body) or a unit by outcome. Missing counts the required
+// reports that were not made.
 type ReportingStats struct {
 	Site    identity.Site `json:"site"`
 	Who     Word          `json:"who"`
@@ -442,7 +470,7 @@ type Record struct {
 	RecordDetails
 }
 
-// Vocabulary lists the terms that a plan offers for selection.
+// Vocabulary lists the terms that a plan offers for selection. Colours is ordered from the most severe.
 type Vocabulary struct {
 	Plan    PlanName `json:"plan"`
 	Classes []Choice `json:"classes" doc:"each with its sub-classes"`
@@ -454,7 +482,9 @@ type Vocabulary struct {
 	Forms   []Choice `json:"forms" doc:"kind is that of the cases it serves, values are its fields"`
 }
 
-// Choice is a term with its possible values.
+// Choice is a term with its possible values. The meaning of Kind and Values depends on the term. For a class, Values
+// lists its subclasses. For a fact, Kind is its type. For a role, Kind is its administrative tier. For a form, Kind is
+// the kind of case that uses it, and Values lists its fields.
 type Choice struct {
 	Name   Word   `json:"name"`
 	Kind   string `json:"kind,omitempty" doc:"of a fact: choice, yes or no, number"`

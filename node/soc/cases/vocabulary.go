@@ -11,11 +11,12 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// These are the built-in kinds of events in a case. Every emergency plan has them in addition to the kinds that it
-// defines.
+// These are the built-in kinds of events in a case, such as an incident or a ticket. The emergency plan, which
+// prescribes how a site handles cases, defines further kinds.
 //
 // A user records an event by submitting an Entry. Each comment lists the data that the Entry carries: capitalized names
-// are its fields, and the names after "attrs:" are keys of its Attrs.
+// are its fields, and the names after "attrs:" are keys of its Attrs. The attribute "event" is the ID of an earlier
+// event. A register is a list of records that the plan requires a site to keep, such as a list of experts.
 const (
 	Noted   = "noted"   // Text; also used for a ticket's conversation
 	Decided = "decided" // Text
@@ -24,20 +25,20 @@ const (
 	Dismissed          = "dismissed"
 	AlertsAdded        = "alerts added"   // Groups
 	HopAdded           = "hop added"      // Text; attrs: source, target. A step of the attack path
-	MemberJoined       = "member joined"  // attrs: name, duty, office, phone; or register and record
+	MemberJoined       = "member joined"  // attrs: name, duty, office, phone; or register and record, from which these are copied
 	MemberLeft         = "member left"    // attrs: name
-	TaskAdded          = "task added"     // Text; attrs: owner, until, needs (an event or another task's ID)
+	TaskAdded          = "task added"     // Text; attrs: owner, until, needs (the prerequisite: a kind of event, or another task's ID)
 	TaskDone           = "task done"      // attrs: task
 	TaskReopened       = "task reopened"  // attrs: task
-	FileWithdrawn      = "file withdrawn" // attrs: sm3
+	FileWithdrawn      = "file withdrawn" // attrs: sm3 (the file's digest)
 	DocumentApproved   = "paper approved" // attrs: form, digest
-	Signed             = "signed"         // attrs: event. Signs an approval afterwards
+	Signed             = "signed"         // attrs: event. Adds a digital signature to an earlier approval
 	ReceiptSigned      = "receipted"      // attrs: event. A person acknowledges receipt of a report
 	Corrected          = "corrected"      // attrs: event, reason, and the corrected values (at, level …)
-	ReportFaultFound   = "faulted"        // attrs: finding (false, withheld), reason. A higher site's ruling
-	Reminded           = "reminded"       // To; if empty, all who have not confirmed
-	PublicDrafted      = "public drafted" // Text
-	PublicCleared      = "public cleared" // must be entered by a person other than the author
+	ReportFaultFound   = "faulted"        // attrs: finding, reason. A higher site rules that a report was false or withheld
+	Reminded           = "reminded"       // To (whom to remind); if empty, all recipients who have not confirmed
+	PublicDrafted      = "public drafted" // Text: the draft of a public statement
+	PublicCleared      = "public cleared" // approves that draft; must be entered by a person other than its author
 	RegisterEntryAdded = "register entry" // Fields; attrs: register, day, month, year, replaces
 
 	UsersWarned = "users warned" // Text, for all people of the incident's unit
@@ -45,7 +46,7 @@ const (
 	// vulnerability
 	VulnerabilityAdded = "vulnerability added"
 	AttackersNamed     = "attackers named" // Text: addresses and networks of an exercise's attacking team
-	Summarised         = "summarised"      // Text: the summary of a key protection period or exercise
+	Summarised         = "summarised"      // Text: the summary of an exercise, or of a period of heightened protection
 )
 
 // Events that the program enters by itself.
@@ -113,9 +114,9 @@ const (
 	inWriting = "written"
 )
 
-// localize returns a term in both languages, given the English name under which it is stored. chapter is the section of
-// the plan that defines the term. If the plan has no Chinese name for it, the built-in name is used, or else the
-// English one.
+// localize returns a term as a Word, which holds the Chinese text and then the English text. name is the English name
+// under which the term is stored. chapter is the section of the plan that defines the term. If the plan has no Chinese
+// name for the term, the built-in name is used, or else the English one.
 func localize(p *plan.Plan, chapter, name string) Word {
 	if zh := p.ChineseName(chapter, name); zh != name {
 		return Word{zh, name}
@@ -148,7 +149,7 @@ var spanUnits = map[plan.Unit]string{
 
 // localizeSpan formats a length of time in both languages. In English, one unit loses its plural "s".
 func localizeSpan(p *plan.Plan, s plan.Span) Word {
-	// A span without a number is a term such as "at once".
+	// s.N is 0 for a span without a number. s.Word then holds a term from the plan's chapter "due", such as "at once".
 	switch s.N {
 	case 0:
 		return localize(p, "due", s.Word)
@@ -193,6 +194,7 @@ func advise(p *plan.Plan, tables []plan.Table, facts map[string]string) Advice {
 	for _, key := range eval.Unanswered(p, tables, facts, row.Level) {
 		a.Unanswered = append(a.Unanswered, localize(p, "fact", key))
 	}
+	// row is the row of the grading table that matched, and row.If holds its conditions.
 	for _, c := range row.If {
 		fact := localize(p, "fact", c.Key)
 		answer := localizeValue(p, c.Key, facts[c.Key])
@@ -209,7 +211,7 @@ func wordsOf(list []plan.Word) []Word {
 	return words
 }
 
-// vocabulary lists the terms of a plan from which users can choose.
+// vocabulary lists the terms of a plan from which users can choose. An edition is one version of a plan.
 func vocabulary(edition *activeplan.Edition) Vocabulary {
 	v := Vocabulary{
 		Plan:    planNameOf(edition),
@@ -237,6 +239,7 @@ func vocabulary(edition *activeplan.Edition) Vocabulary {
 	for _, c := range edition.Warning.Colours {
 		v.Colours = append(v.Colours, Word(c.Word))
 	}
+	// For a role, Kind holds its tier: "here" for this site, "up1" for the site above, and so on.
 	for _, r := range edition.Roles {
 		v.Roles = append(v.Roles, Choice{Name: Word(r.Word), Kind: r.Tier})
 	}

@@ -11,8 +11,8 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// isAnnouncement reports whether an event of the kind what issues a warning, changes its colour or clears it. The
-// colour of a warning is its severity.
+// isAnnouncement reports whether an event of the given kind issues a warning, changes its colour or clears it. An event
+// is an entry in a case's history, and its What field is its kind. The colour of a warning is its severity.
 func isAnnouncement(what string) bool {
 	return oneOf(what, warningIssued, warningRaised, warningLowered, warningCleared)
 }
@@ -29,7 +29,7 @@ func (c *caseState) announcement() *event {
 }
 
 // proposal returns the proposal to issue, change or clear the warning that awaits a decision, or nil. A proposal is
-// pending until the next announcement.
+// pending if no announcement has been made since.
 func (c *caseState) proposal() *event {
 	if p := c.last(warningProposed); follows(p, c.announcement()) {
 		return p
@@ -55,8 +55,8 @@ func (c *caseState) colourOf(e *event) plan.Colour {
 	return colour
 }
 
-// nextAnnouncement returns the announcement that would follow from the proposal. Proposing the colour in force means
-// proposing to clear the warning.
+// nextAnnouncement returns the kind of announcement that would follow from the proposal. Proposing the colour in force
+// means proposing to clear the warning. If an issued warning has no proposal, the result defaults to warningRaised.
 func (c *caseState) nextAnnouncement() string {
 	// A lower Level is more severe.
 	switch current, next := c.colour().Level, c.nextColour().Level; {
@@ -72,6 +72,9 @@ func (c *caseState) nextAnnouncement() string {
 
 // refuseWarning returns a refusal if e breaks a rule on announcing or confirming a warning or period, and otherwise
 // nil. A lower Level is more severe.
+//
+// A confirmation or reminder holds the ID of the announcement that it refers to in Attrs["event"]. A confirmation with
+// a nonempty To is recorded on behalf of those receivers, and its DecidedBy names the person who actually confirmed.
 func (c *caseState) refuseWarning(e *event) *Refusal {
 	if !c.Kind.isBroadcast() {
 		return nil
@@ -104,7 +107,8 @@ func (c *caseState) confirmation(unit string) *event {
 		if e.What != confirmed {
 			return false
 		}
-		// Either the unit or site confirmed by itself, or the confirmation was recorded on its behalf.
+		// Either the unit or site confirmed by itself, or the confirmation was recorded on its behalf. e.origin is the
+		// site that recorded the event. c.localSite is this site, and c.Site is the site that opened the case.
 		own := e.Unit == unit && e.origin() == c.localSite && len(e.To) == 0
 		applies := own || oneOf(receiverKey{site: c.localSite, unit: unit}, c.addresseesOf(e)...)
 		return applies && e.Attrs["event"] == a.id()
@@ -131,7 +135,8 @@ func (c *caseState) confirmationClocks(unit string) []clock {
 		After:      a.What,
 		Start:      a.At,
 		Due:        plan.Due{At: c.after(a.At, within)},
-		// Open lists the receivers that are still outstanding. One unnamed receiver keeps the clock open.
+		// Open lists the receivers for which the deadline is still outstanding. It holds one unnamed receiver, because
+		// a deadline with an empty list would count as met.
 		Open: []string{""},
 	})
 	deadline.Within = localizeSpan(c.plan, within)
@@ -145,6 +150,8 @@ func (c *caseState) warningChains() []chain {
 	announcements := c.all(warningIssued, warningRaised, warningLowered, warningCleared)
 	what := c.nextAnnouncement()
 	colour := c.nextColour()
+	// Without a proposal, show the chain that led to the last announcement. Remove that announcement from the list, so
+	// that the list ends with the one before it.
 	if n := len(announcements); n > 0 && c.proposal() == nil {
 		what = announcements[n-1].What
 		announcements = announcements[:n-1]
@@ -210,7 +217,7 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 		}
 		return append(list, Entry{What: Dismissed})
 	}
-	mustConfirm := c.tree.Above(c.Site, c.localSite) || !who.Staff // Staff is false for a unit's user
+	mustConfirm := c.tree.Above(c.Site, c.localSite) || !who.Staff // the caller belongs to a site below the issuer, or to a unit (Staff is false)
 	if mustConfirm && !c.hasConfirmed(who.Person, c.unitOf(who)) {
 		list = append(list, Entry{What: confirmed, Attrs: map[string]string{"event": a.id()}})
 	}
@@ -218,6 +225,7 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 		return list
 	}
 	list = append(list, Entry{What: Reminded})
+	// Only the issuing site and the sites above it may change the warning.
 	if !c.tree.Contains(c.localSite, c.Site) {
 		return list
 	}
@@ -253,8 +261,8 @@ func (c *caseState) isAddressedTo(site identity.Site) bool {
 	return len(c.Targets) == 0 || slices.ContainsFunc(c.Targets, isAboveOrBelow)
 }
 
-// isShownAt reports whether a site shows the case at all. That is so if the case is addressed to the site, or if the
-// data of the case's own site passes or once passed through it (Carried).
+// isShownAt reports whether a site shows the case at all. That is so if the case is addressed to the site. It is also
+// so if the site relays, or once relayed, the data of the site that opened the case.
 func (c *caseState) isShownAt(site identity.Site) bool {
 	return c.tree.EverCarried(site, c.Site) || c.isAddressedTo(site)
 }
@@ -269,7 +277,8 @@ type receiverKey struct {
 // which e was recorded, or units of that site.
 func (c *caseState) addresseesOf(e *event) (list []receiverKey) {
 	for _, to := range e.To {
-		// An element of To may be the ID of a unit or the code of a site.
+		// An element of To may be the ID of a unit or the code of a site. It is always listed as a unit, and also as a
+		// site if it names one below.
 		list = append(list, receiverKey{site: e.origin(), unit: to})
 		if c.wasAbove(e.origin(), identity.Site(to)) {
 			list = append(list, receiverKey{site: identity.Site(to)})
@@ -278,7 +287,8 @@ func (c *caseState) addresseesOf(e *event) (list []receiverKey) {
 	return list
 }
 
-// receivers returns the status of the last announcement at the given sites, and at all sites that have answered.
+// receivers returns the status of the last announcement at the given sites, and at all sites and units that have
+// reported its delivery or answered it.
 func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 	announced := c.announcement()
 	if announced == nil {
@@ -353,7 +363,7 @@ func (r *Receiver) apply(e *event) {
 	case e.What == Reminded:
 		dropped := max(0, len(r.Reminded)+1-remindersShown)
 		r.Reminded = append(r.Reminded[dropped:], e.At)
-	// The confirmation was recorded on behalf of another person.
+	// The confirmation was recorded on behalf of another person, whom DecidedBy names.
 	case e.DecidedBy != "":
 		r.Confirmed = e.At
 		r.Who = e.DecidedBy
@@ -374,7 +384,9 @@ type Addressee struct {
 // "@".
 func (a Addressee) code() string { return "@" + cmp.Or(a.ID, a.Account) }
 
-// Confirmation records whether one person has confirmed the last announcement.
+// Confirmation records whether one person has confirmed the last announcement. Unit is the name of the person's unit,
+// or "" for the site's own staff. Via is the means of confirmation, such as the telephone, or "" if the person
+// confirmed on this platform.
 type Confirmation struct {
 	// Code is the value to put in Entry.To when recording this person's confirmation by telephone.
 	Code      string    `json:"code" doc:"for to of a confirmation by telephone"`
@@ -415,6 +427,8 @@ func (c *caseState) confirmations() (list []Confirmation) {
 	people, _ := c.noticeRecipients(c.number + "/news/" + announced.id())
 	byCode := map[string]int{}
 	byAccount := map[string]int{}
+	// add lists a person unless they are listed already, and returns their index in list. byCode and byAccount hold
+	// these indexes.
 	add := func(addressee Addressee) int {
 		if _, seen := byCode[addressee.code()]; !seen {
 			byCode[addressee.code()] = len(list)

@@ -15,7 +15,7 @@ import (
 const attemptsMax = 8
 
 // change holds the events that one call writes atomically to a case. Each event is stored as an act, an entry of the
-// log that is replicated between sites.
+// log that is replicated between sites. An event's What field is its kind.
 type change struct {
 	*caseState
 	added           []*event
@@ -27,9 +27,9 @@ func (ch *change) add(ev *event) {
 	if ev.At.IsZero() {
 		ev.At = ch.eventTime(time.Time{})
 	}
-	// Order sorts events that have the same time. It starts as the number of events that this site knows. Other sites
-	// may have known more events when they wrote theirs, so Order is also raised above that of each known event,
-	// without overflowing.
+	// Order sorts events that have the same time, and must place this event after all that are known here. It starts as
+	// the number of known events. A known event can have a higher Order, because its site may have known more events.
+	// Order is therefore also raised above that of each known event, without overflowing.
 	ev.Order = uint32(len(ch.allEvents))
 	for _, known := range ch.allEvents {
 		afterKnown := min(known.Order, math.MaxUint32-1) + 1
@@ -41,8 +41,8 @@ func (ch *change) add(ev *event) {
 		At:     ch.now,
 		Case:   acts.Case{Topic: ch.topicOf(ev), Home: ch.actingSite(), Key: ch.number},
 	}
-	// The head holds the attributes that the case was opened with, so the opening event carries it. The event that
-	// issues a warning repeats it, because the sites below never receive the opening event.
+	// Head is the case's header, the attributes that the case was opened with. The opening event carries it. The event
+	// that issues a warning repeats it, because the sites below never receive the opening event.
 	if oneOf(ev.What, opened, warningIssued) {
 		ev.Header = ch.caseHeader
 	}
@@ -68,25 +68,28 @@ func (c *caseState) topicOf(ev *event) string {
 	switch {
 	case oneOf(ev.What, drafted, notified):
 		return topicLocal
-	// An announcement issues, raises, lowers or clears a warning. A period is a time of heightened protection or an
-	// exercise, and is announced by its opening event.
+	// Announcements go down the tree. An announcement issues, raises, lowers or clears a warning. A case of KindPeriod,
+	// which stands for a time of heightened protection or an exercise, is announced by its opening event.
 	case isAnnouncement(ev.What), c.Kind == KindPeriod && ev.What == opened:
 		return topicDown
-	// Once a warning or period is announced, the events that concern its receivers go down too.
+	// Once such a broadcast case is announced, the events that concern its receivers go down too.
 	case c.Kind.isBroadcast() && c.announcement() != nil && concernsReceivers:
 		return topicDown
 	}
 	return topicShared
 }
 
-// isCommutative reports whether an event stays valid regardless of concurrent writes, as when a thousand units confirm
-// at once.
+// isCommutative reports whether an event of this kind stays valid regardless of concurrent writes. Such events need no
+// conflict check, so a thousand units (supervised organisations) can confirm a warning at once.
 func isCommutative(what string) bool {
 	return oneOf(what, confirmed, Noted, AlertsAdded, delivered, notified)
 }
 
-// toActs encodes a change as acts, the entries of the replicated log. If an event carries the head, the case's
-// emergency plan is written before it, unless the log already has that plan.
+// toActs encodes a change as acts, the entries of the replicated log. An event that carries the case's header is
+// preceded by the version of the emergency plan that the case uses (ch.edition), unless the log already has that
+// version.
+//
+// An act with Unjudged set is exempt from the log's check for conflicting writes.
 func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 	drafts := ch.extraLogEntries
 	for _, ev := range ch.added {
@@ -108,8 +111,8 @@ func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 		if err != nil {
 			return nil, err
 		}
-		// Unjudged skips the conflict check. Otherwise Seen lists the committed acts that the writer knew, so that the
-		// log can detect a concurrent write.
+		// For the conflict check, Seen lists the committed acts that the writer knew, so that the log can detect a
+		// concurrent write.
 		d := acts.Draft{Case: ev.act.Case, Body: body, Unjudged: isCommutative(ev.What)}
 		for _, seen := range ch.allEvents {
 			// Place is the position in the log, and is zero for an event that is not committed yet.
@@ -122,8 +125,8 @@ func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 	return drafts, nil
 }
 
-// write commits the change that decide returns, and calls decide again if the case changed concurrently. action is for
-// the audit trail.
+// write commits the change that decide returns, and calls decide again if the case changed concurrently. action is the
+// kind of event being written. It is recorded in the audit trail, and decides whether the write takes the lock.
 func (e *Engine) write(ctx context.Context, action string, decide func() (*change, error)) error {
 	// Serialize this node's writers to avoid conflicts. Without the lock, only one of the concurrent writers would
 	// succeed at each attempt, and the others would have to retry.
@@ -154,7 +157,7 @@ func (e *Engine) write(ctx context.Context, action string, decide func() (*chang
 	}
 }
 
-// amend writes to an existing case and returns its new view.
+// amend loads an existing case, lets decide add events to it, commits them, and returns the updated view of the case.
 func (e *Engine) amend(
 	ctx context.Context, who Caller, number, action string, decide func(*change) error,
 ) (View, error) {
@@ -171,8 +174,9 @@ func (e *Engine) amend(
 	return e.View(ctx, who, number)
 }
 
-// Enter records an event in a case, if the plan allows it.
+// Enter records an event in a case, if the case's emergency plan allows it.
 func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry) (View, error) {
+	// An entry that adds a member to the working group may refer to a stored list of experts or teams for the details.
 	in, err := e.fillMemberFromRegister(ctx, who, in)
 	if err != nil {
 		return View{}, err
@@ -192,7 +196,8 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 			ch.addHops(hops)
 			return err
 		}
-		// also save the fields as the form's draft, from which its next version starts
+		// If the event comes with a form, also save the fields as the form's draft. The next version of the form starts
+		// from that draft.
 		if f := ch.formOf(ev); f != nil && len(in.Fields) > 0 {
 			ch.add(&event{
 				What:       drafted,
@@ -206,7 +211,8 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 }
 
 // sign sets the caller's digital signature on ev. If ev is an approval, the signature covers ev itself. If ev is a
-// Signed event, it covers the earlier approval that ev names. Other events stay unsigned.
+// Signed event, which adds a signature to an earlier approval, the signature covers that approval. Other events stay
+// unsigned.
 func (e *Engine) sign(ctx context.Context, who Caller, c *caseState, ev *event) error {
 	approval := ev
 	canSign := who.CanSign && e.Sign != nil
@@ -232,6 +238,7 @@ func (e *Engine) Edit(ctx context.Context, who Caller, number, form string, in E
 			return fmt.Errorf("%w: %s has no form %q", ErrUnknown, number, form)
 		}
 		ev := ch.editEvent(who, f, in)
+		// refuse returns the reason why the caller may not add the event, or nil.
 		if refused := ch.refuse(who, ev); refused != nil {
 			return refused
 		}
