@@ -79,11 +79,11 @@ func (s *Service) Calendars() policy.Builder {
 // readIssued parses a plan that was issued as a policy. above lists the plans accepted so far, highest issuer first.
 // The new plan may be based on one of those plans or on a built-in plan. It must respect the constraints of each plan
 // in above that has a different issuer.
-func readIssued(d policy.Document, above []*Edition) (*Edition, error) {
+func readIssued(d policy.Document, accepted []*Edition) (*Edition, error) {
 	e, err := readEdition(d.Name, d.Body, func(id string) (*Edition, error) {
-		for _, a := range slices.Backward(above) {
-			if a.ID == id {
-				return a, nil
+		for _, earlier := range slices.Backward(accepted) {
+			if earlier.ID == id {
+				return earlier, nil
 			}
 		}
 		return shippedEdition(id)
@@ -94,10 +94,10 @@ func readIssued(d policy.Document, above []*Edition) (*Edition, error) {
 	e.Issuer = d.Issuer
 	e.key = d.Key
 	e.policyVersion = d.Version
-	e.higherPlans = above
-	for _, a := range above {
-		if err := e.CheckAgainst(a.Plan); err != nil && a.Issuer != d.Issuer {
-			return nil, fmt.Errorf("the plan of %s does not allow it: %w", a.Issuer, err)
+	e.higherPlans = accepted
+	for _, earlier := range accepted {
+		if err := e.CheckAgainst(earlier.Plan); err != nil && earlier.Issuer != d.Issuer {
+			return nil, fmt.Errorf("the plan of %s does not allow it: %w", earlier.Issuer, err)
 		}
 	}
 	return e, nil
@@ -115,8 +115,8 @@ type nearestIssuerBuilder[T any] struct {
 func (n nearestIssuerBuilder[T]) Build(
 	docs []policy.Document,
 ) (func(context.Context) (int, error), map[policy.Key]string) {
-	var all []*T
-	var last *T
+	var accepted []*T
+	var nearest *T
 	refused := map[policy.Key]string{}
 	// Read the policies from the top of the tree down. A shorter code prefix means a higher issuer.
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
@@ -126,15 +126,15 @@ func (n nearestIssuerBuilder[T]) Build(
 		if policy.Empty(d.Body) {
 			continue
 		}
-		if v, err := n.read(d, all); err != nil {
+		if v, err := n.read(d, accepted); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
-			all = append(all, v)
-			last = v
+			accepted = append(accepted, v)
+			nearest = v
 		}
 	}
 	return func(context.Context) (int, error) {
-		n.inForce.Store(last)
-		return len(all), nil
+		n.inForce.Store(nearest)
+		return len(accepted), nil
 	}, refused
 }
