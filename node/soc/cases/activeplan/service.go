@@ -15,9 +15,11 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Service holds the emergency plan and the calendar of a site. Each has a local default, which a policy issued by this
-// site or a site above overrides. A plan is held as an Edition: the plan together with the texts of the plans that it
-// is based on.
+// Service holds a site's emergency plan, which defines how cases are handled, and its calendar of holidays. Each has a
+// local default. A policy issued by this site or by a site above overrides that default.
+//
+// A plan may be based on other plans. It is therefore held as an Edition, which is the plan together with the texts of
+// those plans. Built-in plans are also called shipped plans.
 type Service struct {
 	configuredPlan  func() *Edition
 	issuedPlan      atomic.Pointer[Edition]
@@ -63,12 +65,13 @@ func (s *Service) Calendar() *plan.Calendar {
 	return cmp.Or(s.issuedCalendar.Load(), s.builtinCalendar)
 }
 
-// Plans returns the builder for policies of kind policy.KindPlan.
+// Plans returns the policy.Builder that parses and activates the policies that contain a plan (policy.KindPlan).
 func (s *Service) Plans() policy.Builder {
 	return nearestIssuerBuilder[Edition]{inForce: &s.issuedPlan, read: readIssued}
 }
 
-// Calendars returns the builder for policies of kind policy.KindCalendar.
+// Calendars returns the policy.Builder that parses and activates the policies that contain a calendar
+// (policy.KindCalendar).
 func (s *Service) Calendars() policy.Builder {
 	read := func(d policy.Document, _ []*plan.Calendar) (*plan.Calendar, error) {
 		return plan.ReadCalendar(d.Name, bytes.NewReader(d.Body))
@@ -76,9 +79,9 @@ func (s *Service) Calendars() policy.Builder {
 	return nearestIssuerBuilder[plan.Calendar]{inForce: &s.issuedCalendar, read: read}
 }
 
-// readIssued parses a plan that was issued as a policy. above lists the plans accepted so far, highest issuer first.
-// The new plan may be based on one of those plans or on a built-in plan. It must respect the constraints of each plan
-// in above that has a different issuer.
+// readIssued parses a plan that was issued as a policy. accepted lists the plans accepted so far, starting with the
+// issuer highest in the tree of sites. The new plan may be based on one of those plans or on a built-in plan. It must
+// respect the constraints of every accepted plan from another issuer.
 func readIssued(d policy.Document, accepted []*Edition) (*Edition, error) {
 	e, err := readEdition(d.Name, d.Body, func(id string) (*Edition, error) {
 		for _, earlier := range slices.Backward(accepted) {
@@ -103,15 +106,17 @@ func readIssued(d policy.Document, accepted []*Edition) (*Edition, error) {
 	return e, nil
 }
 
-// nearestIssuerBuilder activates the policy of the issuer that is lowest in the tree. Among several from one issuer,
-// the last by name wins.
+// nearestIssuerBuilder activates the policy whose issuer is nearest to this site, that is, lowest in the tree of sites.
+// Among several policies from one issuer, the last by name wins. read parses one policy, given the values accepted
+// before it. The winning value is stored in inForce.
 type nearestIssuerBuilder[T any] struct {
 	inForce *atomic.Pointer[T]
 	read    func(d policy.Document, above []*T) (*T, error)
 }
 
-// Build implements policy.Builder. Its first result is a function that activates the last policy that parsed, and
-// returns the number of policies that parsed. Its second result gives the reason for each refused policy.
+// Build implements policy.Builder. Its first result is a function that activates the last accepted policy, and returns
+// the number of accepted policies. If none was accepted, that function stores nil, so that the local default applies.
+// The second result gives the reason for each refused policy.
 func (n nearestIssuerBuilder[T]) Build(
 	docs []policy.Document,
 ) (func(context.Context) (int, error), map[policy.Key]string) {
@@ -123,6 +128,7 @@ func (n nearestIssuerBuilder[T]) Build(
 		return cmp.Or(cmp.Compare(len(identity.Site(a.Issuer).Prefix()), len(identity.Site(b.Issuer).Prefix())),
 			cmp.Compare(a.Name, b.Name))
 	}) {
+		// Ignore a policy that has only blank lines and comments.
 		if policy.Empty(d.Body) {
 			continue
 		}
