@@ -52,8 +52,8 @@ type Vault struct {
 	catalogue
 
 	// updating is a lock that lets only one Update run at a time.
-	updating chan struct{}
-	next     uint64 // next journal position to index; 0 until the catalogue has been checked against the journal
+	updating     chan struct{}
+	nextPosition uint64 // next journal position to index; 0 until the catalogue has been checked against the journal
 }
 
 // New returns a vault whose catalogue is stored in file. The file is created when there is something to list.
@@ -70,11 +70,11 @@ func (v *Vault) Put(ctx context.Context, items ...Item) error {
 		sum := gmcrypto.SM3(item.Content)
 		pieces := slices.Collect(slices.Chunk(item.Content, pieceBytes))
 		for i, piece := range pieces {
-			head, err := json.Marshal(pieceHeader{Item: item, Digest: sum[:], Piece: i, Pieces: len(pieces)})
+			headerJSON, err := json.Marshal(pieceHeader{Item: item, Digest: sum[:], Piece: i, Pieces: len(pieces)})
 			if err != nil {
 				return fmt.Errorf("label %s: %w", item.Name, err)
 			}
-			records = append(records, v.sealer.Seal(nil, slices.Concat(head, []byte("\n"), piece), []byte(sealContext)))
+			records = append(records, v.sealer.Seal(nil, slices.Concat(headerJSON, []byte("\n"), piece), []byte(sealContext)))
 		}
 	}
 	if err := v.journal.Append(ctx, records); err != nil {
@@ -88,8 +88,8 @@ func (v *Vault) decodeRecord(record []byte) (header pieceHeader, piece []byte, e
 	if err != nil {
 		return header, nil, err
 	}
-	head, piece, _ := bytes.Cut(plain, []byte("\n"))
-	err = json.Unmarshal(head, &header)
+	headerJSON, piece, _ := bytes.Cut(plain, []byte("\n"))
+	err = json.Unmarshal(headerJSON, &header)
 	return header, piece, err
 }
 
@@ -99,7 +99,7 @@ func (v *Vault) Get(ctx context.Context, name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	var content, want []byte
+	var content, wantDigest []byte
 	for _, position := range positions {
 		record, err := v.recordAt(ctx, position)
 		if err != nil {
@@ -110,17 +110,17 @@ func (v *Vault) Get(ctx context.Context, name string) ([]byte, error) {
 			return nil, fmt.Errorf("read %s in the archive: %w", name, err)
 		}
 		content = append(content, piece...)
-		want = header.Digest
+		wantDigest = header.Digest
 	}
-	if sum := gmcrypto.SM3(content); !bytes.Equal(sum[:], want) {
+	if sum := gmcrypto.SM3(content); !bytes.Equal(sum[:], wantDigest) {
 		return nil, ErrUnknown
 	}
 	return content, nil
 }
 
-func (v *Vault) recordAt(ctx context.Context, at uint64) (result []byte, err error) {
-	_, err = v.journal.Read(ctx, at, func(position uint64, record []byte) bool {
-		if position == at {
+func (v *Vault) recordAt(ctx context.Context, wanted uint64) (result []byte, err error) {
+	_, err = v.journal.Read(ctx, wanted, func(position uint64, record []byte) bool {
+		if position == wanted {
 			result = bytes.Clone(record)
 		}
 		return false
@@ -142,7 +142,7 @@ func (v *Vault) Update(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	if v.next == 0 {
+	if v.nextPosition == 0 {
 		if err := v.resume(ctx); err != nil {
 			return err
 		}
@@ -150,14 +150,14 @@ func (v *Vault) Update(ctx context.Context) error {
 	canRetry := true
 	for {
 		// Discard a damaged catalogue, and index the journal again from its first position.
-		if v.broken.Load() {
-			v.next = 1
+		if v.isDamaged.Load() {
+			v.nextPosition = 1
 			if err := v.discard(); err != nil {
 				return err
 			}
 		}
 		var batch []entry
-		next, err := v.journal.Read(ctx, v.next, func(position uint64, record []byte) bool {
+		next, err := v.journal.Read(ctx, v.nextPosition, func(position uint64, record []byte) bool {
 			// A record that cannot be decoded was written in an earlier epoch of the site's journal, under a key that
 			// has been lost. It is skipped.
 			if header, _, err := v.decodeRecord(record); err == nil {
@@ -175,14 +175,14 @@ func (v *Vault) Update(ctx context.Context) error {
 			err = v.addEntries(batch)
 		}
 		// If the catalogue turns out to be damaged, rebuild it once.
-		if canRetry && v.broken.Load() {
+		if canRetry && v.isDamaged.Load() {
 			canRetry = false
 			continue
 		}
 		if err != nil {
 			return fmt.Errorf("catalogue the archive: %w", err)
 		}
-		v.next = next
+		v.nextPosition = next
 		if len(batch) < catalogueBatchSize {
 			return nil
 		}
@@ -201,11 +201,11 @@ func (v *Vault) resume(ctx context.Context) error {
 			return err
 		}
 		if bytes.Equal(recordFingerprint(record), fingerprint) {
-			v.next = position + 1
+			v.nextPosition = position + 1
 			return nil
 		}
 	}
-	v.next = 1
+	v.nextPosition = 1
 	return v.discard()
 }
 

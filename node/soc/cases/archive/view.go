@@ -32,11 +32,11 @@ const (
 type catalogue struct {
 	// Damaged, if set before the first use, is called when the file cannot be read. It may move the file away; the
 	// catalogue is then rebuilt.
-	Damaged func()
+	OnDamaged func()
 
-	file   string
-	db     atomic.Pointer[boltfile.DB] // nil while there is no file
-	broken atomic.Bool                 // the file is damaged; cleared when discard removes it
+	file      string
+	db        atomic.Pointer[boltfile.DB] // nil while there is no file
+	isDamaged atomic.Bool                 // the file is damaged; cleared when discard removes it
 }
 
 // entry is the catalogue's data for one journal record.
@@ -58,7 +58,7 @@ func (c *catalogue) openFile() error {
 // trackDamage returns err, and marks the catalogue as broken if err reports a damaged file.
 func (c *catalogue) trackDamage(err error) error {
 	if errors.Is(err, boltfile.ErrDamaged) {
-		c.broken.Store(true)
+		c.isDamaged.Store(true)
 	}
 	return err
 }
@@ -73,8 +73,8 @@ func (c *catalogue) Close() error {
 
 func (c *catalogue) discard() error {
 	err := c.Close()
-	if c.broken.Swap(false) && c.Damaged != nil {
-		c.Damaged()
+	if c.isDamaged.Swap(false) && c.OnDamaged != nil {
+		c.OnDamaged()
 	}
 	return errors.Join(err, os.RemoveAll(c.file))
 }
@@ -158,23 +158,23 @@ func (c *catalogue) positions(name string) (list []uint64, err error) {
 
 // scan calls each for the items whose sort key satisfies from <= order < before, and that have all of the given blinded
 // tags. It proceeds in descending order, until each returns false.
-func (c *catalogue) scan(from, before, tags []byte, each func(order, summary []byte) bool) error {
+func (c *catalogue) scan(from, before, tags []byte, yield func(order, summary []byte) bool) error {
 	return c.view(func(b *bbolt.Bucket) {
 		cursor := b.Cursor()
-		first := append([]byte(prefixTags), from...)
-		stepBack := cursor.Prev
+		lowestKey := append([]byte(prefixTags), from...)
+		startCursor := cursor.Prev
 		// Start at the last key that sorts below the upper bound. If no key reaches the bound, that is the last key of
 		// the bucket.
 		if k, _ := cursor.Seek(append([]byte(prefixTags), before...)); k == nil {
-			stepBack = cursor.Last
+			startCursor = cursor.Last
 		}
-		for k, v := stepBack(); bytes.Compare(k, first) >= 0; k, v = cursor.Prev() {
+		for k, v := startCursor(); bytes.Compare(k, lowestKey) >= 0; k, v = cursor.Prev() {
 			order := k[len(prefixTags):]
 			if !hasAll(v, tags) {
 				continue
 			}
 			summary := b.Get(append([]byte(prefixSummary), order...))
-			if !each(order, summary) {
+			if !yield(order, summary) {
 				return
 			}
 		}

@@ -38,7 +38,7 @@ func (m *Module) openCases() error {
 	}
 	vault := archive.New(filepath.Join(m.Config.Data, catalogueFile), caseJournal{m}, m.Cred.Sealer)
 	// The archive calls Damaged to set a corrupt index aside. If quarantining fails, the archive deletes the file.
-	vault.Damaged = func() { _ = m.Inventory.Quarantine(catalogueFile) }
+	vault.OnDamaged = func() { _ = m.Inventory.Quarantine(catalogueFile) }
 	m.Engine = cases.New(cases.Config{
 		// The log holds the events of all cases, and is exchanged with other sites. Lasting means that its entries
 		// never expire.
