@@ -36,7 +36,8 @@ type Item struct {
 	Content []byte          `json:"-"`
 }
 
-// pieceHeader precedes each piece of an item's content.
+// pieceHeader precedes each piece of an item's content in a journal record. Digest is the hash of the whole content.
+// Piece is the index of this piece, from 0, and Pieces is their total number.
 type pieceHeader struct {
 	Item
 	Digest []byte `json:"digest"`
@@ -44,8 +45,8 @@ type pieceHeader struct {
 	Pieces int    `json:"pieces"`
 }
 
-// Vault gives one node access to the archive. Items are stored, encrypted, in the journal. The catalogue is this node's
-// index of them.
+// Vault gives one node access to the archive of cases. The archive's items are stored, encrypted, in the site's
+// journal, with one record for each piece of an item. The catalogue is this node's index of the items.
 type Vault struct {
 	journal Journal
 	sealer  *gmcrypto.Sealer
@@ -93,7 +94,8 @@ func (v *Vault) decodeRecord(record []byte) (header pieceHeader, piece []byte, e
 	return header, piece, err
 }
 
-// Get returns the content of an item, checked against its digest.
+// Get returns the content of an item. It returns ErrUnknown if the item is not in the archive, or if its pieces do not
+// add up to its digest.
 func (v *Vault) Get(ctx context.Context, name string) ([]byte, error) {
 	positions, err := v.positions(name)
 	if err != nil {
@@ -149,7 +151,8 @@ func (v *Vault) Update(ctx context.Context) error {
 	}
 	canRetry := true
 	for {
-		// Discard a damaged catalogue, and index the journal again from its first position.
+		// v.broken is set when the catalogue's file is found to be damaged. Discard the file, and index the journal
+		// again from its first position.
 		if v.isDamaged.Load() {
 			v.nextPosition = 1
 			if err := v.discard(); err != nil {
@@ -158,8 +161,8 @@ func (v *Vault) Update(ctx context.Context) error {
 		}
 		var batch []entry
 		next, err := v.journal.Read(ctx, v.nextPosition, func(position uint64, record []byte) bool {
-			// A record that cannot be decoded was written in an earlier epoch of the site's journal, under a key that
-			// has been lost. It is skipped.
+			// A record that cannot be decoded is skipped. It was written in an earlier epoch (generation) of the site's
+			// journal, under a key that has been lost.
 			if header, _, err := v.decodeRecord(record); err == nil {
 				batch = append(batch, entry{
 					pieceHeader: header,
@@ -192,8 +195,8 @@ func (v *Vault) Update(ctx context.Context) error {
 // recordFingerprint returns the last 16 bytes of an encrypted record, which identify it uniquely.
 func recordFingerprint(record []byte) []byte { return bytes.Clone(record[max(0, len(record)-16):]) }
 
-// resume continues at the end of the catalogue if the journal has the same record there. Otherwise, as after a restore,
-// it discards the catalogue.
+// resume sets the position from which Update continues. If the journal still has the record that was indexed last, that
+// is the position after it. Otherwise, as after a restore, resume discards the catalogue and starts from the beginning.
 func (v *Vault) resume(ctx context.Context) error {
 	if position, fingerprint := v.lastIndexed(); position > 0 {
 		record, err := v.recordAt(ctx, position)
@@ -221,8 +224,9 @@ func (v *Vault) blindTags(tags []string) []byte {
 	return b
 }
 
-// ScanSummaries calls each with the summaries of the items that have from <= Order < before and all the tags, in
-// descending order, until each returns false. Tags are matched by short hashes, so false positives occur rarely.
+// ScanSummaries calls each with the summaries of the items that have all the given tags and an Order in the range
+// [from, before). It goes from the highest Order down, until each returns false. Tags are matched by short hashes, so
+// an item without a tag may match in rare cases.
 func (v *Vault) ScanSummaries(from, before string, tags []string, each func(summary []byte) bool) error {
 	var openErr error
 	err := v.scan([]byte(from), []byte(before), v.blindTags(tags), func(order, sealed []byte) bool {

@@ -14,24 +14,27 @@ import (
 	"fengsui/federation/boltfile"
 )
 
-// These are the catalogue's single bucket and its key prefixes.
+// These are the catalogue's single bucket and its key prefixes. Each comment below has the form "key → value".
 //
-// An archived item is split into pieces, each of which is one journal record. "Position" is the place of such a record
-// in the journal. "Order" is an item's sort key. Blinded tags are short keyed hashes of an item's tags. Tags are stored
-// separately from summaries, so that a search reads few pages.
+// An archived item is split into pieces, each of which is one record in the journal, an append-only log. "Position" is
+// the place of such a record in the journal. "Digest" is the hash of one version of an item's content. "Order" is an
+// item's sort key.
+//
+// Blinded tags are short keyed hashes of an item's tags. They are stored separately from the summaries, so that a
+// search by tag reads few database pages.
 const (
 	bucket        = "catalogue"
 	prefixName    = "n" // name → digest of the newest complete content
 	prefixPiece   = "p" // name, digest, piece → position
 	prefixTags    = "t" // order → blinded tags
 	prefixSummary = "c" // order → encrypted summary
-	keyLast       = "l" // → position and fingerprint of the last record
+	keyLast       = "l" // the whole key → position and fingerprint of the last indexed record
 )
 
 // catalogue is a local index of the archived items. It can be rebuilt from the journal.
 type catalogue struct {
-	// Damaged, if set before the first use, is called when the file cannot be read. It may move the file away; the
-	// catalogue is then rebuilt.
+	// OnDamaged is called before a damaged file is deleted, and may move the file away to keep it. The catalogue is
+	// then rebuilt. OnDamaged is optional, and must be set before the first use.
 	OnDamaged func()
 
 	file      string
@@ -39,7 +42,8 @@ type catalogue struct {
 	isDamaged atomic.Bool                 // the file is damaged; cleared when discard removes it
 }
 
-// entry is the catalogue's data for one journal record.
+// entry is the catalogue's data for one journal record. The fingerprint is the last bytes of the record. It shows later
+// whether the journal still has the same record at that position.
 type entry struct {
 	pieceHeader
 	position                   uint64
@@ -55,7 +59,7 @@ func (c *catalogue) openFile() error {
 	return c.trackDamage(err)
 }
 
-// trackDamage returns err, and marks the catalogue as broken if err reports a damaged file.
+// trackDamage returns err, and sets isDamaged if err reports a damaged file.
 func (c *catalogue) trackDamage(err error) error {
 	if errors.Is(err, boltfile.ErrDamaged) {
 		c.isDamaged.Store(true)
@@ -71,6 +75,7 @@ func (c *catalogue) Close() error {
 	return nil
 }
 
+// discard closes and deletes the catalogue's file, so that the catalogue is rebuilt from the journal.
 func (c *catalogue) discard() error {
 	err := c.Close()
 	if c.isDamaged.Swap(false) && c.OnDamaged != nil {
@@ -156,8 +161,8 @@ func (c *catalogue) positions(name string) (list []uint64, err error) {
 	return list, err
 }
 
-// scan calls each for the items whose sort key satisfies from <= order < before, and that have all of the given blinded
-// tags. It proceeds in descending order, until each returns false.
+// scan calls yield for the items whose sort key satisfies from <= order < before, and that have all of the given
+// blinded tags. It proceeds in descending order, until yield returns false.
 func (c *catalogue) scan(from, before, tags []byte, yield func(order, summary []byte) bool) error {
 	return c.view(func(b *bbolt.Bucket) {
 		cursor := b.Cursor()
