@@ -172,13 +172,13 @@ func (k caseKind) open() command.Command {
 		Help:    text.help,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			opening := k.openingFlags(f)
+			request := k.openRequestFlags(f)
 			c, err := parseAndConnect(f, args, 0, 1, "one title, in quotes")
 			if err != nil {
 				return err
 			}
-			opening.Title = strings.Join(f.Args, "")
-			v, err := OpenCase.Call(ctx, c, api.BodyOf(*opening))
+			request.Title = strings.Join(f.Args, "")
+			v, err := OpenCase.Call(ctx, c, api.BodyOf(*request))
 			if err != nil {
 				return err
 			}
@@ -190,34 +190,34 @@ func (k caseKind) open() command.Command {
 	}, text.example)
 }
 
-// openingFlags declares the flags of "open", and returns the request that they fill in. --drill marks an exercise,
+// openRequestFlags declares the flags of "open", and returns the request that they fill in. --drill marks an exercise,
 // which no statistics count. --field sets a field of the case's form, and --group links an alert group.
-func (k caseKind) openingFlags(f *command.Flags) *cases.OpenRequest {
-	opening := &cases.OpenRequest{Kind: cases.Kind(k), Fields: map[string]string{}}
-	f.StringVar(&opening.Text, "text", "", "what was found")
-	f.StringVar(&opening.Class, "class", "", "one of the plan's")
-	f.BoolVar(&opening.Drill, "drill", false, "it counts nowhere")
-	f.Func("task", "what is to be done", appendFlagValue(&opening.Tasks))
-	f.Func("field", "of its form", func(s string) error { return parseAssignments(opening.Fields, s) })
+func (k caseKind) openRequestFlags(f *command.Flags) *cases.OpenRequest {
+	request := &cases.OpenRequest{Kind: cases.Kind(k), Fields: map[string]string{}}
+	f.StringVar(&request.Text, "text", "", "what was found")
+	f.StringVar(&request.Class, "class", "", "one of the plan's")
+	f.BoolVar(&request.Drill, "drill", false, "it counts nowhere")
+	f.Func("task", "what is to be done", appendFlagValue(&request.Tasks))
+	f.Func("field", "of its form", func(s string) error { return parseAssignments(request.Fields, s) })
 	switch k {
 	case warnings:
-		f.StringVar(&opening.Colour, "colour", "", "blue, yellow, orange or red")
-		f.StringVar(&opening.Indicators, "indicators", "", "name of an issued list")
-		f.Func("target", "a site with all below it", appendFlagValue(&opening.Targets))
+		f.StringVar(&request.Colour, "colour", "", "blue, yellow, orange or red")
+		f.StringVar(&request.Indicators, "indicators", "", "name of an issued list")
+		f.Func("target", "a site with all below it", appendFlagValue(&request.Targets))
 		f.Alias("site", "target")
-		return opening
+		return request
 	case tickets:
-		f.IntVar(&opening.Severity, "severity", 0, "1 critical to 4 low")
+		f.IntVar(&request.Severity, "severity", 0, "1 critical to 4 low")
 	case incidents:
-		f.StringVar(&opening.Informant, "informant", "", "who told of it")
-		f.Func("occurred", "when", parseTimeFlag(&opening.Occurred))
+		f.StringVar(&request.Informant, "informant", "", "who told of it")
+		f.Func("occurred", "when", parseTimeFlag(&request.Occurred))
 	}
-	f.Func("group", "of alerts", appendFlagValue(&opening.Groups))
-	f.StringVar((*string)(&opening.Site), "site", "", "whose case it is")
-	f.StringVar(&opening.Unit, "unit", "", "ID or name")
-	f.StringVar(&opening.Address, "address", "", "of the asset")
-	f.StringVar(&opening.Source, "source", "", "how it became known")
-	return opening
+	f.Func("group", "of alerts", appendFlagValue(&request.Groups))
+	f.StringVar((*string)(&request.Site), "site", "", "whose case it is")
+	f.StringVar(&request.Unit, "unit", "", "ID or name")
+	f.StringVar(&request.Address, "address", "", "of the asset")
+	f.StringVar(&request.Source, "source", "", "how it became known")
+	return request
 }
 
 // enter returns the command that records an event in a case. --by names the role that acted. If the caller does not

@@ -88,7 +88,7 @@ func (m *Module) open(h *module.Host) error {
 
 func (m *Module) routes(r *api.Router) {
 	caseRoutes(r, m.Port())
-	registerRoutes(r, m.Port())
+	recordRegisterRoutes(r, m.Port())
 	documentRoutes(r, m.Port(), m)
 }
 

@@ -161,8 +161,8 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 		})
 }
 
-// registerRoutes adds the routes of registers, the record books that the emergency plan requires.
-func registerRoutes(router *api.Router, engine CasesPort) {
+// recordRegisterRoutes adds the routes of registers, the record books that the emergency plan requires.
+func recordRegisterRoutes(router *api.Router, engine CasesPort) {
 	HandleCase(router, engine, Registers,
 		func(ctx context.Context, caller cases.Caller, in *RegistersInput) ([]cases.RecordList, error) {
 			return engine.Registers(ctx, caller, in.Site)

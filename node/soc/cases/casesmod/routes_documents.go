@@ -40,7 +40,7 @@ func HandleFile[I any](
 	router *api.Router,
 	engine CasesPort,
 	o api.Operation,
-	f func(context.Context, cases.Caller, *I) (name string, content []byte, err error),
+	makeFile func(context.Context, cases.Caller, *I) (name string, content []byte, err error),
 ) {
 	const anyFile = "application/octet-stream"
 	o.Method = http.MethodGet
@@ -53,7 +53,7 @@ func HandleFile[I any](
 		if err != nil {
 			return nil, router.Problem(ctx, o.ID, err)
 		}
-		name, content, err := f(ctx, caller, in)
+		name, content, err := makeFile(ctx, caller, in)
 		if err != nil {
 			return nil, router.Problem(ctx, o.ID, CaseProblem(err))
 		}

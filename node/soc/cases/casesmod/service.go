@@ -27,8 +27,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// catalogueFile is the index of archived cases. It can be rebuilt from the ledger and needs no backup.
-const catalogueFile = "cases.db"
+// archiveIndexFile is the index of archived cases. It can be rebuilt from the ledger and needs no backup.
+const archiveIndexFile = "cases.db"
 
 // openCases creates the case engine, and connects it to the ledger, the archive and the other modules.
 func (m *Module) openCases() error {
@@ -36,9 +36,9 @@ func (m *Module) openCases() error {
 	if err != nil {
 		return err
 	}
-	vault := archive.New(filepath.Join(m.Config.Data, catalogueFile), caseJournal{m}, m.Cred.Sealer)
+	caseArchive := archive.New(filepath.Join(m.Config.Data, archiveIndexFile), caseJournal{m}, m.Cred.Sealer)
 	// The archive calls Damaged to set a corrupt index aside. If quarantining fails, the archive deletes the file.
-	vault.OnDamaged = func() { _ = m.Inventory.Quarantine(catalogueFile) }
+	caseArchive.OnDamaged = func() { _ = m.Inventory.Quarantine(archiveIndexFile) }
 	m.Engine = cases.New(cases.Config{
 		// The log holds the events of all cases, and is exchanged with other sites. Lasting means that its entries
 		// never expire.
@@ -50,7 +50,7 @@ func (m *Module) openCases() error {
 			Logger:  m.Log.With("part", "cases"),
 			Lasting: true,
 		},
-		Vault:       vault,
+		Vault:       caseArchive,
 		Clock:       m.Clock,
 		Plans:       plans,
 		Lineage:     &m.Lineage,
