@@ -81,6 +81,7 @@ func (k caseKind) list() command.Command {
 				}
 			}
 			if filter.After != "" {
+				// The note is deferred so that it appears below the table.
 				defer e.Notef("there are more: raise --limit\n")
 			} else if len(rows) == 0 {
 				e.Notef("no %s fits\n", command.Word(k))
@@ -90,9 +91,9 @@ func (k caseKind) list() command.Command {
 	}, "--state open")
 }
 
-// lateness returns the command that shows how punctually each office has sent the reports that the plan requires. A
-// delayed report was sent in time but arrived late. A report counts as false or withheld if a higher site has recorded
-// that finding.
+// lateness returns the command that shows how punctually each office (a government body) has sent the reports that the
+// plan requires. A delayed report was sent in time but arrived late. A report counts as false or withheld if a higher
+// site has recorded it as such.
 func (k caseKind) lateness() command.Command {
 	return k.command(command.Command{
 		Name:    "lateness",
@@ -144,7 +145,7 @@ func (k caseKind) show() command.Command {
 }
 
 func (k caseKind) open() command.Command {
-	// Each kind has its own arguments, summary, help and example, in this order.
+	// Select the arguments, summary, help and example for this kind of case.
 	text := map[caseKind]struct{ args, summary, help, example string }{
 		incidents: {
 			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source SOURCE] [--informant TEXT] [--occurred TIME]",
@@ -182,6 +183,8 @@ func (k caseKind) open() command.Command {
 			if err != nil {
 				return err
 			}
+			// A ticket or warning may be opened before it is ready to go to its recipients. If so, add a note below the
+			// output.
 			if k != incidents && v.Sent.IsZero() {
 				defer e.Notef("not sent yet: `fengsui %s show %s` says what it takes\n", k, v.Number)
 			}
@@ -191,7 +194,7 @@ func (k caseKind) open() command.Command {
 }
 
 // openRequestFlags declares the flags of "open", and returns the request that they fill in. --drill marks an exercise,
-// which no statistics count. --field sets a field of the case's form, and --group links an alert group.
+// which is left out of all statistics. --field sets a field of the case's form, and --group links an alert group.
 func (k caseKind) openRequestFlags(f *command.Flags) *cases.OpenRequest {
 	request := &cases.OpenRequest{Kind: cases.Kind(k), Fields: map[string]string{}}
 	f.StringVar(&request.Text, "text", "", "what was found")
@@ -220,8 +223,9 @@ func (k caseKind) openRequestFlags(f *command.Flags) *cases.OpenRequest {
 	return request
 }
 
-// enter returns the command that records an event in a case. --by names the role that acted. If the caller does not
-// hold that role, --stated must name the person who made the decision that the caller records.
+// enter returns the command that records an event in a case. --by names the role that acted. A caller may record a
+// decision on behalf of a role that the caller does not hold. In that case, --stated must name the person who made the
+// decision.
 func (k caseKind) enter() command.Command {
 	texts := map[caseKind]struct{ events, example string }{
 		incidents: {"verified, reported, approved, closed", `reported via=phone answered=周敏 --by 县政府 --at 3m`},
@@ -262,6 +266,8 @@ in the console.`,
 	}, exampleCase+" "+texts.example)
 }
 
+// form returns the command that shows or edits a draft form. A form is an official document that the plan defines, such
+// as a report. It is a draft until it is sent.
 func (k caseKind) form() command.Command {
 	return k.command(command.Command{
 		Name:    "form",
@@ -313,7 +319,7 @@ func fillDraft(
 	if err := parseAssignments(edit.Fields, values...); err != nil {
 		return nil, err
 	}
-	// Send the version of each field that the edit is based on, so that the node can detect concurrent edits.
+	// Seen holds, for each field, the version that the edit is based on. The node uses it to detect concurrent edits.
 	for _, field := range form.Fields {
 		edit.Seen[field.Name] = field.Version
 	}

@@ -124,6 +124,8 @@ func registerAddCommand() command.Command {
 		`The fields are the plan's: register show names them. --for says which day, month or year it is for; --replaces corrects a record.
 
     fengsui register add training 内容=钓鱼邮件识别 参加人=42`, func(f *command.Flags) command.Action {
+			// --by is the role in which the user acts. --for is the period that the record covers, and --replaces is
+			// the ID of a record that it supersedes.
 			note := f.String("text", "", "")
 			by := f.String("by", "", "")
 			period := f.String("for", "", "")
@@ -222,7 +224,8 @@ func planEvaluateCommand() command.Command {
 	}
 }
 
-// printEvaluation replays an exported case and prints whether each of its deadlines was met.
+// printEvaluation replays an exported case and prints whether each of its deadlines was met. In a deadline, What is the
+// required action, Via is the channel to use for it, and From is the party that must act.
 func printEvaluation(f *command.Flags, export *cases.Export, root gmcrypto.Fingerprint) error {
 	row, deadlines, err := export.Evaluate()
 	if err != nil {
@@ -238,7 +241,7 @@ func printEvaluation(f *command.Flags, export *cases.Export, root gmcrypto.Finge
 			if deadline.LateBy > 0 {
 				verdict = f.Sprintf("%s by %s", verdict, deadline.LateBy.Round(time.Second))
 			}
-			// No receipt confirms the time that the sender claims.
+			// Unproven means that no receipt confirms the time at which the sender claims to have acted.
 			if deadline.Unproven {
 				verdict += f.T(", by the sender's word")
 			}

@@ -47,7 +47,8 @@ type ChangeInput[T any] struct {
 	Body   T
 }
 
-// HandleCase adds a route that requires the right to handle cases, and passes the caller's identity to f.
+// HandleCase adds a route that requires the right to handle cases, and passes the caller's identity to f. declared
+// describes the route. It is an api.Operation, or one of the endpoints in endpoints.go, such as Cases.
 func HandleCase[I, O any, D api.Declaration[I, O]](
 	router *api.Router,
 	engine CasesPort,
@@ -97,8 +98,9 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 			return engine.List(ctx, caller, *f)
 		})
 	HandleCase(router, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteCasesDue,
+		Method: "GET",
+		Path:   RouteCasesDue,
+		// This route lists the deadlines of all cases that are still running, the soonest first.
 		ID:      "cases-due",
 		Summary: "Open clocks of all cases, the soonest first",
 	},
@@ -119,8 +121,9 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 			return engine.Vocabulary(ctx, caller, in.Case)
 		})
 	HandleCase(router, engine, api.Operation{
-		Method:   "POST",
-		Path:     RouteCaseAdvice,
+		Method: "POST",
+		Path:   RouteCaseAdvice,
+		// This route returns the severity level that the plan assigns to the given facts, and the reason.
 		ID:       "case-advice",
 		ReadOnly: true,
 		Summary:  "The level that some facts call for, and why",
@@ -179,7 +182,7 @@ func recordRegisterRoutes(router *api.Router, engine CasesPort) {
 
 // HandleAsMember adds a route whose handler receives the caller's identity, including their roles in the emergency
 // plan. Unlike HandleCase, it keeps the right that the declaration requires, and converts the errors of the document
-// store into API problems.
+// store into API problems. tag is the group under which the OpenAPI document lists the route.
 func HandleAsMember[I, O any, D api.Declaration[I, O]](
 	router *api.Router,
 	engine CasesPort,

@@ -35,7 +35,8 @@ type fileResponse struct {
 	Body        []byte
 }
 
-// HandleFile adds a GET route that returns a file, whose extension determines the media type. Each download is audited.
+// HandleFile adds a GET route that returns the file that makeFile produces. The extension of the file's name determines
+// the media type. Each download is audited.
 func HandleFile[I any](
 	router *api.Router,
 	engine CasesPort,
@@ -76,6 +77,8 @@ func HandleFile[I any](
 
 func documentRoutes(router *api.Router, engine CasesPort, m *Module) {
 	type (
+		// In formInput, Number is the case number. Form is either the name of a form, to print its draft, or the ID of
+		// an existing report or approval.
 		formInput struct {
 			Number string `path:"number" maxLength:"100"`
 			Form   string `path:"form" maxLength:"100" doc:"the name of a form for its draft, or the ID of a report or an approval"`
@@ -100,11 +103,13 @@ func documentRoutes(router *api.Router, engine CasesPort, m *Module) {
 			if err != nil {
 				return "", nil, err
 			}
+			// engine.Document returned the content, and m.Document lays it out for printing.
 			file, err := m.Document(&doc).Print(in.Format)
 			// The file is named after the case number and the form's Chinese name.
 			return in.Number + " " + doc.Form.ZH + "." + in.Format, file, err
 		})
 	HandleFile(router, engine, api.Operation{
+		// The signed export is the input of `fengsui plan evaluate`. The summary calls that command by an alias.
 		Path:    RouteCaseExport,
 		ID:      "export-case",
 		Summary: "A case with its plan and calendar, signed by the site, for: fengsui plan judge",

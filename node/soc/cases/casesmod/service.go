@@ -32,6 +32,7 @@ const archiveIndexFile = "cases.db"
 
 // openCases creates the case engine, and connects it to the ledger, the archive and the other modules.
 func (m *Module) openCases() error {
+	// plans tracks the emergency plan and the calendar that are in force at this site.
 	plans, err := activeplan.Open(m.Config.Plan)
 	if err != nil {
 		return err
@@ -50,6 +51,7 @@ func (m *Module) openCases() error {
 			Logger:  m.Log.With("part", "cases"),
 			Lasting: true,
 		},
+		// Vault is the engine's name for the archive of cases.
 		Vault:       caseArchive,
 		Clock:       m.Clock,
 		Plans:       plans,
@@ -89,8 +91,8 @@ func (m *Module) openCases() error {
 	return nil
 }
 
-// caseCaller returns the caller's identity, units and roles. A caller without a session is the operator on the local
-// socket.
+// caseCaller returns the caller's identity, units (organizations) and roles. A caller without a session is the operator
+// on the local socket. A caller who is not Staff sees only the cases of their own units.
 func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 	c := api.CallerOf(ctx)
 	if c == nil || c.Session == nil {
@@ -145,11 +147,11 @@ func (m *Module) hopOf(ctx context.Context, group string) (cases.Hop, identity.S
 	return asHop(g), g.Origin, err
 }
 
-// groupsMax is the number of newest alert groups that are searched for tickets and exercises.
+// groupsMax is the maximum number of alert groups that one call of groups considers. The newest groups are taken.
 const groupsMax = 10_000
 
-// groups returns the alert groups that match q. If q.Waiting is set, it returns only this site's groups that have been
-// open for that long.
+// groups returns the alert groups that match q, as hops. If q.UnclaimedFor is set, it returns only this site's groups
+// that have been open for that long.
 func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.Hop, err error) {
 	f := triage.Filter{From: q.From, To: q.To, Limit: groupsMax}
 	for _, severity := range q.Severities {
@@ -162,8 +164,8 @@ func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.H
 	}
 	found, err := m.triage.Service.List(ctx, triage.Person{}, f)
 	for _, g := range found.Groups {
-		// If q.Waiting is set, the group must be at least that old. The node must also have been running for that long,
-		// because nobody could triage the groups while it was down.
+		// If q.UnclaimedFor is set, the group must be at least that old. The node must also have been running for that
+		// long, because nobody could triage the groups while it was down.
 		if q.UnclaimedFor == 0 || (time.Since(g.First) >= q.UnclaimedFor && time.Since(m.opened) >= q.UnclaimedFor) {
 			hops = append(hops, asHop(g))
 		}
@@ -171,8 +173,8 @@ func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.H
 	return hops, err
 }
 
-// asHop converts an alert group to one step of an attack. The hop's Own field is the address of the monitored host that
-// is involved, if the alerts identify it.
+// asHop converts an alert group to one step of an attack. The hop's OwnAddress is the address of the site's own host
+// that is involved, if the alerts identify it.
 func asHop(g triage.Group) cases.Hop {
 	from, to := g.Parties()
 	if g.Victim != "" {
