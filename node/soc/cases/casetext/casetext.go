@@ -49,13 +49,13 @@ func Punctuality(w io.Writer, rows []cases.ReportingStats) error {
 // Brief writes the state of a case and its deadlines.
 func Brief(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
-	return p.write(v, p.deadlines(v))
+	return p.writeCase(v, p.deadlines(v))
 }
 
 // Full writes all details of a case.
 func Full(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
-	return p.write(v, p.deadlines(v), p.tasks(v), p.approvals(v), receivers(v), files(v), p.timeline(v),
+	return p.writeCase(v, p.deadlines(v), p.tasks(v), p.approvals(v), receivers(v), files(v), p.timeline(v),
 		p.nextActions(v))
 }
 
@@ -83,15 +83,15 @@ func printerFor(w io.Writer) printer {
 }
 
 // term returns a bilingual term of the emergency plan in the reader's language.
-func (p printer) term(w cases.Word) string {
+func (p printer) term(word cases.Word) string {
 	if p.Language == i18n.Chinese {
-		return cmp.Or(w.ZH, w.EN)
+		return cmp.Or(word.ZH, word.EN)
 	}
-	return w.EN
+	return word.EN
 }
 
-// write writes a case's headline, any warnings about it, and then the tables.
-func (p printer) write(v *cases.View, tables ...*terminal.Table) error {
+// writeCase writes a case's headline, any warnings about it, and then the tables.
+func (p printer) writeCase(v *cases.View, tables ...*terminal.Table) error {
 	title := v.Title
 	if v.Drill {
 		// The prefix means "drill".
@@ -164,21 +164,21 @@ func (p printer) notificationSummary(v *cases.View) string {
 // deadlines lists the deadlines of a case (its clocks): the action that is due, its state, and who owes it to whom.
 func (p printer) deadlines(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("owed", "due", "state", "by whom, to whom…")
-	for _, c := range v.Clocks {
-		state := p.T(c.State)
+	for _, deadline := range v.Clocks {
+		state := p.T(deadline.State)
 		switch {
-		case c.LateBy > 0:
-			state = p.Sprintf("%s by %s", state, c.LateBy.Round(time.Second))
-		case c.State == cases.Running && !c.Due.IsZero():
-			state = p.Sprintf("%s left", c.Due.Sub(v.Now).Round(time.Second))
+		case deadline.LateBy > 0:
+			state = p.Sprintf("%s by %s", state, deadline.LateBy.Round(time.Second))
+		case deadline.State == cases.Running && !deadline.Due.IsZero():
+			state = p.Sprintf("%s left", deadline.Due.Sub(v.Now).Round(time.Second))
 		}
 		// Unproven means that the action was reported as done, but no receipt or answered call confirms that yet.
-		if c.Unproven {
+		if deadline.Unproven {
 			state += p.T(", no receipt")
 		}
 		// The first column is the channel (Via) and the action that is due (What).
-		t.Row(joinNonEmpty(" ", p.term(c.Via), p.term(c.What)), p.due(&c), state,
-			joinNonEmpty(" → ", p.term(c.From), p.terms(c.To)))
+		t.Row(joinNonEmpty(" ", p.term(deadline.Via), p.term(deadline.What)), p.due(&deadline), state,
+			joinNonEmpty(" → ", p.term(deadline.From), p.terms(deadline.To)))
 	}
 	return t
 }
@@ -227,16 +227,16 @@ func files(v *cases.View) *terminal.Table {
 
 func (p printer) timeline(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("at", "site", "who", "what")
-	for _, l := range v.Timeline {
-		what := []string{joinNonEmpty(p.T(" to "), p.term(l.What), p.terms(l.To))}
-		for _, key := range slices.Sorted(maps.Keys(l.Attrs)) {
+	for _, line := range v.Timeline {
+		details := []string{joinNonEmpty(p.T(" to "), p.term(line.What), p.terms(line.To))}
+		for _, key := range slices.Sorted(maps.Keys(line.Attrs)) {
 			// IDs and hashes mean nothing to a reader.
 			if !slices.Contains([]string{"event", "digest", "sm3"}, key) {
-				what = append(what, p.T(key)+"="+p.term(l.Attrs[key]))
+				details = append(details, p.T(key)+"="+p.term(line.Attrs[key]))
 			}
 		}
-		t.Row(formatMinute(l.At), l.Site, joinNonEmpty(p.T(" for "), p.name(l.Who), l.DecidedBy),
-			joinNonEmpty(": ", joinNonEmpty(", ", what...), l.Text))
+		t.Row(formatMinute(line.At), line.Site, joinNonEmpty(p.T(" for "), p.name(line.Who), line.DecidedBy),
+			joinNonEmpty(": ", joinNonEmpty(", ", details...), line.Text))
 	}
 	return t
 }
@@ -255,10 +255,10 @@ func (p printer) nextActions(v *cases.View) *terminal.Table {
 			t.Row("  " + line)
 		}
 	}
-	for _, c := range v.Clocks {
+	for _, deadline := range v.Clocks {
 		// Offer is the action that meets the deadline, and Extend is the action that extends it.
-		add(c.Offer)
-		add(c.Extend)
+		add(deadline.Offer)
+		add(deadline.Extend)
 	}
 	for _, task := range v.Tasks {
 		add(task.Offer)
@@ -332,7 +332,9 @@ func (p printer) level(r *cases.Row) string {
 }
 
 // due returns the time of a deadline or, if it has none, the plan's wording, such as "at once".
-func (p printer) due(c *cases.Clock) string { return cmp.Or(formatMinute(c.Due), p.term(c.Within)) }
+func (p printer) due(deadline *cases.Clock) string {
+	return cmp.Or(formatMinute(deadline.Due), p.term(deadline.Within))
+}
 
 func formatMinute(t time.Time) string {
 	if t.IsZero() {
@@ -351,8 +353,8 @@ func (p printer) name(who cases.Person) string {
 
 func (p printer) terms(list []cases.Word) string {
 	names := make([]string, len(list))
-	for i, w := range list {
-		names[i] = p.term(w)
+	for i, word := range list {
+		names[i] = p.term(word)
 	}
 	return joinNonEmpty(p.term(cases.Word{ZH: "、", EN: ", "}), names...)
 }
