@@ -18,8 +18,10 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// List writes a table of cases, each with its next deadline. In column titles, a trailing ">" aligns the column to the
-// right, and a trailing "…" lets it be truncated.
+// List writes a table of cases, each with its next deadline. A case is an incident, a ticket or a warning that is
+// handled according to an emergency plan. A unit is a monitored organisation.
+//
+// In column titles, a trailing ">" aligns the column to the right, and a trailing "…" lets it be truncated.
 func List(w io.Writer, rows []cases.Row) error {
 	p := printerFor(w)
 	t := terminal.NewTable("number", "opened", "level", "stage", "next due", "late>", "unit", "title…")
@@ -90,7 +92,7 @@ func (p printer) term(word cases.Word) string {
 	return word.EN
 }
 
-// writeCase writes a case's headline, any warnings about it, and then the tables.
+// writeCase writes a case's headline, any problem with its plan, who was notified, and then the tables.
 func (p printer) writeCase(v *cases.View, tables ...*terminal.Table) error {
 	title := v.Title
 	if v.Drill {
@@ -191,8 +193,8 @@ func (p printer) tasks(v *cases.View) *terminal.Table {
 	return t
 }
 
-// approvals lists the steps of each approval chain. Who is the user who entered a step. If that user acted for someone
-// else, DecidedBy names the actual approver, who is shown instead.
+// approvals lists the steps of each approval chain. The column "who" shows the approver. That is normally the user who
+// entered the step (Who). If that user acted for someone else, it is the person who actually decided (DecidedBy).
 func (p printer) approvals(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("approval", "step", "role", "at", "who")
 	for _, chain := range v.Chains {
@@ -225,6 +227,8 @@ func files(v *cases.View) *terminal.Table {
 	return t
 }
 
+// timeline lists the events of a case. The column "who" reads "user", or "user for decider" if the user acted for
+// someone else. The column "what" reads "action to recipients, key=value, ...: text".
 func (p printer) timeline(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("at", "site", "who", "what")
 	for _, line := range v.Timeline {
@@ -287,7 +291,8 @@ func (p printer) arguments(o *cases.Offer) string {
 			args = append(args, shellQuote(key)+"="+shellQuote(o.Entry.Attrs[key]))
 		}
 	}
-	// Prompts names the values that the user must supply. The key "facts" is shown as the placeholder FACT.
+	// Prompts names the values that the user must supply. The key "facts" stands for the facts about the incident, so
+	// it is shown as FACT=…, where the user replaces FACT with the name of a fact.
 	for _, key := range o.Prompts {
 		if key == "text" {
 			args = append(args, "--text …")
