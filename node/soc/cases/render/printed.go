@@ -87,8 +87,8 @@ func (s Sender) qualifyRole(role string) string {
 	}
 	// sameTier maps the tier word of a role (province, city, county and their equivalents) to the characters in which
 	// the name of a site of that tier may end.
-	sameTier := map[string]string{"省": "省", "自治区": "区", "市": "市州盟", "州": "州", "盟": "盟", "县": "县区旗", "区": "区", "旗": "旗"}
-	for tier, endings := range sameTier {
+	siteEndingsByTier := map[string]string{"省": "省", "自治区": "区", "市": "市州盟", "州": "州", "盟": "盟", "县": "县区旗", "区": "区", "旗": "旗"}
+	for tier, endings := range siteEndingsByTier {
 		// The role must begin with the tier word, and the site's name must end in one of the tier's characters.
 		rest, roleHasTier := strings.CutPrefix(role, tier)
 		siteHasTier := strings.TrimRight(s.Site, endings) != s.Site
