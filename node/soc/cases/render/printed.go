@@ -85,8 +85,8 @@ func (s Sender) qualifyRole(role string) string {
 	if s.Site != "" && strings.HasPrefix(role, s.Site) {
 		return role
 	}
-	// sameTier maps the tier word of a role (province, city, county and their equivalents) to the characters in which
-	// the name of a site of that tier may end.
+	// siteEndingsByTier maps the tier word of a role (province, city, county and their equivalents) to the characters
+	// in which the name of a site of that tier may end.
 	siteEndingsByTier := map[string]string{"省": "省", "自治区": "区", "市": "市州盟", "州": "州", "盟": "盟", "县": "县区旗", "区": "区", "旗": "旗"}
 	for tier, endings := range siteEndingsByTier {
 		// The role must begin with the tier word, and the site's name must end in one of the tier's characters.
@@ -106,10 +106,12 @@ func Document(doc *cases.Document, from Sender, trust assertion.Trust) *printdoc
 		Title: doc.Form.ZH, Number: doc.Case.Number, Drill: doc.Case.Drill, Draft: doc.Draft, Signed: digest(doc),
 		Issuer: from.qualifyRole(doc.By.ZH), Date: printdoc.Date(doc.At),
 	}
+	// For a revised document, add its version and the list of changes to the number.
 	if doc.Version > 1 {
 		printed.Number += fmt.Sprintf("（第 %d 版，改动：%s）", doc.Version, strings.Join(doc.Changed, "、"))
 	}
-	// warnings and notices get the red masthead of official documents
+	// Warnings and notices that have no template get the red masthead of official documents: "cybersecurity" (网络安全) and
+	// the form's name.
 	if doc.Case.Kind != cases.KindIncident && doc.Template == "" {
 		printed.Masthead = "网络安全" + doc.Form.ZH
 		printed.Title = doc.Case.Title
@@ -138,9 +140,10 @@ func Document(doc *cases.Document, from Sender, trust assertion.Trust) *printdoc
 		switch parts := fillLine(line, values); {
 		case line == "[表格]":
 			printed.Blocks = append(printed.Blocks, formBlock(doc))
-		case parts == nil, line == "{发文机关}": // the issuer is printed at the end of every document anyway
+		case parts == nil, line == "{发文机关}": // skip an empty line, and the issuer, which is printed at the end of every document anyway
 		case strings.HasPrefix(line, "# "):
 			printed.Title = strings.TrimPrefix(strings.Join(parts, " "), "# ")
+		// A Line block spreads its parts from the left edge to the right. A Text block is an ordinary paragraph.
 		case columnGap.MatchString(line), doc.Template == "":
 			printed.Blocks = append(printed.Blocks, printdoc.Block{Line: parts})
 		default:
