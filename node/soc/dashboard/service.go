@@ -52,7 +52,7 @@ const (
 type originValue struct{ origin, text string }
 
 type minuteCounts struct {
-	sites      map[string]api.Levels
+	byOrigin   map[string]api.Levels
 	values     [numAspects]map[originValue]uint64
 	overflowed bool // a value exceeded the limits
 }
@@ -136,12 +136,12 @@ func (s *Service) count(a *api.Alert, w window) {
 	m := s.minutes[minute]
 	if m == nil {
 		m = &minuteCounts{
-			sites:  map[string]api.Levels{},
-			values: [numAspects]map[originValue]uint64{{}, {}, {}, {}, {}, {}},
+			byOrigin: map[string]api.Levels{},
+			values:   [numAspects]map[originValue]uint64{{}, {}, {}, {}, {}, {}},
 		}
 		s.minutes[minute] = m
 	}
-	m.sites[a.Origin] = addLevels(m.sites[a.Origin], singleAlert)
+	m.byOrigin[a.Origin] = addLevels(m.byOrigin[a.Origin], singleAlert)
 	for aspect, text := range [numAspects]string{
 		byKind:     a.Category,
 		bySource:   a.SrcIP,

@@ -60,7 +60,7 @@ func (s *Service) sumHours(out *api.Situation, w window, includeSite func(string
 			}
 		}
 		for _, m := range s.minutes {
-			site.Hour = addLevels(site.Hour, m.sites[origin])
+			site.Hour = addLevels(site.Hour, m.byOrigin[origin])
 		}
 		out.Sites[origin] = site
 	}
