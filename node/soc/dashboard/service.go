@@ -35,7 +35,7 @@ type Service struct {
 	mu         sync.Mutex
 	hours      map[string]map[int64]api.Levels // by origin, then by hours since 1970
 	minutes    map[int64]*minuteCounts         // of the last hour, by minutes since 1970
-	overflowed bool                            // an origin exceeded originsMax
+	overflowed bool                            // alerts were left out because there were more than originsMax origins
 }
 
 // The aspects by which the last hour's alerts are counted.
@@ -54,7 +54,7 @@ type originValue struct{ origin, text string }
 type minuteCounts struct {
 	byOrigin   map[string]api.Levels
 	values     [numAspects]map[originValue]uint64
-	overflowed bool // a value exceeded the limits
+	overflowed bool // a value was left out because of valuesMax or valueBytesMax
 }
 
 // New returns a Service over a site's alerts.
@@ -75,7 +75,8 @@ func (s *Service) Situation(
 	if err != nil {
 		return api.Situation{}, err
 	}
-	// LowerBounds means that a limit was exceeded, so the counts are lower bounds.
+	// Counting tells the caller to ask again, because some alerts have not been read yet. LowerBounds means that a
+	// limit was exceeded, so the true counts may be higher.
 	out := api.Situation{Since: w.hourStart, Counting: !complete, LowerBounds: s.overflowed}
 	s.sumHours(&out, w, include)
 	s.sumMinutes(&out, include)
@@ -86,6 +87,7 @@ func (s *Service) Situation(
 type window struct{ now, hourStart, dayStart, monthStart time.Time }
 
 func windowAt(now time.Time) window {
+	// Days begin at midnight in China. Truncate works in UTC, so shift the time there and back.
 	midnight := now.Add(chinatime.Offset).Truncate(24 * time.Hour).Add(-chinatime.Offset)
 	return window{
 		now:        now,
