@@ -27,12 +27,12 @@ type ownAlertParams struct {
 func (m *Module) ownAlerts(ctx context.Context, in *ownAlertParams) (api.OwnAlerts, error) {
 	account := &api.CallerOf(ctx).Session.Account
 	limits := search.InteractiveLimits()
-	done, ok := m.ownAlertCalls.Acquire(account.Name, limits.Concurrent)
+	release, ok := m.ownAlertCalls.Acquire(account.Name, limits.Concurrent)
 	if !ok {
 		return api.OwnAlerts{}, api.Problemf(api.CodeBusy, "wait for those queries to finish",
 			"%d queries are already running", limits.Concurrent)
 	}
-	defer done()
+	defer release()
 	ctx, cancel := context.WithTimeout(ctx, limits.Deadline)
 	defer cancel()
 
@@ -57,13 +57,13 @@ func setupOverview(
 	ctx context.Context,
 	r *api.Router,
 	alerts recordsmod.AlertService,
-	balance func(context.Context) (api.Balances, error),
+	recordCounts func(context.Context) (api.Balances, error),
 	policies policymod.PolicyService,
 	topologyOf func(context.Context) (api.TopologySite, error),
 	_ *api.NoInput,
 ) (api.SetupOverview, error) {
 	out := api.SetupOverview{Sites: []api.SetupOverviewSite{}}
-	if who := api.CallerOf(ctx).Session; !who.ByLink() || !who.Account.HasRight(user.RightViewSite) {
+	if session := api.CallerOf(ctx).Session; !session.ByLink() || !session.Account.HasRight(user.RightViewSite) {
 		return out, nil
 	}
 	top, treeErr := topologyOf(ctx)
@@ -81,8 +81,8 @@ func setupOverview(
 	}
 	// Sum up the record counts of the two classes of alerts: "alarm" holds the high and critical ones, and "alert" the
 	// rest. Shed records were discarded instead of being delivered.
-	balances, balanceErr := balance(ctx)
-	for _, stream := range balances.Streams {
+	counts, countsErr := recordCounts(ctx)
+	for _, stream := range counts.Streams {
 		if stream.Class == "alert" || stream.Class == "alarm" {
 			out.Alerts = out.Alerts + stream.Produced - stream.Shed
 			out.DiscardedAlerts = out.DiscardedAlerts + stream.Shed
@@ -107,13 +107,13 @@ func setupOverview(
 			out.NodesWithPolicy = p.States["applied"]
 		}
 	}
-	return out, errors.Join(treeErr, balanceErr, alertsErr, policiesErr)
+	return out, errors.Join(treeErr, countsErr, alertsErr, policiesErr)
 }
 
 func setupOverviewRoutes(
 	r *api.Router,
 	alerts recordsmod.AlertService,
-	balance func(context.Context) (api.Balances, error),
+	recordCounts func(context.Context) (api.Balances, error),
 	policies policymod.PolicyService,
 	topologyOf func(context.Context) (api.TopologySite, error),
 ) {
@@ -124,6 +124,6 @@ func setupOverviewRoutes(
 		OwnAccount: true,
 		Summary:    "The tree at work, for who came by a link and will have the right to look",
 	}, func(ctx context.Context, in *api.NoInput) (api.SetupOverview, error) {
-		return setupOverview(ctx, r, alerts, balance, policies, topologyOf, in)
+		return setupOverview(ctx, r, alerts, recordCounts, policies, topologyOf, in)
 	})
 }
