@@ -14,16 +14,18 @@ import (
 	"fengsui/node/soc/unitalerts"
 )
 
-// ownAlertParams filters and pages the caller's own alerts, which are those about the networks and assets of the
-// caller's unit. The account determines the unit, so the parameters can only narrow the list.
+// ownAlertParams filters and pages the caller's own alerts. These are the alerts about the networks and assets of the
+// caller's unit, which is the organisation that the caller belongs to. The account determines the unit, so the
+// parameters can only narrow the list.
 type ownAlertParams struct {
 	Search string `query:"q" maxLength:"200" doc:"words of the message, addresses or networks, which must all match"`
-	// After is the cursor that the previous page returned.
+	// After is the cursor that the previous page returned in its "next" field.
 	After string `query:"after" maxLength:"64" doc:"the next of the page before"`
 	Limit int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
-// ownAlerts returns a page of the caller's own alerts, within the limits of a search.
+// ownAlerts returns a page of the caller's own alerts. It applies the same timeout, and the same limit on concurrent
+// calls per account, as an interactive search.
 func (m *Module) ownAlerts(ctx context.Context, in *ownAlertParams) (api.OwnAlerts, error) {
 	account := &api.CallerOf(ctx).Session.Account
 	limits := search.InteractiveLimits()
@@ -36,6 +38,8 @@ func (m *Module) ownAlerts(ctx context.Context, in *ownAlertParams) (api.OwnAler
 	ctx, cancel := context.WithTimeout(ctx, limits.Deadline)
 	defer cancel()
 
+	// owners holds the account's unit and groups. An alert is the caller's own if it concerns an address of one of
+	// them.
 	owners, err := m.dispatch.Service.OwnersFor(account)
 	if err != nil {
 		return api.OwnAlerts{}, err
@@ -50,9 +54,11 @@ func (m *Module) ownAlertRoutes(r *api.Router) {
 	}, m.ownAlerts)
 }
 
-// setupOverview returns a brief overview (an api.SetupOverview) for a user who is still setting up an account. It shows
-// the tree of sites, alert totals, the median delivery latency and the newest policy. It is empty unless the session
-// began with a login link instead of a password, and the account has the right to view the site.
+// setupOverview returns a brief overview for a user who is still setting up an account. It shows the tree of sites,
+// alert totals, the median delivery latency and the newest policy. The overview is empty unless the session began with
+// a login link instead of a password, and the account has the right to view the site.
+//
+// recordCounts returns how many records were produced and discarded, for each stream of records.
 func setupOverview(
 	ctx context.Context,
 	r *api.Router,
@@ -88,6 +94,7 @@ func setupOverview(
 			out.DiscardedAlerts = out.DiscardedAlerts + stream.Shed
 		}
 	}
+	// Take the median time from detection to arrival over the newest page of alerts.
 	newest, alertsErr := alerts.Alerts(ctx, api.AlertFilter{Newest: true, Limit: api.DefaultPageSize})
 	var latencies []time.Duration
 	for _, a := range newest.Alerts {
@@ -110,6 +117,8 @@ func setupOverview(
 	return out, errors.Join(treeErr, countsErr, alertsErr, policiesErr)
 }
 
+// setupOverviewRoutes declares the route for setupOverview, which the API calls "glimpse". It previews the running
+// system for a user who followed a login link and will have the right to view the site once the account is set up.
 func setupOverviewRoutes(
 	r *api.Router,
 	alerts recordsmod.AlertService,
