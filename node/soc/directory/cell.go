@@ -64,21 +64,21 @@ func normalizeText(text string) string {
 
 var punctuationReplacer = strings.NewReplacer("。", ".", "｡", ".", "．", ".", "—", "-", "–", "-", "‑", "-", "−", "-")
 
-// normalizeCode normalizes text that should be ASCII, such as an address or a number. It converts full-width characters
+// normalizeASCII normalizes text that should be ASCII, such as an address or a number. It converts full-width characters
 // and Chinese punctuation.
-func normalizeCode(text string) string { return punctuationReplacer.Replace(document.Fold(text)) }
+func normalizeASCII(text string) string { return punctuationReplacer.Replace(document.Fold(text)) }
 
-func normalizeMail(text string) string { return strings.TrimPrefix(normalizeCode(text), "mailto:") }
+func normalizeMail(text string) string { return strings.TrimPrefix(normalizeASCII(text), "mailto:") }
 
 var (
 	spacedSeparator = regexp.MustCompile(` *([./~-]) *`)
 	trailingRemark  = regexp.MustCompile(` *\([^0-9():]*\)$`) // such as (内网)
 )
 
-// normalizeNumbers cleans up an address or a network. It removes a trailing remark in parentheses, and the spaces
+// normalizeIPText cleans up an address or a network. It removes a trailing remark in parentheses, and the spaces
 // around separators.
-func normalizeNumbers(text string) string {
-	text = normalizeCode(text)
+func normalizeIPText(text string) string {
+	text = normalizeASCII(text)
 	if strings.ContainsAny(text, " (") {
 		text = trailingRemark.ReplaceAllString(text, "")
 		return spacedSeparator.ReplaceAllString(text, "$1")
@@ -89,7 +89,7 @@ func normalizeNumbers(text string) string {
 // normalizeAddress normalizes an IP address. It removes a prefix length, as in 10.1.2.3/24. It leaves a network such as
 // 10.1.2.0/24 unchanged, so that the parser rejects it.
 func normalizeAddress(text string) string {
-	text = normalizeNumbers(text)
+	text = normalizeIPText(text)
 	if strings.Contains(text, "/") {
 		if p, err := netip.ParsePrefix(normalizeNetwork(text)); err == nil && (p.IsSingleIP() || p != p.Masked()) {
 			return p.Addr().String()
@@ -102,33 +102,33 @@ func normalizeAddress(text string) string {
 // such as 10.1.2.*, and a range of addresses. The range must cover exactly one network, or all the hosts of a /24 or
 // wider network.
 func normalizeNetwork(text string) string {
-	text = normalizeNumbers(text)
+	text = normalizeIPText(text)
 	// Each trailing * stands for one byte of the address.
 	stars := strings.Count(text, "*")
 	if stars > 0 && stars < 4 && strings.HasSuffix(text, strings.Repeat(".*", stars)) {
 		return fmt.Sprintf("%s/%d", strings.ReplaceAll(text, "*", "0"), 32-8*stars)
 	}
 	// The text is now an address, a separator, and either a dotted mask or the end of a range.
-	at := strings.IndexAny(text, "/ -~")
-	if at < 0 {
+	separatorAt := strings.IndexAny(text, "/ -~")
+	if separatorAt < 0 {
 		return text
 	}
-	first, err1 := netip.ParseAddr(text[:at])
-	last := text[at+1:]
-	isRange := text[at] == '-' || text[at] == '~'
+	address, err1 := netip.ParseAddr(text[:separatorAt])
+	afterSeparator := text[separatorAt+1:]
+	isRange := text[separatorAt] == '-' || text[separatorAt] == '~'
 	// In a short range such as 10.1.2.0-255, the end shares the first three bytes of the start.
-	if isRange && !strings.Contains(last, ".") {
-		last = text[:strings.LastIndexByte(text[:at], '.')+1] + last
+	if isRange && !strings.Contains(afterSeparator, ".") {
+		afterSeparator = text[:strings.LastIndexByte(text[:separatorAt], '.')+1] + afterSeparator
 	}
-	second, err2 := netip.ParseAddr(last)
-	if err1 != nil || err2 != nil || !first.Is4() || !second.Is4() {
+	maskOrEnd, err2 := netip.ParseAddr(afterSeparator)
+	if err1 != nil || err2 != nil || !address.Is4() || !maskOrEnd.Is4() {
 		return text
 	}
-	mask := net.IPMask(second.AsSlice())
+	mask := net.IPMask(maskOrEnd.AsSlice())
 	if isRange {
 		// Derive the mask from the two ends of the range.
-		from := binary.BigEndian.Uint32(first.AsSlice())
-		to := binary.BigEndian.Uint32(second.AsSlice())
+		from := binary.BigEndian.Uint32(address.AsSlice())
+		to := binary.BigEndian.Uint32(maskOrEnd.AsSlice())
 		// Widen a range of hosts, such as .1 to .254, to the whole network.
 		if from&0xff <= 1 && to&0xff >= 254 {
 			from, to = from&^0xff, to|0xff
@@ -141,7 +141,7 @@ func normalizeNetwork(text string) string {
 		binary.BigEndian.PutUint32(mask, ^hostBits)
 	}
 	if bits, _ := mask.Size(); bits > 0 {
-		return netip.PrefixFrom(first, bits).String()
+		return netip.PrefixFrom(address, bits).String()
 	}
 	return text
 }
@@ -159,7 +159,7 @@ var (
 // normalizePhone returns a phone number without spaces. It returns "" for two numbers, for too few digits, and for an
 // extension that could be mistaken for part of the number.
 func normalizePhone(text string) string {
-	text = strings.Replace(normalizeCode(text), "(+86)", "+86", 1)
+	text = strings.Replace(normalizeASCII(text), "(+86)", "+86", 1)
 	text = trailingRemark.ReplaceAllString(text, "")
 	text = areaCode.ReplaceAllString(text, "$1$2-") // (020) becomes 020-
 	text = extension.ReplaceAllString(text, "-$1")  // ext. 801 becomes -801
@@ -215,7 +215,7 @@ var synonyms = func() map[string]string {
 // columns.
 func normalizeChoice(text string) string {
 	// U+FE0F may follow a check mark, to display it as an emoji.
-	word := strings.ReplaceAll(strings.TrimSuffix(matchName(text), "\ufe0f"), " ", "")
+	word := strings.ReplaceAll(strings.TrimSuffix(normalizeName(text), "\ufe0f"), " ", "")
 	if value, ok := synonyms[word]; ok {
 		return value
 	}

@@ -72,7 +72,7 @@ type column struct {
 type format struct {
 	required    bool
 	isReference bool   // the value names something that must exist
-	want        string // the expected form, for error messages
+	expected    string // the expected form, for error messages
 	// cleans a table cell before parsing; nil means normalizeText
 	normalize func(cell string) string
 	parse     func(refs *references, text string) string           // returns the stored form, or "" for invalid text
@@ -85,7 +85,7 @@ type references struct {
 	*View
 	plan      *plan.Plan
 	accounts  []string
-	unitNames map[string]string // maps a normalized name (see matchName) to the unit's ID, or to "" if it is ambiguous
+	unitNames map[string]string // maps a normalized name (see normalizeName) to the unit's ID, or to "" if it is ambiguous
 }
 
 func (c column) values() []string {
@@ -122,9 +122,9 @@ func (c column) set(refs *references, texts []string) *Fault {
 		}
 		switch {
 		case value == "" && c.isReference:
-			return faultf(c.name, text, "unknown", "%q is not %s", text, c.want)
+			return faultf(c.name, text, "unknown", "%q is not %s", text, c.expected)
 		case value == "":
-			return faultf(c.name, text, "malformed", "%q is not %s", text, c.want)
+			return faultf(c.name, text, "malformed", "%q is not %s", text, c.expected)
 		case !slices.Contains(values, value):
 			values = append(values, value)
 		}
@@ -146,14 +146,14 @@ func (c column) set(refs *references, texts []string) *Fault {
 // setFromCell normalizes a table cell, splits it if the field is a list, and calls set.
 func (c column) setFromCell(refs *references, cell string) *Fault {
 	normalize := c.normalize
-	parse := c.parse
+	parseNormalized := c.parse
 	stored := c.values()
 	if normalize == nil {
 		normalize = normalizeText
 	}
 	// c is a copy, so wrapping its parser with the normalization affects only this call.
 	c.parse = func(refs *references, text string) string {
-		if parse == nil {
+		if parseNormalized == nil {
 			// Keep a stored value exactly as it is, so that importing an export changes nothing.
 			if slices.Contains(stored, text) {
 				return text
@@ -164,14 +164,14 @@ func (c column) setFromCell(refs *references, cell string) *Fault {
 		if text == "" {
 			return ""
 		}
-		return parse(refs, text)
+		return parseNormalized(refs, text)
 	}
-	if _, list := c.field.(*[]string); list {
+	if _, isList := c.field.(*[]string); isList {
 		return c.set(refs, strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(";；,，、\n", r) }))
 	}
 	// In a phone number or in free text, a line break is only wrapping, and becomes a space. In a name, two lines may
 	// be two entries, so the line break is kept and set rejects it.
-	isFreeText := parse == nil && c.name != "name"
+	isFreeText := parseNormalized == nil && c.name != "name"
 	if isFreeText || c.name == "phone" {
 		cell = strings.ReplaceAll(cell, "\n", " ")
 	}
@@ -187,7 +187,7 @@ func (r *references) addEntry(e Entry) {
 }
 
 func (r *references) addUnitName(u *Unit) {
-	name := matchName(u.Name)
+	name := normalizeName(u.Name)
 	if other, taken := r.unitNames[name]; taken && other != u.ID {
 		r.unitNames[name] = ""
 	} else if name != "" {
@@ -209,7 +209,7 @@ func (c column) formatCell(refs *references, zh bool) string {
 // oneOf returns an enum format. The arguments are pairs of a stored value and its Chinese label.
 func oneOf(pairs ...string) format {
 	return format{
-		want: "one of " + strings.Join(pairs, ", "), normalize: normalizeChoice,
+		expected: "one of " + strings.Join(pairs, ", "), normalize: normalizeChoice,
 		parse: func(_ *references, text string) string {
 			if i := slices.Index(pairs, strings.ToLower(text)); i >= 0 {
 				return pairs[i-i%2] // the stored value is the first of the pair that matched
@@ -237,7 +237,7 @@ var (
 	fullName = format{required: true, normalize: document.FoldName}
 
 	phone = format{
-		want:      "one number that can be called, like 13800138000 or 020-83123456-801",
+		expected:  "one number that can be called, like 13800138000 or 020-83123456-801",
 		normalize: normalizePhone,
 		parse: func(_ *references, text string) string {
 			if phonePattern.MatchString(text) { // earlier releases stored this form, so keep it unchanged
@@ -248,7 +248,7 @@ var (
 	}
 
 	login = format{
-		want:      "a business system and an account, such as benefits:li.na",
+		expected:  "a business system and an account, such as benefits:li.na",
 		normalize: document.Fold,
 		parse: func(_ *references, text string) string {
 			if system, account, _ := strings.Cut(text, ":"); system == "" || account == "" {
@@ -259,7 +259,7 @@ var (
 	}
 
 	mailbox = format{
-		want:      "one mail address",
+		expected:  "one mail address",
 		normalize: normalizeMail,
 		parse: func(_ *references, text string) string {
 			if a, err := mail.ParseAddress(text); err != nil || a.Address != text {
@@ -271,7 +271,7 @@ var (
 
 	address = format{
 		required:  true,
-		want:      "an address like 10.20.6.11",
+		expected:  "an address like 10.20.6.11",
 		normalize: normalizeAddress,
 		parse: func(_ *references, text string) string {
 			if a, err := netip.ParseAddr(text); err == nil && a.Zone() == "" {
@@ -282,7 +282,7 @@ var (
 	}
 
 	network = format{
-		want:      "a network like 10.20.0.0/16",
+		expected:  "a network like 10.20.0.0/16",
 		normalize: normalizeNetwork,
 		parse: func(_ *references, text string) string {
 			if p, err := netip.ParsePrefix(text); err == nil {
@@ -294,7 +294,7 @@ var (
 
 	accountName = format{
 		isReference: true,
-		want:        "an account of this site",
+		expected:    "an account of this site",
 		normalize:   document.Fold,
 		parse: func(refs *references, text string) string {
 			if slices.Contains(refs.accounts, text) {
@@ -305,7 +305,7 @@ var (
 	}
 
 	roleName = format{
-		isReference: true, want: "a role of the plan",
+		isReference: true, expected: "a role of the plan",
 		parse: func(refs *references, text string) string {
 			role, _ := refs.plan.Role(text)
 			return role.EN
@@ -319,18 +319,18 @@ var (
 	}
 
 	unitName = format{
-		isReference: true, want: "a unit of the directory",
+		isReference: true, expected: "a unit of the directory",
 		parse: func(refs *references, text string) string {
 			if u := refs.Unit(text); u != nil {
 				return u.ID
 			}
-			return refs.unitNames[matchName(text)]
+			return refs.unitNames[normalizeName(text)]
 		},
 		display: func(refs *references, id string, _ bool) string { return refs.UnitName(id) },
 	}
 
 	personName = format{
-		isReference: true, want: "one person of the directory (of namesakes, give the id)",
+		isReference: true, expected: "one person of the directory (of namesakes, give the id)",
 		parse: func(refs *references, text string) string {
 			if p := cmp.Or(refs.Person(text), refs.Person(document.FoldName(text))); p != nil {
 				return p.ID

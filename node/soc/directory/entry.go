@@ -95,17 +95,17 @@ type Entry interface {
 	columns() []column
 	// keys returns the values that must be unique among entries. When a table is imported, a row without an ID is
 	// matched to an existing entry by the first key.
-	keys() []key
+	keys() []uniqueKey
 }
 
-type key struct{ column, value string }
+type uniqueKey struct{ column, value string }
 
-func (u *Unit) keys() []key  { return []key{{"name", u.Name}, {"group", u.Group}} }
-func (a *Asset) keys() []key { return []key{{"ip", a.IP}} }
-func (p *Person) keys() []key {
-	keys := []key{{"name", p.Name + " " + p.Unit}, {"account", p.Account}}
+func (u *Unit) keys() []uniqueKey  { return []uniqueKey{{"name", u.Name}, {"group", u.Group}} }
+func (a *Asset) keys() []uniqueKey { return []uniqueKey{{"ip", a.IP}} }
+func (p *Person) keys() []uniqueKey {
+	keys := []uniqueKey{{"name", p.Name + " " + p.Unit}, {"account", p.Account}}
 	for _, name := range p.Logins {
-		keys = append(keys, key{"logins", name})
+		keys = append(keys, uniqueKey{"logins", name})
 	}
 	return keys
 }
@@ -155,8 +155,8 @@ func (a *Asset) columns() []column {
 // nameOf returns an entry's name, which is always its first column.
 func nameOf(e Entry) string { return e.columns()[0].values()[0] }
 
-// peerRef returns the field in which an entry refers to another of its own kind, or nil for an asset.
-func peerRef(e Entry) *string {
+// sameKindRef returns the field in which an entry refers to another of its own kind, or nil for an asset.
+func sameKindRef(e Entry) *string {
 	switch e := e.(type) {
 	case *Unit:
 		return &e.Parent

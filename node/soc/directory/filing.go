@@ -81,28 +81,28 @@ func (s *Service) File(
 	if err != nil {
 		return err
 	}
-	from := progress.Changes
-	full := parent != progress.Parent || time.Since(progress.Began).Abs() > fullFilingInterval
-	if full {
+	previousChanges := progress.Changes
+	newRound := parent != progress.Parent || time.Since(progress.Began).Abs() > fullFilingInterval
+	if newRound {
 		// Start a new round, which files every entry from the first change on.
-		from = [3]uint64{}
+		previousChanges = [3]uint64{}
 		progress.Parent = parent
 		progress.Round = docstore.NewID()
 		progress.Began = time.Now()
 	}
-	units, errUnits := s.Units.collection.Since(from[0])
-	persons, errPersons := s.Persons.collection.Since(from[1])
-	assets, errAssets := s.Assets.collection.Since(from[2])
+	units, errUnits := s.Units.collection.Since(previousChanges[0])
+	persons, errPersons := s.Persons.collection.Since(previousChanges[1])
+	assets, errAssets := s.Assets.collection.Since(previousChanges[2])
 	progress.Changes = [3]uint64{units.Change, persons.Change, assets.Change}
 	if err := errors.Join(errUnits, errPersons, errAssets); err != nil {
 		return err
 	}
-	if progress.Changes == from {
+	if progress.Changes == previousChanges {
 		return nil // there are no changes to send
 	}
 	list := slices.Concat(buildFilings("unit", units, mask), buildFilings("person", persons, mask),
 		buildFilings("asset", assets, mask))
-	if full {
+	if newRound {
 		list = append(list, filing{End: true})
 	} else if units.Full || persons.Full || assets.Full {
 		// Since sets Full if the store no longer knows all removals since the last call, so the changes would be
@@ -215,34 +215,34 @@ type Journal func(
 // Collect copies the filings of the sites below until none are left.
 func (s *Service) Collect(ctx context.Context, read Journal) error {
 	for {
-		progress, err := s.bookmark("read")
+		mark, err := s.bookmark("read")
 		if err != nil {
 			return err
 		}
-		c := &copyBatch{pending: map[string]*entryCopy{}}
-		c.stored, err = s.copies.All()
+		batchOfCopies := &copyBatch{pending: map[string]*entryCopy{}}
+		batchOfCopies.stored, err = s.copies.All()
 		if err != nil {
 			return err
 		}
 		var lastErr error
-		from := max(progress.Position, 1)
-		progress.Position, err = read(ctx, from, batchMax, func(origin identity.Site, record []byte) {
+		from := max(mark.Position, 1)
+		mark.Position, err = read(ctx, from, batchMax, func(origin identity.Site, record []byte) {
 			if origin == s.cfg.Site {
 				return
 			}
-			if err := c.addFiling(origin, record); err != nil {
+			if err := batchOfCopies.addFiling(origin, record); err != nil {
 				s.refusedFilings.Add(1)
 				lastErr = fmt.Errorf("of %s: %w", origin, err)
 			}
 		})
-		if err != nil || progress.Position == from {
+		if err != nil || mark.Position == from {
 			return err
 		}
 		if lastErr != nil {
 			s.cfg.Logger.Warn("directory entries submitted by a site below are skipped", "last", lastErr)
 		}
 		// The bookmark is committed last, so that an interrupted run reads the same filings again.
-		changes := append(c.changes(s.copies), s.bookmarks.Put(&progress))
+		changes := append(batchOfCopies.changes(s.copies), s.bookmarks.Put(&mark))
 		for batch := range slices.Chunk(changes, batchMax+1) {
 			if err := s.cfg.Docs.Commit(ctx, "directory", "collected", batch...); err != nil {
 				return err
@@ -307,12 +307,12 @@ func (c *copyBatch) reserveSlot(origin identity.Site) bool {
 	return c.counts[county(origin)] <= siteCopiesMax && len(c.stored)+len(c.pending) < copiesMax
 }
 
-func (c *copyBatch) changes(d *docstore.Collection[*entryCopy]) (list []docstore.Change) {
+func (c *copyBatch) changes(collection *docstore.Collection[*entryCopy]) (list []docstore.Change) {
 	for _, id := range slices.Sorted(maps.Keys(c.pending)) {
 		if e := c.pending[id]; e != nil {
-			list = append(list, d.Put(e))
+			list = append(list, collection.Put(e))
 		} else if old := c.stored[id]; old != nil {
-			list = append(list, d.Remove(old))
+			list = append(list, collection.Remove(old))
 		}
 	}
 	return list

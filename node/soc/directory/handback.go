@@ -47,14 +47,14 @@ func (s *Service) RecoverFilings(
 			assets[id] = f.Asset
 		}
 	}
-	known, err := s.Persons.collection.All()
+	storedPersons, err := s.Persons.collection.All()
 	if err != nil {
 		return out, err
 	}
 	for id, p := range persons {
 		// A removal may only mean that the person is no longer reported to the parent. So keep the person, and clear
 		// FiledRole, the role in which they are reported.
-		if old := known[id]; p == nil && old != nil {
+		if old := storedPersons[id]; p == nil && old != nil {
 			persons[id] = new(*old)
 			persons[id].FiledRole = ""
 		}
@@ -86,17 +86,17 @@ func (l *List[E, P]) recoverEntries(
 	filed map[string]P,
 	restoredAt time.Time,
 	out *RecoveryResult,
-	complete func(e, old P),
+	copyOmittedFields func(e, old P),
 ) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	present, err := l.collection.All()
+	stored, err := l.collection.All()
 	if err != nil {
 		return err
 	}
 	var waiting []P
 	for _, id := range slices.Sorted(maps.Keys(filed)) {
-		e, old := filed[id], present[id]
+		e, old := filed[id], stored[id]
 		if old == nil {
 			old = P(new(E))
 			old.Heading().ID = id
@@ -104,7 +104,7 @@ func (l *List[E, P]) recoverEntries(
 		if e == nil || old.Heading().Changed.After(restoredAt) {
 			continue
 		}
-		complete(e, old)
+		copyOmittedFields(e, old)
 		// Heading holds the entry's ID, version and time of change. Keep the stored ones, so that only the content is
 		// compared and the write replaces the current version.
 		*e.Heading() = *old.Heading()
@@ -121,8 +121,8 @@ func (l *List[E, P]) recoverEntries(
 		}
 		// The unique keys of entries that are about to be removed do not count as taken.
 		willBeRemoved := func(e P) bool {
-			next, named := filed[e.Heading().ID]
-			return named && next == nil
+			filing, isFiled := filed[e.Heading().ID]
+			return isFiled && filing == nil
 		}
 		taken := newKeyIndex(slices.DeleteFunc(slices.Clone(l.entriesOf(refs.View)), willBeRemoved))
 		var valid, invalid []P
@@ -154,13 +154,13 @@ func (l *List[E, P]) recoverEntries(
 func (l *List[E, P]) replayRemovals(
 	ctx context.Context, filed map[string]P, restoredAt time.Time, out *RecoveryResult,
 ) error {
-	present, err := l.collection.All()
+	stored, err := l.collection.All()
 	if err != nil {
 		return err
 	}
 	for id, e := range filed {
 		isRemoval := e == nil
-		old := present[id]
+		old := stored[id]
 		if !isRemoval || old == nil || old.Heading().Changed.After(restoredAt) {
 			continue
 		}

@@ -15,7 +15,7 @@ import (
 const (
 	// RowsMax is the maximum number of rows in one import.
 	RowsMax   = assetsMax
-	faultsMax = 1000 // faults, and changes, that are listed individually
+	maxListed = 1000 // faults, and changes, that are listed individually
 	batchMax  = 500  // entries in one commit, so that alerts do not wait behind an import
 )
 
@@ -117,18 +117,18 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Importe
 		return emptyImportResult(summary, "no row was read: all were skipped"), nil
 	}
 	im.buildEntries()
-	changes := im.tally(&out)
+	toStore := im.tally(&out)
 	if len(im.stored)+out.Added > l.maxEntries {
 		return out, fmt.Errorf("%w: a site keeps at most %d %ss; it has %d, and the table adds %d", docstore.ErrFull,
 			l.maxEntries, l.kind, len(im.stored), out.Added)
 	}
-	if u.Manual && len(changes) <= 1 {
+	if u.Manual && len(toStore) <= 1 {
 		if dryRun {
 			return out, nil
 		}
-		return out, l.put(ctx, changes...)
+		return out, l.put(ctx, toStore...)
 	}
-	batches, err := batchesOf(changes, im.stored)
+	batches, err := batchesOf(toStore, im.stored)
 	if err != nil || dryRun || len(batches) == 0 {
 		return out, err
 	}
@@ -142,11 +142,11 @@ func emptyImportResult(summary *table.Summary, reason string) Imported {
 }
 
 // tally counts the rows by outcome, and returns the entries that must be stored.
-func (im *importer[E, P]) tally(out *Imported) (changes []P) {
+func (im *importer[E, P]) tally(out *Imported) (toStore []P) {
 	for _, row := range im.rows {
 		if row.fault != nil {
 			out.Bad++
-			if out.Bad <= faultsMax {
+			if out.Bad <= maxListed {
 				row.fault.Sheet = row.Sheet
 				row.fault.Row = row.Number
 				out.Faults = append(out.Faults, row.fault)
@@ -171,23 +171,23 @@ func (im *importer[E, P]) tally(out *Imported) (changes []P) {
 			continue
 		default:
 			out.Changed++
-			if len(out.Changes) < faultsMax {
-				out.Changes = append(out.Changes, im.changes(row, old)...)
+			if len(out.Changes) < maxListed {
+				out.Changes = append(out.Changes, im.listReplacedValues(row, old)...)
 			}
 		}
-		changes = append(changes, row.entry)
+		toStore = append(toStore, row.entry)
 	}
-	out.Changes = out.Changes[:min(len(out.Changes), faultsMax)]
+	out.Changes = out.Changes[:min(len(out.Changes), maxListed)]
 	out.Notes = notesOf(im.notes)
 	out.Table = im.summary
 	out.Ignored = im.summary.Ignored()
 	if im.Manual {
 		out.Table = nil
 	}
-	return changes
+	return toStore
 }
 
-func (im *importer[E, P]) changes(row *row[P], old P) (list []Change) {
+func (im *importer[E, P]) listReplacedValues(row *row[P], old P) (list []Change) {
 	const inChinese = false
 	before := old.columns()
 	for i, c := range row.entry.columns() {
@@ -251,7 +251,7 @@ func (l *List[E, P]) newImporter(u Upload, rows []*row[P], summary *table.Summar
 func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 	row.keptCells = 0
 	for _, c := range e.columns() {
-		cell, has := row.cells[c.name]
+		cell, hasColumn := row.cells[c.name]
 		empty := cell == ""
 		if !empty && !im.Manual {
 			empty = c.isPlaceholder(cell)
@@ -260,7 +260,7 @@ func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 		case c.name == "unit" && row.sheetUnit != "":
 			*unitRef(e) = row.sheetUnit
 		// The table has no such column, so the stored value stays.
-		case !has:
+		case !hasColumn:
 		case !empty:
 			// Keep only the first fault, but still fill the remaining columns.
 			first = cmp.Or(first, c.setFromCell(im.refs, cell))
@@ -276,7 +276,7 @@ func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 // buildEntries converts the rows to entries and validates them. All rows get their IDs first, because rows may refer to
 // each other in any order, as two mutual deputies must.
 func (im *importer[E, P]) buildEntries() {
-	im.match()
+	im.assignIDs()
 	taken := newKeyIndex(mapValues(im.stored))
 	acceptedRows := map[string]*row[P]{}
 	for _, row := range im.rows {
@@ -308,7 +308,7 @@ func (im *importer[E, P]) buildEntries() {
 		}
 		row.fault = fault
 		if fault != nil {
-			if _, has := row.cells[fault.Column]; fault.Code == "missing" && !has && !im.Manual {
+			if _, hasColumn := row.cells[fault.Column]; fault.Code == "missing" && !hasColumn && !im.Manual {
 				fault.Text = "a new entry needs it, and the table has no such column; name one with --column HEADING=" +
 					fault.Column
 			}
@@ -318,20 +318,20 @@ func (im *importer[E, P]) buildEntries() {
 		taken.add(e)
 		im.refs.addEntry(e)
 	}
-	// A valid row may refer to a parent unit or a deputy (peerRef) whose own row is invalid, and who therefore will not
+	// A valid row may refer to a parent unit or a deputy (sameKindRef) whose own row is invalid, and who therefore will not
 	// exist. Fall back to the stored reference if that is still valid, and otherwise clear the field.
 	for _, row := range im.rows {
-		other := peerRef(row.entry)
-		if row.fault != nil || other == nil || *other == "" {
+		peerID := sameKindRef(row.entry)
+		if row.fault != nil || peerID == nil || *peerID == "" {
 			continue
 		}
-		if willExist := acceptedRows[*other] != nil || im.stored[*other] != nil; !willExist {
+		if willExist := acceptedRows[*peerID] != nil || im.stored[*peerID] != nil; !willExist {
 			im.notes[noteReference]++
-			*other = ""
+			*peerID = ""
 			if im.stored[row.id] != nil {
-				*other = *peerRef(im.stored[row.id])
+				*peerID = *sameKindRef(im.stored[row.id])
 				if im.refs.check(row.entry, taken) != nil {
-					*other = ""
+					*peerID = ""
 				}
 			}
 		}

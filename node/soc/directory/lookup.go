@@ -17,12 +17,12 @@ type View struct {
 	Persons []*Person // sorted by name
 	Assets  []*Asset  // sorted by address
 
-	units    map[string]*Unit   // by ID and name
-	persons  map[string]*Person // by ID and name; nil for an ambiguous name
-	accounts map[string]*Person
-	staff    map[string][]*Person // by unit ID
-	held     map[string]bool      // the roles that have a holder; see Held
-	assets   map[netip.Addr]*Asset
+	units           map[string]*Unit   // by ID and name
+	persons         map[string]*Person // by ID and name; nil for an ambiguous name
+	accounts        map[string]*Person
+	staff           map[string][]*Person // by unit ID
+	rolesWithHolder map[string]bool      // the roles that have a holder; see Held
+	assets          map[netip.Addr]*Asset
 
 	ownership *Ownership // maps addresses to units; ignores the networks of account groups
 }
@@ -50,7 +50,7 @@ func (v *View) index() *View {
 	}
 	delete(v.accounts, "")
 	delete(v.staff, "")
-	v.held = v.heldRoles()
+	v.rolesWithHolder = v.heldRoles()
 	addrOf := make(map[*Asset]netip.Addr, len(v.Assets))
 	for _, a := range v.Assets {
 		addrOf[a], _ = netip.ParseAddr(a.IP) // validated when it was stored
@@ -80,7 +80,7 @@ func (v *View) heldRoles() map[string]bool {
 
 // Held reports whether a role of the site's emergency plan has a holder. A holder is a person, or a unit that has staff
 // or is linked to a group of accounts.
-func (v *View) Held(role string) bool { return v.held[role] }
+func (v *View) Held(role string) bool { return v.rolesWithHolder[role] }
 
 // indexEntry indexes an entry by ID and name. If one entry's name equals another's ID, the ID wins.
 func (v *View) indexEntry(e Entry) {
@@ -232,7 +232,7 @@ func (v *View) Holdings(p *plan.Plan, tiers ...string) []Holding {
 			}
 		}
 		switch {
-		case h.MustFill && !v.held[r.EN]:
+		case h.MustFill && !v.rolesWithHolder[r.EN]:
 			h.Shortfall = "nobody"
 		case h.MustFill && len(h.Persons) == 1:
 			onlyHolder := v.persons[h.Persons[0]]

@@ -12,25 +12,27 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// matchName normalizes a name, so that different spellings of it compare equal.
-func matchName(name string) string { return strings.ToLower(document.Fold(document.FoldName(name))) }
+// normalizeName normalizes a name, so that different spellings of it compare equal.
+func normalizeName(name string) string {
+	return strings.ToLower(document.Fold(document.FoldName(name)))
+}
 
-// match finds the stored entry that each row of an imported table describes, or generates a new ID for the row. An
+// assignIDs finds the stored entry that each row of an imported table describes, or generates a new ID for the row. An
 // entry is a unit (an organization), a person or an asset.
-func (im *importer[E, P]) match() {
+func (im *importer[E, P]) assignIDs() {
 	// im.present holds the stored entries by ID.
-	exact := newKeyIndex(mapValues(im.stored))
-	similar := map[string]string{}
+	idByExactKey := newKeyIndex(mapValues(im.stored))
+	idBySimilarKey := map[string]string{}
 	namesakes := map[string][]*Person{}
 	for _, id := range slices.Sorted(maps.Keys(im.stored)) {
-		similar[similarKey(im.stored[id])] = id
+		idBySimilarKey[similarKey(im.stored[id])] = id
 		if p, ok := Entry(im.stored[id]).(*Person); ok {
-			namesakes[matchName(p.Name)] = append(namesakes[matchName(p.Name)], p)
+			namesakes[normalizeName(p.Name)] = append(namesakes[normalizeName(p.Name)], p)
 		}
 	}
 	// The first pass matches rows by ID, exact key or similar key. The second matches the remaining persons by name
 	// alone, and gives new IDs to the rest.
-	claimed := map[string]bool{}
+	claimedIDs := map[string]bool{}
 	for _, row := range im.rows {
 		row.entry = P(new(E))
 		_ = im.fill(row.entry, row) // buildEntries reports the faults
@@ -40,20 +42,20 @@ func (im *importer[E, P]) match() {
 		row.id = document.Fold(row.cells["id"])
 		row.byID = row.id != ""
 		primaryKey := row.entry.keys()[0]
-		row.id = cmp.Or(row.id, exact[primaryKey], similar[similarKey(row.entry)])
-		claimed[row.id] = true
+		row.id = cmp.Or(row.id, idByExactKey[primaryKey], idBySimilarKey[similarKey(row.entry)])
+		claimedIDs[row.id] = true
 	}
 	for _, row := range im.rows {
 		e := row.entry
 		// Manual means that a user has typed in a single entry, which is taken literally and never matched by name
 		// alone.
 		if p, ok := Entry(e).(*Person); ok && row.id == "" && row.fault == nil && !im.Manual {
-			row.id, row.fault = matchNamesake(p, namesakes[matchName(p.Name)], claimed)
+			row.id, row.fault = matchNamesake(p, namesakes[normalizeName(p.Name)], claimedIDs)
 		}
-		row.id = cmp.Or(row.id, similar[similarKey(e)], docstore.NewID())
+		row.id = cmp.Or(row.id, idBySimilarKey[similarKey(e)], docstore.NewID())
 		// Remember the ID, so that a later row with the same key describes the same entry.
-		if key := similarKey(e); similar[key] == "" && !row.byID {
-			similar[key] = row.id
+		if key := similarKey(e); idBySimilarKey[key] == "" && !row.byID {
+			idBySimilarKey[key] = row.id
 		}
 		// Heading returns the fields that all entries have. A matched row starts from a copy of the stored entry.
 		e.Heading().ID = row.id
@@ -71,13 +73,13 @@ func similarKey(e Entry) string {
 	case *Asset:
 		return e.IP
 	case *Person:
-		return matchName(e.Name) + "\n" + e.Unit
+		return normalizeName(e.Name) + "\n" + e.Unit
 	}
-	return matchName(nameOf(e))
+	return normalizeName(nameOf(e))
 }
 
 // matchNamesake matches a row to a stored person of the same name, when either the row or the stored entry has no unit.
-func matchNamesake(p *Person, stored []*Person, claimed map[string]bool) (id string, f *Fault) {
+func matchNamesake(p *Person, stored []*Person, claimedIDs map[string]bool) (id string, f *Fault) {
 	if p.Unit == "" && len(stored) > 1 {
 		stored = filterSlice(stored, func(other *Person) bool { return p.Phone != "" && other.Phone == p.Phone })
 		if len(stored) != 1 {
@@ -85,13 +87,13 @@ func matchNamesake(p *Person, stored []*Person, claimed map[string]bool) (id str
 		}
 	}
 	for _, other := range stored {
-		if claimed[other.ID] {
+		if claimedIDs[other.ID] {
 			continue // another row has matched this person
 		}
 		// A row with a unit matches only a stored person without one, and only if their phone numbers do not differ.
 		mayGainUnit := other.Unit == "" && !isReplaced(other.Phone, p.Phone)
 		if p.Unit == "" || mayGainUnit {
-			claimed[other.ID] = true
+			claimedIDs[other.ID] = true
 			return other.ID, nil
 		}
 	}
@@ -101,7 +103,7 @@ func matchNamesake(p *Person, stored []*Person, claimed map[string]bool) (id str
 // isReplaced reports whether next is a different value from old. Filling in an empty value or changing the spelling
 // does not count.
 func isReplaced(old, next string) bool {
-	return old != "" && next != "" && old != next && matchName(old) != matchName(next)
+	return old != "" && next != "" && old != next && normalizeName(old) != normalizeName(next)
 }
 
 // generatedIDPattern matches the IDs from docstore.NewID. A table has such IDs only if it was exported from this

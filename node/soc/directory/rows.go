@@ -75,7 +75,7 @@ func isExample(in table.Row) bool {
 		return true
 	}
 	firstCell := in.Cells[0] // usually the row number
-	return firstCell != name && exampleMark.MatchString(matchName(firstCell))
+	return firstCell != name && exampleMark.MatchString(normalizeName(firstCell))
 }
 
 // supplementaryColumns finds the unmapped columns that supplement a field: a second phone number, and the mask of a
@@ -138,18 +138,18 @@ func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	if t == nil {
 		return nil, err
 	}
-	again := false
+	needsReread := false
 	for _, heading := range t.Summary.Ignored() {
 		for i, f := range fields {
 			alias := document.Heading(heading)
 			wasWithheld := slices.Contains(f.Aliases, alias) && !slices.Contains(o.Fields[i].Aliases, alias)
 			if wasWithheld {
 				o.Fields[i].Aliases = append(o.Fields[i].Aliases, alias)
-				again = true
+				needsReread = true
 			}
 		}
 	}
-	if again {
+	if needsReread {
 		return table.Read(u.Content, o)
 	}
 	return t, err
@@ -199,11 +199,11 @@ func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 	var above *row[P]
 	for _, row := range rows {
 		// A row is the template's example if every cell equals its field's example value.
-		example := row.fault == nil
+		isTemplateExample := row.fault == nil
 		for _, f := range fields {
 			cell, has := row.cells[f.Name]
 			if !has {
-				example = example && !f.Required
+				isTemplateExample = isTemplateExample && !f.Required
 				continue
 			}
 			switch folded := document.Fold(cell); {
@@ -213,9 +213,9 @@ func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 				cell = above.cells[f.Name]
 			}
 			row.cells[f.Name] = cell
-			example = example && cell == f.Example
+			isTemplateExample = isTemplateExample && cell == f.Example
 		}
-		if example || row.example {
+		if isTemplateExample || row.example {
 			im.notes[noteExample]++
 		} else {
 			im.rows = append(im.rows, row)
@@ -247,7 +247,7 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 	// The first key of the entry type is the column by which rows without an ID are matched to stored entries.
 	keyColumn := P(new(E)).keys()[0].column
 	realIDs := 0
-	numbers := map[string]bool{}
+	rowNumbers := map[string]bool{}
 	for _, row := range im.rows {
 		id := document.Fold(row.cells["id"])
 		if id == "" {
@@ -262,14 +262,14 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 			return false
 		}
 		if rowNumberPattern.MatchString(id) || !idPattern.MatchString(id) {
-			numbers[id] = true
+			rowNumbers[id] = true
 		} else {
 			realIDs++
 		}
 	}
 	// Numbers that other rows refer to are real IDs.
-	refers := func(row *row[P]) bool { return numbers[row.cells["parent"]] || numbers[row.cells["deputy"]] }
-	return len(numbers) > realIDs && !slices.ContainsFunc(im.rows, refers)
+	refersToRowNumber := func(row *row[P]) bool { return rowNumbers[row.cells["parent"]] || rowNumbers[row.cells["deputy"]] }
+	return len(rowNumbers) > realIDs && !slices.ContainsFunc(im.rows, refersToRowNumber)
 }
 
 func (im *importer[E, P]) dropRowNumbers() {

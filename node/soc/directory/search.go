@@ -59,12 +59,12 @@ const groupsMax = 200
 func (s *Service) Search(f Filter, now time.Time) (Inventory, error) {
 	out := Inventory{Assets: []Found{}, Counts: map[string]int{}, Groups: map[string][]Group{}}
 	views, err := s.Views()
-	code, alone := strings.CutSuffix(f.Scope, "!")
+	code, siteOnly := strings.CutSuffix(f.Scope, "!")
 	scope := cmp.Or(identity.Site(code), s.cfg.Site)
 	words := strings.Fields(strings.ToLower(f.Text))
 	groups := map[string]map[string]int{"type": {}, "place": {}, "system": {}, "tag": {}}
 	for _, site := range slices.Sorted(maps.Keys(views)) {
-		inScope := site == scope || (!alone && s.cfg.Tree.Contains(scope, site))
+		inScope := site == scope || (!siteOnly && s.cfg.Tree.Contains(scope, site))
 		if !inScope {
 			continue
 		}
@@ -74,7 +74,7 @@ func (s *Service) Search(f Filter, now time.Time) (Inventory, error) {
 				continue
 			}
 			// Count the asset in its categories even if f.Only then excludes it.
-			inChosenCategory := found.countAndMatch(out.Counts, cmp.Or(f.Only, "all"))
+			inChosenCategory := found.countCategories(out.Counts, cmp.Or(f.Only, "all"))
 			if !inChosenCategory {
 				continue
 			}
@@ -115,9 +115,9 @@ func (f Found) containsAll(words []string) bool {
 	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 }
 
-// countAndMatch increments the counter of each category that the asset belongs to, and reports whether chosen is one of
+// countCategories increments the counter of each category that the asset belongs to, and reports whether chosen is one of
 // them.
-func (f Found) countAndMatch(counts map[string]int, chosen string) (in bool) {
+func (f Found) countCategories(counts map[string]int, chosen string) (inChosen bool) {
 	for _, s := range [...]struct {
 		name string
 		has  bool
@@ -130,10 +130,10 @@ func (f Found) countAndMatch(counts map[string]int, chosen string) (in bool) {
 	} {
 		if s.has {
 			counts[s.name]++
-			in = in || s.name == chosen
+			inChosen = inChosen || s.name == chosen
 		}
 	}
-	return in
+	return inChosen
 }
 
 // Largest lists counts in descending order, and sums those beyond the first 200 into one group.

@@ -21,8 +21,8 @@ var (
 	// titleUnit captures the unit's name from a title such as "填报单位: 教育局" (reporting unit: education bureau).
 	titleUnit = regexp.MustCompile(
 		`(?:^| )(?:填报|填表|报送|所属)?单位(?:名称)?(?:\([^)]*\))? ?: ?([^ ]+?)(?:\([盖公签]章\))?(?: |$)`)
-	// sectionMark matches the number before a section heading, or the count after it.
-	sectionMark = regexp.MustCompile(`^(?:[一二三四五六七八九十]{1,3}[、.]|\([一二三四五六七八九十]{1,3}\)) ?| ?\(共? ?\d+ ?[人名台个项家]\):?$`)
+	// sectionNumberOrCount matches the number before a section heading, or the count after it.
+	sectionNumberOrCount = regexp.MustCompile(`^(?:[一二三四五六七八九十]{1,3}[、.]|\([一二三四五六七八九十]{1,3}\)) ?| ?\(共? ?\d+ ?[人名台个项家]\):?$`)
 	// sectionNumber matches a section number, in Chinese numerals, that is in a cell of its own.
 	sectionNumber = regexp.MustCompile(`^\(?[一二三四五六七八九十]{1,3}[)、.]?$`)
 	// unitLike matches text that ends like the name of a government body or a company.
@@ -31,13 +31,13 @@ var (
 
 // loneCell returns the text of a multi-column row in which only one cell is filled, or "". If rows belong to units, a
 // section number may be in a cell of its own.
-func loneCell(in table.Row, hasUnits bool) string {
-	cells := filterSlice(in.Cells, func(cell string) bool { return cell != "" })
+func loneCell(tableRow table.Row, hasUnits bool) string {
+	cells := filterSlice(tableRow.Cells, func(cell string) bool { return cell != "" })
 	if hasUnits && len(cells) == 2 && sectionNumber.MatchString(document.Fold(cells[0])) {
 		cells = []string{strings.Trim(document.Fold(cells[0]), "()、.") + "、" + cells[1]}
 	}
-	unit, _ := in.Cell("unit") // a row that fills the unit column is not a section heading
-	if len(cells) != 1 || len(in.Headings) < 2 || unit != "" {
+	unit, _ := tableRow.Cell("unit") // a row that fills the unit column is not a section heading
+	if len(cells) != 1 || len(tableRow.Headings) < 2 || unit != "" {
 		return ""
 	}
 	return cells[0]
@@ -52,33 +52,33 @@ func (im *importer[E, P]) applySections() {
 	sheet := ""
 	sheetUnit := ""
 	currentUnit := ""
-	inSections := false
+	sheetHasSections := false
 	for i, row := range im.rows {
 		if i == 0 || row.Sheet != sheet {
 			sheet = row.Sheet
 			sheetUnit = im.unitOfSheet(row.Sheet)
-			inSections = false
+			sheetHasSections = false
 			currentUnit = sheetUnit
 		}
-		// loneText is the result of loneCell for this row. matchName normalizes it for comparison.
-		text := matchName(row.loneText)
-		withoutMarks := sectionMark.ReplaceAllString(text, "")
+		// loneText is the result of loneCell for this row. normalizeName normalizes it for comparison.
+		text := normalizeName(row.loneText)
+		bareText := sectionNumberOrCount.ReplaceAllString(text, "")
 		namedUnit := ""
 		if hasUnits {
-			namedUnit = cmp.Or(im.refs.unitNames[text], im.refs.unitNames[strings.Trim(withoutMarks, "0123456789.、: ")])
+			namedUnit = cmp.Or(im.refs.unitNames[text], im.refs.unitNames[strings.Trim(bareText, "0123456789.、: ")])
 		}
 		_, isPerson := Entry(P(new(E))).(*Person)
 		mayBeHeading := text != "" && row.fault == nil
 		// A section heading names a unit, or has a section number or count. It is not kept as a row.
-		if mayBeHeading && (namedUnit != "" || withoutMarks != text) {
+		if mayBeHeading && (namedUnit != "" || bareText != text) {
 			currentUnit = cmp.Or(namedUnit, sheetUnit)
-			inSections = true
+			sheetHasSections = true
 			im.skipHeading(row)
 			continue
 		}
 		// Report a row that looks like the heading of an unknown unit: its sheet has other sections, or it is in a
 		// table of persons and ends like the name of a unit.
-		followsSection := hasUnits && inSections
+		followsSection := hasUnits && sheetHasSections
 		if mayBeHeading && (followsSection || (isPerson && unitLike.MatchString(text))) {
 			currentUnit = sheetUnit
 			row.fault = faultf("", row.loneText,
@@ -111,7 +111,7 @@ func (im *importer[E, P]) skipHeading(row *row[P]) {
 
 // unitOfSheet returns the ID of the unit that a sheet is named after, or else that its title names.
 func (im *importer[E, P]) unitOfSheet(sheet string) string {
-	name := matchName(sheet) // not by ID: a sheet called 1 does not name a unit
+	name := normalizeName(sheet) // not by ID: a sheet called 1 does not name a unit
 	withoutNumber := strings.TrimLeft(name, "0123456789.、-_ ")
 	bareName := sheetSuffix.ReplaceAllString(withoutNumber, "")
 	if id := cmp.Or(im.refs.unitNames[name], im.refs.unitNames[bareName]); id != "" {
@@ -120,7 +120,7 @@ func (im *importer[E, P]) unitOfSheet(sheet string) string {
 	for _, skip := range im.summary.Skipped {
 		if skip.Sheet == sheet && skip.Code == table.SkipTitle {
 			if m := titleUnit.FindStringSubmatch(document.Fold(skip.Text)); m != nil {
-				return im.refs.unitNames[matchName(m[1])]
+				return im.refs.unitNames[normalizeName(m[1])]
 			}
 		}
 	}

@@ -128,7 +128,7 @@ type List[E any, P Pointer[E]] struct {
 	kind       string
 	maxEntries int
 	collection *docstore.Collection[P]
-	undo       *docstore.Collection[*undoPart]
+	importUndo *docstore.Collection[*undoPart]
 	entriesOf  func(*View) []P
 	mu         sync.Mutex // held from validating an entry until it is committed
 }
@@ -147,12 +147,12 @@ func newList[E any, P Pointer[E]](svc *Service, kind string, maxEntries int, ent
 		maxEntries: maxEntries,
 		entriesOf:  entriesOf,
 		collection: docstore.Open[P](svc.cfg.Docs, kind+"s", maxEntries),
-		undo:       docstore.Open[*undoPart](svc.cfg.Docs, kind+" imports", undoPartsMax),
+		importUndo: docstore.Open[*undoPart](svc.cfg.Docs, kind+" imports", undoPartsMax),
 	}
 }
 
 // keyIndex maps each unique key to the ID of the entry that has it.
-type keyIndex map[key]string
+type keyIndex map[uniqueKey]string
 
 func newKeyIndex[P Entry](list []P) keyIndex {
 	index := keyIndex{}
@@ -194,9 +194,9 @@ func (r *references) check(e Entry, taken keyIndex) *Fault {
 	switch e := e.(type) {
 	case *Unit:
 		// Walk up the unit's ancestors, to find a cycle or excessive nesting.
-		for up, depth := r.Unit(e.Parent), 1; up != nil; up, depth = r.Unit(up.Parent), depth+1 {
-			if up.ID == id || depth == depthMax {
-				return faultf("parent", up.Name, "circle", "the unit would lie within itself, or %d deep", depthMax)
+		for ancestor, depth := r.Unit(e.Parent), 1; ancestor != nil; ancestor, depth = r.Unit(ancestor.Parent), depth+1 {
+			if ancestor.ID == id || depth == depthMax {
+				return faultf("parent", ancestor.Name, "circle", "the unit would lie within itself, or %d deep", depthMax)
 			}
 		}
 	case *Person:

@@ -14,23 +14,23 @@ import (
 
 // Limits on the undo history of one kind of entry.
 const (
-	undoImportsMax = 10
-	undoBytesMax   = 32 << 20
-	undoPartsMax   = 2000
-	partBytesMax   = 512 << 10 // half the maximum size of a document
-	undoEntryBytes = 80        // overhead per entry, besides its earlier content
+	undoImportsMax  = 10
+	undoBytesMax    = 32 << 20
+	undoPartsMax    = 2000
+	partBytesMax    = 512 << 10 // half the maximum size of a document
+	undoRecordBytes = 80        // overhead per entry, besides its earlier content
 )
 
 // undoPart holds the values that one commit of an import replaced. It is written in that commit as an ordinary
 // document, so nodes of any release can apply it.
 type undoPart struct {
 	docstore.Head
-	Import  string      `json:"import"`
-	Order   uint64      `json:"order"` // the import's position in the undo history
-	Entries []undoEntry `json:"entries"`
+	Import  string       `json:"import"`
+	Order   uint64       `json:"order"` // the import's position in the undo history
+	Entries []undoRecord `json:"entries"`
 }
 
-type undoEntry struct {
+type undoRecord struct {
 	ID     string          `json:"id"`
 	Before json.RawMessage `json:"before,omitempty"` // absent: the import added it
 	After  uint64          `json:"after"`            // fingerprint of the content that the import stored
@@ -38,7 +38,7 @@ type undoEntry struct {
 
 func (p *undoPart) bytes() (n int) {
 	for _, e := range p.Entries {
-		n += undoEntryBytes + len(e.Before)
+		n += undoRecordBytes + len(e.Before)
 	}
 	return n
 }
@@ -70,14 +70,14 @@ func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches 
 	total := 0
 	for _, e := range changes {
 		after, err := encodeContent(e)
-		u := undoEntry{ID: e.Heading().ID, After: fingerprint(after)}
-		if old := present[u.ID]; old != nil && err == nil {
-			u.Before, err = encodeContent(old)
+		record := undoRecord{ID: e.Heading().ID, After: fingerprint(after)}
+		if old := present[record.ID]; old != nil && err == nil {
+			record.Before, err = encodeContent(old)
 		}
 		if err != nil {
 			return nil, docstore.Invalidf("%v", err)
 		}
-		size := undoEntryBytes + len(u.Before)
+		size := undoRecordBytes + len(record.Before)
 		total += size
 		if total > undoBytesMax {
 			return nil, docstore.Invalidf("the table replaces more than %d MiB, too much to be undone: split it",
@@ -89,7 +89,7 @@ func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches 
 		}
 		b := batches[len(batches)-1]
 		b.entries = append(b.entries, e)
-		b.part.Entries = append(b.part.Entries, u)
+		b.part.Entries = append(b.part.Entries, record)
 		b.bytes += size
 	}
 	return batches, nil
@@ -97,7 +97,7 @@ func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches 
 
 // imports returns the parts of each import that can be undone, the newest import first.
 func (l *List[E, P]) imports() ([][]*undoPart, error) {
-	all, err := l.undo.All()
+	all, err := l.importUndo.All()
 	byImport := map[string][]*undoPart{}
 	for _, id := range slices.Sorted(maps.Keys(all)) {
 		byImport[all[id].Import] = append(byImport[all[id].Import], all[id])
@@ -110,7 +110,7 @@ func (l *List[E, P]) imports() ([][]*undoPart, error) {
 // commitImport stores the batches of an import, and evicts the oldest imports that exceed the limits of the undo
 // history.
 func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*batch[P]) error {
-	earlier, err := l.imports()
+	history, err := l.imports()
 	if err != nil {
 		return err
 	}
@@ -123,7 +123,7 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 		historyBytes = historyBytes + b.bytes
 		totalRows = totalRows + len(b.entries)
 	}
-	for i, parts := range earlier {
+	for i, parts := range history {
 		order = max(order, parts[0].Order+1)
 		for _, p := range parts {
 			historyBytes += p.bytes()
@@ -138,7 +138,7 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 		b.part.Order = order
 		object, action, changes := l.putChanges(b.entries)
 		if err := l.service.cfg.Docs.Commit(ctx, object, action+"; import "+id,
-			slices.Concat(changes, evictions, []docstore.Change{l.undo.Put(&b.part)})...); err != nil {
+			slices.Concat(changes, evictions, []docstore.Change{l.importUndo.Put(&b.part)})...); err != nil {
 			if committedRows == 0 {
 				return err
 			}
@@ -154,7 +154,7 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 
 func (l *List[E, P]) removeUndoParts(parts []*undoPart) (changes []docstore.Change) {
 	for _, p := range parts {
-		changes = append(changes, l.undo.Remove(p))
+		changes = append(changes, l.importUndo.Remove(p))
 	}
 	return changes
 }
@@ -182,35 +182,35 @@ type Refusal struct {
 func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	u := &undoState[E, P]{restore: map[string]P{}, remove: map[string]bool{}, out: Undone{Refusals: []Refusal{}}}
+	u := &undoState[E, P]{restore: map[string]P{}, remove: map[string]bool{}, result: Undone{Refusals: []Refusal{}}}
 	history, err := l.imports()
 	if err != nil {
-		return u.out, err
+		return u.result, err
 	}
 	at := slices.IndexFunc(history, func(parts []*undoPart) bool { return id == "" || parts[0].Import == id })
 	if at < 0 {
-		return u.out, fmt.Errorf("%w: no such import of %ss: it is undone already, or is not among the last %d",
+		return u.result, fmt.Errorf("%w: no such import of %ss: it is undone already, or is not among the last %d",
 			docstore.ErrUnknown, l.kind, undoImportsMax)
 	}
-	u.out.ID = history[at][0].Import
+	u.result.ID = history[at][0].Import
 	u.present, err = l.collection.All()
 	if err != nil {
-		return u.out, err
+		return u.result, err
 	}
 	if err := u.plan(history[at]); err != nil {
-		return u.out, err
+		return u.result, err
 	}
 	// Repeat until no more entries are refused, because an entry that is left unchanged may in turn conflict with
 	// another.
 	for {
-		refusedBefore := u.out.Refused
+		refusedBefore := u.result.Refused
 		refs, err := l.service.loadReferences()
 		if err != nil {
-			return u.out, err
+			return u.result, err
 		}
-		u.keepConflicting(refs)
-		u.keepReferenced(refs.View)
-		if u.out.Refused == refusedBefore {
+		u.refuseInvalidRestores(refs)
+		u.refuseReferencedRemovals(refs.View)
+		if u.result.Refused == refusedBefore {
 			break
 		}
 	}
@@ -221,18 +221,18 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	for _, id := range slices.Sorted(maps.Keys(u.remove)) {
 		changes = append(changes, l.collection.Remove(u.present[id]))
 	}
-	u.out.Restored = len(u.restore)
-	u.out.Removed = len(u.remove)
-	if u.out.Refused == 0 {
+	u.result.Restored = len(u.restore)
+	u.result.Removed = len(u.remove)
+	if u.result.Refused == 0 {
 		changes = append(changes, l.removeUndoParts(history[at])...)
 	}
-	action := fmt.Sprintf("undoing import %s: %d restored, %d removed", u.out.ID, u.out.Restored, u.out.Removed)
+	action := fmt.Sprintf("undoing import %s: %d restored, %d removed", u.result.ID, u.result.Restored, u.result.Removed)
 	for chunk := range slices.Chunk(changes, batchMax) {
 		if err := l.service.cfg.Docs.Commit(ctx, l.kind+"s", action, chunk...); err != nil {
-			return u.out, fmt.Errorf("undo import %s (repeat it to finish): %w", u.out.ID, err)
+			return u.result, fmt.Errorf("undo import %s (repeat it to finish): %w", u.result.ID, err)
 		}
 	}
-	return u.out, nil
+	return u.result, nil
 }
 
 // undoState holds the state of one undo.
@@ -240,33 +240,33 @@ type undoState[E any, P Pointer[E]] struct {
 	present map[string]P    // all current entries, by ID
 	restore map[string]P    // the earlier content of the entries to restore, by ID
 	remove  map[string]bool // IDs of the entries to remove
-	out     Undone
+	result  Undone
 }
 
 func (u *undoState[E, P]) refuse(e P, code, text string) {
 	id := e.Heading().ID
 	delete(u.restore, id)
 	delete(u.remove, id)
-	u.out.Refused++
-	if u.out.Refused <= faultsMax {
-		u.out.Refusals = append(u.out.Refusals, Refusal{ID: id, Name: nameOf(e), Code: code, Text: text})
+	u.result.Refused++
+	if u.result.Refused <= maxListed {
+		u.result.Refusals = append(u.result.Refusals, Refusal{ID: id, Name: nameOf(e), Code: code, Text: text})
 	}
 }
 
 // plan decides for each entry of an import whether to restore it, remove it, or leave it.
 func (u *undoState[E, P]) plan(parts []*undoPart) error {
 	for _, part := range parts {
-		for _, entry := range part.Entries {
-			current := u.present[entry.ID]
+		for _, record := range part.Entries {
+			current := u.present[record.ID]
 			before := P(new(E))
-			if entry.Before != nil {
-				if err := json.Unmarshal(entry.Before, before); err != nil {
+			if record.Before != nil {
+				if err := json.Unmarshal(record.Before, before); err != nil {
 					return fmt.Errorf("read what import %s replaced: %w", part.Import, err)
 				}
 			}
-			before.Heading().ID = entry.ID
+			before.Heading().ID = record.ID
 			if current == nil {
-				if entry.Before != nil {
+				if record.Before != nil {
 					u.refuse(before, "removed", "it has been removed since")
 				}
 				continue
@@ -275,23 +275,23 @@ func (u *undoState[E, P]) plan(parts []*undoPart) error {
 			switch {
 			case err != nil:
 				return fmt.Errorf("undo import %s: %w", part.Import, err)
-			case string(stored) == string(entry.Before): // restored by an earlier attempt
-			case fingerprint(stored) != entry.After:
+			case string(stored) == string(record.Before): // restored by an earlier attempt
+			case fingerprint(stored) != record.After:
 				u.refuse(current, "changed", "it has been changed since")
-			case entry.Before == nil:
-				u.remove[entry.ID] = true
+			case record.Before == nil:
+				u.remove[record.ID] = true
 			default:
 				*before.Heading() = *current.Heading()
-				u.restore[entry.ID] = before
+				u.restore[record.ID] = before
 			}
 		}
 	}
 	return nil
 }
 
-// keepConflicting cancels the restoring of each entry whose earlier content is no longer valid. That is so if the
+// refuseInvalidRestores cancels the restoring of each entry whose earlier content is no longer valid. That is so if the
 // content has another entry's address or name, or refers to a deleted entry.
-func (u *undoState[E, P]) keepConflicting(refs *references) {
+func (u *undoState[E, P]) refuseInvalidRestores(refs *references) {
 	usedKeys := keyIndex{}
 	for id, e := range u.present {
 		if before := u.restore[id]; before != nil {
@@ -308,30 +308,30 @@ func (u *undoState[E, P]) keepConflicting(refs *references) {
 	}
 }
 
-// keepReferenced cancels the removal of each imported entry to which a remaining entry refers.
-func (u *undoState[E, P]) keepReferenced(v *View) {
+// refuseReferencedRemovals cancels the removal of each imported entry to which a remaining entry refers.
+func (u *undoState[E, P]) refuseReferencedRemovals(v *View) {
 	// keep cancels the removal of the entry id. referrer is the name of the entry that refers to it. The kept entry may
-	// itself refer to another of its kind (peerRef: a unit's parent or a person's deputy), so keep follows that chain.
-	keep := func(id, referrer string) {
+	// itself refer to another of its kind (sameKindRef: a unit's parent or a person's deputy), so keep follows that chain.
+	cancelRemoval := func(id, referrer string) {
 		for u.remove[id] {
 			e := u.present[id]
 			u.refuse(e, "named", fmt.Sprintf("%q names it", referrer))
-			id, referrer = *peerRef(e), nameOf(e)
+			id, referrer = *sameKindRef(e), nameOf(e)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(u.present)) {
-		if e := cmp.Or(u.restore[id], u.present[id]); !u.remove[id] && peerRef(e) != nil {
-			keep(*peerRef(e), nameOf(e))
+		if e := cmp.Or(u.restore[id], u.present[id]); !u.remove[id] && sameKindRef(e) != nil {
+			cancelRemoval(*sameKindRef(e), nameOf(e))
 		}
 	}
 	// If the entries are units (organisations), persons and assets may refer to them too.
 	var zeroEntry Entry = P(new(E))
 	if _, undoesUnits := zeroEntry.(*Unit); undoesUnits {
 		for _, p := range v.Persons {
-			keep(p.Unit, p.Name)
+			cancelRemoval(p.Unit, p.Name)
 		}
 		for _, a := range v.Assets {
-			keep(a.Unit, a.Name)
+			cancelRemoval(a.Unit, a.Name)
 		}
 	}
 }
