@@ -20,12 +20,17 @@ var placeholders = []string{
 	"-", "--", "—", "——", "–", "/", "\\", "无", "暂无", "没有", "未知", "不详", "待定", "不涉及", "空", "n/a", "none", "null",
 }
 
-// isPlaceholder reports whether an imported cell holds only a placeholder, and so counts as empty. c is the cell's
-// column in the entry that is being imported.
+// isPlaceholder reports whether an imported cell holds only a placeholder, and so counts as empty. An entry is one
+// record of the directory, such as a unit or an asset. c is the field of the entry into which the cell is being
+// imported, and holds the entry's current value.
 func (c column) isPlaceholder(cell string) bool {
-	// A placeholder text counts as a real value in three cases. First, the column is required, is not the name, and has
-	// no value yet. Second, the text means "no" in the yes/no column cii (critical information infrastructure). Third,
-	// the entry already stores exactly this text.
+	// A placeholder text counts as a real value in three cases:
+	//
+	// First, it fills a required column that would otherwise stay empty. This does not apply to the name column.
+	//
+	// Second, it means "no" in the yes/no column cii (critical information infrastructure).
+	//
+	// Third, the entry already stores exactly this text.
 	fillsRequiredColumn := c.required && c.name != "name" && !c.isFilled()
 	meansNo := c.name == "cii" && synonyms[document.Fold(cell)] == no
 	alreadyStored := slices.Contains(c.values(), cell)
@@ -44,11 +49,13 @@ func (c column) isFilled() bool {
 	case *string:
 		return *f != "" && (c.name != "importance" || *f != General)
 	}
+	// The remaining type is *bool, whose value is written as yes or no.
 	return slices.Contains(c.values(), yes)
 }
 
 // normalizeText removes invisible characters and unusual spaces, and keeps the spaces between words.
 func normalizeText(text string) string {
+	// FoldName is applied to each word separately. A text without spaces is a single word.
 	if !strings.ContainsFunc(text, func(r rune) bool { return r == ' ' || r == '\u00a0' || r == '\u3000' }) {
 		return document.FoldName(text)
 	}
@@ -64,8 +71,8 @@ func normalizeText(text string) string {
 
 var punctuationReplacer = strings.NewReplacer("。", ".", "｡", ".", "．", ".", "—", "-", "–", "-", "‑", "-", "−", "-")
 
-// normalizeASCII normalizes text that should be ASCII, such as an address or a number. It converts full-width characters
-// and Chinese punctuation.
+// normalizeASCII normalizes text that should be ASCII, such as an address or a number. It converts full-width
+// characters and Chinese punctuation.
 func normalizeASCII(text string) string { return punctuationReplacer.Replace(document.Fold(text)) }
 
 func normalizeMail(text string) string { return strings.TrimPrefix(normalizeASCII(text), "mailto:") }
@@ -75,8 +82,8 @@ var (
 	trailingRemark  = regexp.MustCompile(` *\([^0-9():]*\)$`) // such as (内网)
 )
 
-// normalizeIPText cleans up an address or a network. It removes a trailing remark in parentheses, and the spaces
-// around separators.
+// normalizeIPText cleans up an address or a network. It removes a trailing remark in parentheses, and the spaces around
+// separators.
 func normalizeIPText(text string) string {
 	text = normalizeASCII(text)
 	if strings.ContainsAny(text, " (") {
@@ -91,6 +98,7 @@ func normalizeIPText(text string) string {
 func normalizeAddress(text string) string {
 	text = normalizeIPText(text)
 	if strings.Contains(text, "/") {
+		// The text names a host if the prefix covers one address, or if any of its host bits is set.
 		if p, err := netip.ParsePrefix(normalizeNetwork(text)); err == nil && (p.IsSingleIP() || p != p.Masked()) {
 			return p.Addr().String()
 		}
@@ -140,6 +148,7 @@ func normalizeNetwork(text string) string {
 		}
 		binary.BigEndian.PutUint32(mask, ^hostBits)
 	}
+	// Size returns 0 for an invalid mask, whose one bits are not contiguous.
 	if bits, _ := mask.Size(); bits > 0 {
 		return netip.PrefixFrom(address, bits).String()
 	}
@@ -163,6 +172,7 @@ func normalizePhone(text string) string {
 	text = trailingRemark.ReplaceAllString(text, "")
 	text = areaCode.ReplaceAllString(text, "$1$2-") // (020) becomes 020-
 	text = extension.ReplaceAllString(text, "-$1")  // ext. 801 becomes -801
+	// phonePattern must match the whole text, so this yields "" unless only digits, hyphens and a leading + remain.
 	text = phonePattern.FindString(strings.ReplaceAll(text, " ", ""))
 	// Accept the text as a whole, or as a number followed by a hyphen and an extension of up to six digits.
 	const minNumberLength, maxExtensionDigits = 7, 6

@@ -36,14 +36,20 @@ func (faultCodes) Values() []string {
 	}
 }
 
-// Fault is a validation error of an entry.
+// Fault is a validation error of a directory entry, which is a unit (an organisation or office), a person or an asset.
+// Entries can be imported from a table, with one entry in each row.
 type Fault struct {
-	Sheet  string    `json:"sheet,omitempty" doc:"of a workbook with rows on several"`
-	Row    int       `json:"row,omitempty" doc:"as a spreadsheet counts"`
-	Column string    `json:"column" doc:"empty: the row as a whole"`
-	Value  string    `json:"value,omitempty"`
-	Code   FaultCode `json:"code" doc:"conflict: the row would turn an entry into a different thing; unreadable: an error value or a stray quote"`
-	Text   string    `json:"text"`
+	// Sheet names the worksheet. It is set only if the workbook has rows on several sheets.
+	Sheet string `json:"sheet,omitempty" doc:"of a workbook with rows on several"`
+	// Row is the row number as a spreadsheet program shows it.
+	Row int `json:"row,omitempty" doc:"as a spreadsheet counts"`
+	// Column is empty if the error concerns the whole row.
+	Column string `json:"column" doc:"empty: the row as a whole"`
+	Value  string `json:"value,omitempty"`
+	// Code is "conflict" if the row would make an existing entry describe something else. It is "unreadable" if a cell
+	// holds a spreadsheet error value or a stray quote.
+	Code FaultCode `json:"code" doc:"conflict: the row would turn an entry into a different thing; unreadable: an error value or a stray quote"`
+	Text string    `json:"text"`
 }
 
 func faultf(column, value string, code FaultCode, format string, args ...any) *Fault {
@@ -73,14 +79,14 @@ type format struct {
 	required    bool
 	isReference bool   // the value names something that must exist
 	expected    string // the expected form, for error messages
-	// cleans a table cell before parsing; nil means normalizeText
+	// normalize cleans a table cell before it is parsed. If it is nil, normalizeText is used.
 	normalize func(cell string) string
 	parse     func(refs *references, text string) string           // returns the stored form, or "" for invalid text
 	display   func(refs *references, value string, zh bool) string // the reverse of parse; nil shows the stored form
 }
 
-// references holds everything that entries may refer to: other entries, the roles of the emergency plan, and accounts.
-// The entries include units, which are organisations or their offices.
+// references holds everything that entries may refer to: other entries (in View), the roles of the emergency plan, and
+// accounts.
 type references struct {
 	*View
 	plan      *plan.Plan
@@ -88,6 +94,7 @@ type references struct {
 	unitNames map[string]string // maps a normalized name (see normalizeName) to the unit's ID, or to "" if it is ambiguous
 }
 
+// values returns the field's stored values as text. A boolean is yes or no.
 func (c column) values() []string {
 	switch f := c.field.(type) {
 	case *[]string:
@@ -136,6 +143,7 @@ func (c column) set(refs *references, texts []string) *Fault {
 	case *[]string:
 		*f = values
 	case *string:
+		// A string field has at most one value, so the result is that value or "".
 		*f = strings.Join(values, "")
 	case *bool:
 		*f = slices.Contains(values, yes)
@@ -186,6 +194,7 @@ func (r *references) addEntry(e Entry) {
 	}
 }
 
+// addUnitName lets rows refer to u by its name. If another unit has the same name, it marks the name as ambiguous.
 func (r *references) addUnitName(u *Unit) {
 	name := normalizeName(u.Name)
 	if other, taken := r.unitNames[name]; taken && other != u.ID {
@@ -233,7 +242,7 @@ var (
 
 	freeText = format{}
 	required = format{required: true}
-	// fullName removes spaces, because people pad two-character names to the width of three.
+	// fullName removes spaces, because people pad Chinese names of two characters to the width of three.
 	fullName = format{required: true, normalize: document.FoldName}
 
 	phone = format{
@@ -332,6 +341,7 @@ var (
 	personName = format{
 		isReference: true, expected: "one person of the directory (of namesakes, give the id)",
 		parse: func(refs *references, text string) string {
+			// Person looks up an ID or a name. Try the text as given, and then without spaces.
 			if p := cmp.Or(refs.Person(text), refs.Person(document.FoldName(text))); p != nil {
 				return p.ID
 			}

@@ -7,28 +7,34 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Unit is an organisation, or an office within one.
+// Unit is an organisation, or an office within one. Entries refer to units and persons by ID.
 type Unit struct {
 	docstore.Head
-	Name   string `json:"name"`
+	Name string `json:"name"`
+	// Parent is the ID of the unit to which this office belongs.
 	Parent string `json:"parent,omitempty" doc:"the unit of which it is an office"`
-	// Roles lists the unit's roles in the site's emergency plan, by their English names. All of its people act in them.
-	Roles    []string `json:"roles,omitempty" doc:"what it is in the plan, by the English names; all its people act in these"`
+	// Roles lists the unit's roles in the site's emergency plan, by their English names. Every person in the unit holds
+	// these roles.
+	Roles []string `json:"roles,omitempty" doc:"what it is in the plan, by the English names; all its people act in these"`
+	// Networks lists the address ranges that belong to the unit.
 	Networks []string `json:"networks,omitempty" doc:"addresses that are its own"`
-	Group    string   `json:"group,omitempty" doc:"a group of accounts whose members belong to it"`
+	// Group names a group of user accounts. Its members count as people of this unit.
+	Group string `json:"group,omitempty" doc:"a group of accounts whose members belong to it"`
 }
 
 // Person is a contact, with or without an account.
 type Person struct {
 	docstore.Head
-	Name     string   `json:"name"`
-	Unit     string   `json:"unit,omitempty"`
-	Title    string   `json:"title,omitempty"`
-	Phone    string   `json:"phone,omitempty"`
-	Mail     string   `json:"mail,omitempty"`
-	Language string   `json:"language,omitempty" enum:",zh,en" doc:"of messages; Chinese without it"`
-	Account  string   `json:"account,omitempty" doc:"the name with which the person logs in"`
-	Logins   []string `json:"logins,omitempty" doc:"in business systems, each as system:account"`
+	Name  string `json:"name"`
+	Unit  string `json:"unit,omitempty"`
+	Title string `json:"title,omitempty"`
+	Phone string `json:"phone,omitempty"`
+	Mail  string `json:"mail,omitempty"`
+	// Language is the language of the messages sent to the person. The default is Chinese.
+	Language string `json:"language,omitempty" enum:",zh,en" doc:"of messages; Chinese without it"`
+	Account  string `json:"account,omitempty" doc:"the name with which the person logs in"`
+	// Logins lists the person's accounts in business systems, each in the form system:account.
+	Logins []string `json:"logins,omitempty" doc:"in business systems, each as system:account"`
 	// Roles lists the roles in the emergency plan that the person holds directly, not through the unit.
 	Roles []string `json:"roles,omitempty" doc:"of the plan, held in person"`
 	// FiledRole is the role under which the person is officially registered (备案) with the sites above. A person without
@@ -54,14 +60,16 @@ type Asset struct {
 	Type   string `json:"type" required:"false"`
 	IP     string `json:"ip"`
 	System string `json:"system" required:"false" doc:"the business system"`
-	Place  string `json:"place" required:"false"`
+	// Place is the location where the asset is deployed.
+	Place string `json:"place" required:"false"`
 	// Owner is the person responsible for the asset.
-	Owner      string   `json:"owner" required:"false" doc:"who answers for it"`
-	Unit       string   `json:"unit,omitempty"`
-	Importance string   `json:"importance,omitempty" enum:",general,important,especially_important"`
-	CII        bool     `json:"cii,omitempty" doc:"critical information infrastructure"`
-	Data       []string `json:"data,omitempty" enum:"state_secret,sensitive,key_data" doc:"what it holds"`
-	Tags       []string `json:"tags,omitempty"`
+	Owner      string `json:"owner" required:"false" doc:"who answers for it"`
+	Unit       string `json:"unit,omitempty"`
+	Importance string `json:"importance,omitempty" enum:",general,important,especially_important"`
+	CII        bool   `json:"cii,omitempty" doc:"critical information infrastructure"`
+	// Data lists the kinds of protected data that the asset holds.
+	Data []string `json:"data,omitempty" enum:"state_secret,sensitive,key_data" doc:"what it holds"`
+	Tags []string `json:"tags,omitempty"`
 }
 
 // Grades of importance (LD/T 04-2022 §8.1.2).
@@ -98,6 +106,7 @@ type Entry interface {
 	keys() []uniqueKey
 }
 
+// uniqueKey is a value that no two entries may have in the named column. An empty value is ignored.
 type uniqueKey struct{ column, value string }
 
 func (u *Unit) keys() []uniqueKey  { return []uniqueKey{{"name", u.Name}, {"group", u.Group}} }

@@ -14,12 +14,14 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// RecordType is the journal record type of filings. A filing reports one change of the directory, which lists a site's
-// units (organisations), persons and assets, to the sites above.
+// RecordType is the journal record type of filings. The directory lists a site's units (organisations), persons and
+// assets. To file a change of the directory is to report it to the sites above, and a filing is the record that does
+// so.
 const RecordType = "directory"
 
 const (
-	copiesMax      = 500_000 // entries of all sites below
+	copiesMax = 500_000 // maximum number of copied entries, over all sites below
+	// siteCopiesMax is the quota of copied entries for one county; see reserveSlot.
 	siteCopiesMax  = unitsMax + personsMax + assetsMax
 	filingBytesMax = 16 << 10
 	// fullFilingInterval is how often the whole directory is filed again. This repairs the copy at a site above that
@@ -31,15 +33,18 @@ const (
 // reject.
 const emptyAttributePlaceholder = "（未填写）"
 
-// filing is the JSON record that is sent to the sites above: an entry, a removal, or the end of a round (a filing of
-// the whole directory). Fields may only be added.
+// filing is the JSON record that is sent to the sites above. It holds an entry, a removal, or the end of a round. A
+// round begins by sending every entry of the directory, followed by an End record. Later changes carry the same round
+// ID until the next round begins.
+//
+// For compatibility between releases, fields may only be added.
 type filing struct {
 	Round   string  `json:"round"` // random ID, new for each round
 	Unit    *Unit   `json:"unit,omitempty"`
 	Person  *Person `json:"person,omitempty"`
 	Asset   *Asset  `json:"asset,omitempty"`
-	Removed string  `json:"removed,omitempty"` // kind/ID
-	End     bool    `json:"end,omitempty"`     // entries not named in this round are deleted
+	Removed string  `json:"removed,omitempty"` // the removed entry, as kind/ID
+	End     bool    `json:"end,omitempty"`     // the receiver deletes the entries that were not sent in this round
 }
 
 // entryCopy is the local copy of an entry of a site below. Its ID is site/kind/ID.
@@ -49,12 +54,16 @@ type entryCopy struct {
 	Filing filing        `json:"filing"`
 }
 
-// bookmark records progress. There are two bookmarks. The one for filing this site's changes uses Changes, Parent (the
-// site that was filed to), and Round and Began (the ID and start of the current round). The one for reading the filings
-// from below uses Position, a position in the journal.
+// bookmark is a stored record of progress. There are two bookmarks, and each uses different fields.
+//
+// The bookmark "filed" tracks what this site has sent. It uses Changes, Parent (the site that the filings were sent
+// to), Round (the ID of the current round) and Began (the start of that round).
+//
+// The bookmark "read" tracks the filings received from below. It uses only Position, the next journal position to read.
 type bookmark struct {
 	docstore.Head
-	// Changes holds the last filed change number of the units, persons and assets.
+	// Changes holds the last filed change number of the units, the persons and the assets, in that order. The store
+	// numbers the changes of each collection consecutively.
 	Changes  [3]uint64 `json:"changes"`
 	Parent   string    `json:"parent,omitempty"`
 	Round    string    `json:"round,omitempty"`
@@ -69,8 +78,8 @@ func (s *Service) bookmark(id string) (bookmark, error) {
 	return *cmp.Or(all[id], &bookmark{Head: docstore.Head{ID: id}}), err
 }
 
-// File calls send with a record for each change since its last successful call, or for every entry if the parent is
-// new. mask masks the name of an asset's owner.
+// File calls send with a record for each change since its last successful call. If the parent is new or
+// fullFilingInterval has passed, it starts a new round and sends every entry. mask masks the name of an asset's owner.
 func (s *Service) File(
 	ctx context.Context,
 	parent string,
@@ -175,6 +184,8 @@ func readFiling(record []byte) (f filing, entryKey string, err error) {
 	case f.Unit != nil:
 		e = f.Unit
 		entryKey = "unit/"
+		// Only one entry is validated, so drop any others that the record holds. The case for assets need not do this,
+		// because it is reached only if there is no unit and no person.
 		f = filing{Round: f.Round, Unit: f.Unit}
 	case f.Person != nil:
 		e = f.Person
@@ -192,8 +203,8 @@ func readFiling(record []byte) (f filing, entryKey string, err error) {
 	if e == nil || !idPattern.MatchString(e.Heading().ID) {
 		return f, "", errors.New("it names no entry")
 	}
-	// Validate each field by setting it to its own value. A reference to another entry is not resolved, so it needs
-	// neither a parser nor a table of references.
+	// Validate each field by setting it to its own value. References to other entries are not resolved. The parser of a
+	// reference is therefore removed, and set gets nil for the table of references.
 	for _, c := range e.columns() {
 		if c.isReference {
 			c.parse = nil
@@ -241,7 +252,8 @@ func (s *Service) Collect(ctx context.Context, read Journal) error {
 		if lastErr != nil {
 			s.cfg.Logger.Warn("directory entries submitted by a site below are skipped", "last", lastErr)
 		}
-		// The bookmark is committed last, so that an interrupted run reads the same filings again.
+		// The bookmark is committed last, so that an interrupted run reads the same filings again. A commit has space
+		// for batchMax entries and the bookmark.
 		changes := append(batchOfCopies.changes(s.copies), s.bookmarks.Put(&mark))
 		for batch := range slices.Chunk(changes, batchMax+1) {
 			if err := s.cfg.Docs.Commit(ctx, "directory", "collected", batch...); err != nil {
@@ -268,7 +280,8 @@ func (c *copyBatch) addFiling(origin identity.Site, record []byte) error {
 	case err != nil:
 		return err
 	case f.End:
-		// The round is complete, so remove the origin's entries that it did not include.
+		// The round is complete, so remove the origin's entries that it did not include. First overlay the pending
+		// changes on the stored copies, to get the latest state of each entry.
 		all := maps.Clone(c.pending)
 		for id, e := range c.stored {
 			if _, newer := all[id]; !newer && e.Site == origin {

@@ -59,6 +59,8 @@ func (s *Service) RecoverFilings(
 			persons[id].FiledRole = ""
 		}
 	}
+	// The order follows the references between entries. Units are stored first, because persons and assets belong to
+	// them. Units are removed last, because an entry cannot be removed while another refers to it.
 	err = errors.Join(
 		s.Units.recoverEntries(ctx, units, restoredAt, &out, func(e, old *Unit) { e.Group = old.Group }),
 		s.Persons.recoverEntries(ctx, persons, restoredAt, &out, func(e, old *Person) {
@@ -79,8 +81,8 @@ func (s *Service) RecoverFilings(
 	return out, err
 }
 
-// recoverEntries stores the entries in filed, which maps IDs to their last filing. It skips removals (nil). complete
-// copies the fields that a filing omits from the stored entry old to the filed entry e.
+// recoverEntries stores the entries in filed, which maps IDs to their last filing. It skips removals (nil).
+// copyOmittedFields copies the fields that a filing omits from the stored entry old to the filed entry e.
 func (l *List[E, P]) recoverEntries(
 	ctx context.Context,
 	filed map[string]P,

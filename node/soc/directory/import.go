@@ -15,7 +15,7 @@ import (
 const (
 	// RowsMax is the maximum number of rows in one import.
 	RowsMax   = assetsMax
-	maxListed = 1000 // faults, and changes, that are listed individually
+	maxListed = 1000 // limit on the faults, and on the changes, that a result lists
 	batchMax  = 500  // entries in one commit, so that alerts do not wait behind an import
 )
 
@@ -25,9 +25,9 @@ type Upload struct {
 	Columns    table.Mapping
 	Overwrite  bool // allow changes that suggest a row describes another unit, person or asset
 	ClearEmpty bool // an empty cell clears the stored value
-	// Manual marks a single entry that a user has typed in. It implies Overwrite and ClearEmpty. No cell is taken for a
-	// placeholder that means "empty". The entry is not recorded in the undo history, so it does not push out a real
-	// import.
+	// Manual marks a single entry that a user has typed in. It implies Overwrite and ClearEmpty. Its cells are taken
+	// literally, whereas an import from a file treats some placeholder texts as empty. The entry is not recorded in the
+	// undo history, which is limited in size and is meant for imported files.
 	Manual bool
 }
 
@@ -63,6 +63,7 @@ type Note struct {
 }
 
 const (
+	// These are the values of Note.Code. notesOf gives the meaning of each.
 	noteExample   = "example"
 	noteNumbering = "numbering"
 	noteSheetUnit = "sheet_unit"
@@ -71,6 +72,7 @@ const (
 	noteReference = "reference"
 )
 
+// notesOf returns a Note for each code whose count is positive.
 func notesOf(counts map[string]int) (notes []Note) {
 	for _, n := range []Note{
 		{Code: noteExample, Text: "rows left out as the template's example"},
@@ -122,6 +124,7 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Importe
 		return out, fmt.Errorf("%w: a site keeps at most %d %ss; it has %d, and the table adds %d", docstore.ErrFull,
 			l.maxEntries, l.kind, len(im.stored), out.Added)
 	}
+	// Store a manual entry directly, without the data needed to undo it.
 	if u.Manual && len(toStore) <= 1 {
 		if dryRun {
 			return out, nil
@@ -187,6 +190,7 @@ func (im *importer[E, P]) tally(out *Imported) (toStore []P) {
 	return toStore
 }
 
+// listReplacedValues returns a Change for each column in which the row differs from the stored entry old.
 func (im *importer[E, P]) listReplacedValues(row *row[P], old P) (list []Change) {
 	const inChinese = false
 	before := old.columns()
@@ -205,7 +209,8 @@ func (im *importer[E, P]) listReplacedValues(row *row[P], old P) (list []Change)
 	return list
 }
 
-// importer holds the state of one import.
+// importer holds the state of one import. refs is the view of the directory against which entries are validated. stored
+// holds the existing entries by ID, and notes holds a count for each Note.Code.
 type importer[E any, P Pointer[E]] struct {
 	Upload
 	refs    *references
@@ -215,7 +220,8 @@ type importer[E any, P Pointer[E]] struct {
 	notes   map[string]int
 }
 
-// row is one row of an imported table.
+// row is one row of an imported table. entry is the entry built from the row, and fault is the reason why the row was
+// rejected, if it was. keptCells counts the empty cells that left a stored value unchanged.
 type row[P Entry] struct {
 	Sheet     string
 	Number    int
@@ -225,7 +231,7 @@ type row[P Entry] struct {
 	example   bool              // the row is marked as an example
 	id        string            // of the entry that the row describes
 	byID      bool              // the row gives the ID itself
-	hasUnit   bool              // in a cell, or by its sheet
+	hasUnit   bool              // the row has a unit, from a cell or from sheetUnit
 	entry     P
 	keptCells int
 	fault     *Fault
@@ -247,7 +253,8 @@ func (l *List[E, P]) newImporter(u Upload, rows []*row[P], summary *table.Summar
 	return im, nil
 }
 
-// fill copies a row's values into e, and returns the first fault.
+// fill copies a row's values into e, which holds the stored values if the entry already exists. It returns the first
+// fault.
 func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 	row.keptCells = 0
 	for _, c := range e.columns() {
@@ -277,6 +284,7 @@ func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 // each other in any order, as two mutual deputies must.
 func (im *importer[E, P]) buildEntries() {
 	im.assignIDs()
+	// taken maps each unique key, such as a name or an address, to the ID of the entry that has it.
 	taken := newKeyIndex(mapValues(im.stored))
 	acceptedRows := map[string]*row[P]{}
 	for _, row := range im.rows {
@@ -293,8 +301,9 @@ func (im *importer[E, P]) buildEntries() {
 		if fault == nil {
 			fault = im.refs.check(e, taken)
 		}
-		// Report a row that repeats an earlier row of this table, by its first unique key or by its ID. This replaces
-		// the fault "twice" from check, a key that is already taken, with one that names the earlier row.
+		// Check whether the row repeats an earlier row of this table, by its first unique key or by its ID. refs.check
+		// reports a key that is already taken with the code "twice". That fault is replaced here by one that names the
+		// earlier row.
 		if key := e.keys()[0]; fault == nil || fault.Code == "twice" {
 			rowWithSameKey, rowWithSameID := acceptedRows[taken[key]], acceptedRows[row.id]
 			switch {
@@ -318,8 +327,9 @@ func (im *importer[E, P]) buildEntries() {
 		taken.add(e)
 		im.refs.addEntry(e)
 	}
-	// A valid row may refer to a parent unit or a deputy (sameKindRef) whose own row is invalid, and who therefore will not
-	// exist. Fall back to the stored reference if that is still valid, and otherwise clear the field.
+	// An entry may refer to a peer of its own kind: a unit to its parent, and a person to a deputy. If the peer's own
+	// row is invalid, the peer will not exist. Fall back to the stored reference if that is still valid, and otherwise
+	// clear the field.
 	for _, row := range im.rows {
 		peerID := sameKindRef(row.entry)
 		if row.fault != nil || peerID == nil || *peerID == "" {

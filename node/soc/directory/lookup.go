@@ -24,7 +24,7 @@ type View struct {
 	rolesWithHolder map[string]bool      // the roles that have a holder; see Held
 	assets          map[netip.Addr]*Asset
 
-	ownership *Ownership // maps addresses to units; ignores the networks of account groups
+	ownership *Ownership // maps addresses to units; built without the networks that are assigned to groups of user accounts
 }
 
 // index sorts the lists and fills the maps.
@@ -67,6 +67,7 @@ func (v *View) heldRoles() map[string]bool {
 		roles = append(roles, p.Roles...)
 	}
 	for _, u := range v.Units {
+		// u.Group names a group of user accounts whose members belong to the unit.
 		if u.Group != "" || v.staff[u.ID] != nil {
 			roles = append(roles, u.Roles...)
 		}
@@ -93,7 +94,7 @@ func (v *View) indexEntry(e Entry) {
 		}
 		v.units[e.ID] = e
 	case *Person:
-		// A name that two persons share maps to nil.
+		// A name that two persons share maps to nil. A key that is another person's ID is left as it is.
 		other, taken := v.persons[e.Name]
 		isSamePerson := other != nil && other.ID == e.ID
 		if !taken || isSamePerson {
@@ -157,8 +158,8 @@ func (v *View) PersonsOf(role string) []*Person {
 // Staff lists the people of a unit.
 func (v *View) Staff(unit string) []*Person { return v.staff[unit] }
 
-// FiledAs lists the persons of a unit who are registered with the sites above in the given role, FiledLeader or
-// FiledResponder.
+// FiledAs lists the persons of a unit who are registered as its contacts with the sites above. as is the role of the
+// contact, FiledLeader or FiledResponder.
 func (v *View) FiledAs(unit, as string) []*Person {
 	return filterSlice(v.staff[unit], func(p *Person) bool { return p.FiledRole == as })
 }
@@ -179,11 +180,13 @@ func (v *View) Acting(id string, at time.Time) *Person {
 // Member is an account's person, unit and roles in the directory.
 type Member struct {
 	Person, Unit string // IDs; "" for none
-	// those of the person and of the unit, and the direct roles of absent persons for whom this person deputises
+	// Roles holds the person's own roles and those of the unit. It also holds the direct roles of any absent person for
+	// whom this person is the deputy.
 	Roles []string
 }
 
-// Member returns the membership of an account with the given groups at the given time.
+// Member returns the membership of an account at the given time. groups lists the account groups that it belongs to. If
+// the account has no person with a unit, its unit is the first one that is linked to one of those groups.
 func (v *View) Member(account string, groups []string, at time.Time) (m Member) {
 	if p := v.accounts[account]; p != nil {
 		m = Member{Person: p.ID, Unit: p.Unit, Roles: slices.Clone(p.Roles)}
@@ -208,6 +211,9 @@ func (v *View) Member(account string, groups []string, at time.Time) (m Member) 
 
 // Holding lists the holders of one role of the emergency plan. Role is the role's English name, and ZH is its Chinese
 // name.
+//
+// Tier says where the role belongs: "here" (this site), "up1", "up2" and so on (that many levels above), "units" or
+// "outside". Persons holds the IDs of those who hold the role, directly or through their unit.
 type Holding struct {
 	Role     string   `json:"role"`
 	ZH       string   `json:"zh"`

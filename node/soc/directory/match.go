@@ -12,15 +12,17 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// normalizeName normalizes a name, so that different spellings of it compare equal.
+// normalizeName returns a form of name in which different spellings compare equal.
 func normalizeName(name string) string {
 	return strings.ToLower(document.Fold(document.FoldName(name)))
 }
 
 // assignIDs finds the stored entry that each row of an imported table describes, or generates a new ID for the row. An
-// entry is a unit (an organization), a person or an asset.
+// entry is a unit (an organization), a person or an asset. E is the type of the entries, and P is *E.
 func (im *importer[E, P]) assignIDs() {
-	// im.present holds the stored entries by ID.
+	// Index the stored entries. An entry's primary key is the name of a unit, the name and unit of a person, or the
+	// address of an asset. The exact key is the primary key as written, and the similar key ignores spelling. namesakes
+	// groups the persons by name.
 	idByExactKey := newKeyIndex(mapValues(im.stored))
 	idBySimilarKey := map[string]string{}
 	namesakes := map[string][]*Person{}
@@ -30,12 +32,12 @@ func (im *importer[E, P]) assignIDs() {
 			namesakes[normalizeName(p.Name)] = append(namesakes[normalizeName(p.Name)], p)
 		}
 	}
-	// The first pass matches rows by ID, exact key or similar key. The second matches the remaining persons by name
-	// alone, and gives new IDs to the rest.
+	// The first pass matches rows by ID, exact key or similar key. The second pass matches the remaining persons by
+	// name alone, and gives new IDs to the rest.
 	claimedIDs := map[string]bool{}
 	for _, row := range im.rows {
 		row.entry = P(new(E))
-		_ = im.fill(row.entry, row) // buildEntries reports the faults
+		_ = im.fill(row.entry, row) // the error is ignored here, because buildEntries reports it later
 		if unit := unitRef(row.entry); unit != nil {
 			row.hasUnit = *unit != ""
 		}
@@ -57,7 +59,8 @@ func (im *importer[E, P]) assignIDs() {
 		if key := similarKey(e); idBySimilarKey[key] == "" && !row.byID {
 			idBySimilarKey[key] = row.id
 		}
-		// Heading returns the fields that all entries have. A matched row starts from a copy of the stored entry.
+		// Heading returns the fields that all entries have, including the ID. If the row matches a stored entry, its
+		// entry is then reset to a copy of the stored one.
 		e.Heading().ID = row.id
 		if im.stored[row.id] != nil {
 			*e = *im.stored[row.id]
@@ -67,7 +70,7 @@ func (im *importer[E, P]) assignIDs() {
 	}
 }
 
-// similarKey returns an entry's identifying key in a form that ignores spelling.
+// similarKey returns an entry's primary key in a form that ignores spelling.
 func similarKey(e Entry) string {
 	switch e := e.(type) {
 	case *Asset:
@@ -78,7 +81,9 @@ func similarKey(e Entry) string {
 	return normalizeName(nameOf(e))
 }
 
-// matchNamesake matches a row to a stored person of the same name, when either the row or the stored entry has no unit.
+// matchNamesake returns the ID of a stored person who has the same name as p, or "" if none fits. stored lists the
+// persons of that name. A person fits only if p or that person has no unit. If p has no unit and there are several
+// namesakes, the phone number must single out one of them, or else a fault is returned.
 func matchNamesake(p *Person, stored []*Person, claimedIDs map[string]bool) (id string, f *Fault) {
 	if p.Unit == "" && len(stored) > 1 {
 		stored = filterSlice(stored, func(other *Person) bool { return p.Phone != "" && other.Phone == p.Phone })
@@ -110,7 +115,8 @@ func isReplaced(old, next string) bool {
 // directory, so they identify entries reliably. Other IDs do not: two offices may both number their assets ZC-001.
 var generatedIDPattern = regexp.MustCompile(`^[a-z2-7]{12}$`)
 
-// conflict refuses a row that matches a stored entry, but seems to describe a different unit, person or asset.
+// conflict returns a fault if the row has been matched to the stored entry old, but seems to describe a different unit,
+// person or asset. Otherwise it returns nil.
 func (im *importer[E, P]) conflict(row *row[P], old P) *Fault {
 	column := ""
 	switch e := Entry(row.entry).(type) {
@@ -139,6 +145,8 @@ func (im *importer[E, P]) conflict(row *row[P], old P) *Fault {
 		im.describe(old), im.describe(row.entry), advice)
 }
 
+// unitConflict returns the column that shows e to be a different unit from old, or "". byID means that the row gives
+// the unit's ID, in which case the unit may move to another parent.
 func unitConflict(old, e *Unit, byID bool) (column string) {
 	switch {
 	case isReplaced(old.Name, e.Name):

@@ -84,7 +84,8 @@ func (o *Ownership) addAsset(owner Owner, addr netip.Addr) {
 	}
 }
 
-// OwnersOf returns the owners of an address, units first and by name. The caller must not change the result.
+// OwnersOf returns the owners of an address. Units come first, followed by groups in the order of their names. The
+// caller must not change the result.
 func (o *Ownership) OwnersOf(addr netip.Addr) []Owner {
 	if o == nil || !addr.IsValid() {
 		return nil

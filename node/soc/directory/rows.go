@@ -25,7 +25,8 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 	if t == nil {
 		return nil, nil, err
 	}
-	// A unit is the organization that an entry belongs to.
+	// A unit is the organization that an entry belongs to. Below, loneText is the text of a row that fills only one
+	// cell, and so may be a section heading.
 	hasUnits := slices.ContainsFunc(fields, func(f table.Field) bool { return f.Name == "unit" })
 	supplementary := supplementaryColumns(&t.Summary, u.Columns, fields)
 	for _, in := range t.Rows {
@@ -42,13 +43,14 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 			}
 		}
 		mergeSupplementaryColumns(row.cells, in, supplementary)
-		// A bare digit under a heading about classified protection (等保) is a protection level.
+		// A bare digit under a heading about classified protection (等保) is a protection level, so append 级 ("level").
 		level := document.Fold(row.cells["importance"])
 		isBareDigit := len(level) == 1 && level >= "1" && level <= "5"
 		if isBareDigit && strings.Contains(in.Heading("importance"), "保") {
 			row.cells["importance"] = level + "级"
 		}
 		if in.Fault != "" {
+			// The fault concerns the whole row, so it names no column and no value.
 			row.fault = faultf("", "", "unreadable", "%s", in.Fault)
 		}
 		rows = append(rows, row)
@@ -119,6 +121,7 @@ func mergeSupplementaryColumns(cells map[string]string, in table.Row, supplement
 		case field == "phone" && hasNoValue && normalizePhone(extra) != "":
 			cells[field] = extra
 		case field == "networks" && cell != "" && !strings.ContainsAny(document.Fold(cell), "/-~*"):
+			// The cell is a plain address: it has no mask ("/"), range ("-" or "~") or wildcard ("*").
 			cells[field] = cell + "/" + strings.TrimPrefix(extra, "/")
 		}
 	}
@@ -198,7 +201,8 @@ func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 	}
 	var above *row[P]
 	for _, row := range rows {
-		// A row is the template's example if every cell equals its field's example value.
+		// A row is the example from this program's own template if every cell equals its field's example value. In
+		// contrast, row.example marks the sample row of an office's own form.
 		isTemplateExample := row.fault == nil
 		for _, f := range fields {
 			cell, has := row.cells[f.Name]
@@ -222,6 +226,7 @@ func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 			above = row
 		}
 	}
+	// Remove section headings, and give each row that names no unit the unit of its section.
 	im.applySections()
 	if im.hasRowNumbersAsIDs(len(fields)) {
 		im.dropRowNumbers()
@@ -254,13 +259,13 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 			continue
 		}
 		// The IDs are also real if the table lacks that column, because its rows could not be matched otherwise. They
-		// are real in an export from this program too, which has every column and IDs that are already stored
-		// (im.present).
+		// are real in an export from this program too, which has every column and IDs that are already stored.
 		_, hasKeyColumn := row.cells[keyColumn]
 		isExport := len(row.cells) == fieldCount && im.stored[id] != nil
 		if !hasKeyColumn || isExport {
 			return false
 		}
+		// Text that is not a valid ID also counts as a row number.
 		if rowNumberPattern.MatchString(id) || !idPattern.MatchString(id) {
 			rowNumbers[id] = true
 		} else {

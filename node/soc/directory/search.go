@@ -12,6 +12,11 @@ import (
 )
 
 // Filter selects assets. An empty field matches everything.
+//
+// Scope is a site code, and selects that site and all sites below it. With the suffix "!", it selects that site alone.
+//
+// Only selects one category of assets. "cii" is critical information infrastructure. An "unclaimed" asset belongs to no
+// unit, which is an organization that a site monitors. An "overdue" asset has not been checked for a month.
 type Filter struct {
 	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Text   string `query:"q" maxLength:"256" doc:"words that must all occur"`
@@ -31,7 +36,7 @@ func OfUnits(site identity.Site, units []string) Filter {
 	return Filter{Scope: site.String() + "!", Limit: 1000, units: append([]string{}, units...)}
 }
 
-// Found is a search result: an asset with its site and unit.
+// Found is a search result: an asset with its site and the name of its unit.
 type Found struct {
 	Site    identity.Site `json:"site"`
 	Unit    string        `json:"unit,omitempty" doc:"its name"`
@@ -39,13 +44,16 @@ type Found struct {
 	Asset   *Asset        `json:"asset"`
 }
 
-// Group is the number of assets that share a value.
+// Group is the number of assets that share a value. In a list of more than 200 groups, a last Group with an empty Value
+// sums up all but the 200 largest.
 type Group struct {
 	Value string `json:"value" doc:"empty: all beyond the 200 largest groups"`
 	Count int    `json:"count"`
 }
 
-// Inventory is a page of assets, with statistics on all assets that match the filter.
+// Inventory is a page of assets, with statistics on all assets that match the filter. Counts ignores Filter.Only: it
+// gives the number of assets in each category that Only can select, and their total under "all". Groups breaks the
+// matching assets down by type, place, system and tag.
 type Inventory struct {
 	Assets []Found            `json:"assets" doc:"by site and address"`
 	Total  int                `json:"total"`
@@ -115,8 +123,8 @@ func (f Found) containsAll(words []string) bool {
 	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 }
 
-// countCategories increments the counter of each category that the asset belongs to, and reports whether chosen is one of
-// them.
+// countCategories increments the counter of each category that the asset belongs to, and reports whether chosen is one
+// of those categories.
 func (f Found) countCategories(counts map[string]int, chosen string) (inChosen bool) {
 	for _, s := range [...]struct {
 		name string

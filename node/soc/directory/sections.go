@@ -60,7 +60,8 @@ func (im *importer[E, P]) applySections() {
 			sheetHasSections = false
 			currentUnit = sheetUnit
 		}
-		// loneText is the result of loneCell for this row. normalizeName normalizes it for comparison.
+		// loneText is the result of loneCell for this row, so it is empty for an ordinary row. normalizeName normalizes
+		// it for comparison.
 		text := normalizeName(row.loneText)
 		bareText := sectionNumberOrCount.ReplaceAllString(text, "")
 		namedUnit := ""
@@ -86,6 +87,7 @@ func (im *importer[E, P]) applySections() {
 				"%.64q stands alone like the heading of a section, but is not a unit of the directory: add the unit, or fill a second cell",
 				row.loneText)
 		}
+		// row.sheetUnit is the unit that the row inherits from its section or, outside a section, from its sheet.
 		if hasUnits && row.cells["unit"] == "" {
 			row.sheetUnit = currentUnit
 		}
@@ -94,6 +96,8 @@ func (im *importer[E, P]) applySections() {
 	im.rows = rows
 }
 
+// skipHeading updates the summary, so that a section heading counts as skipped instead of as a data row. After skipsMax
+// skipped rows, one SkipMore item stands for all further ones.
 func (im *importer[E, P]) skipHeading(row *row[P]) {
 	s := im.summary
 	s.Rows--
@@ -117,6 +121,7 @@ func (im *importer[E, P]) unitOfSheet(sheet string) string {
 	if id := cmp.Or(im.refs.unitNames[name], im.refs.unitNames[bareName]); id != "" {
 		return id
 	}
+	// The table reader has listed the sheet's title among the skipped rows.
 	for _, skip := range im.summary.Skipped {
 		if skip.Sheet == sheet && skip.Code == table.SkipTitle {
 			if m := titleUnit.FindStringSubmatch(document.Fold(skip.Text)); m != nil {

@@ -33,7 +33,7 @@ type Config struct {
 	Site     identity.Site
 	Tree     *topology.Lineage // nil derives the hierarchy from site codes
 	Docs     *docstore.Store
-	Plan     func() (*plan.Plan, error) // returns the plan in force
+	Plan     func() (*plan.Plan, error) // returns the emergency plan in force, which defines the roles
 	Accounts func() ([]string, error)   // returns the account names
 	Logger   *slog.Logger
 }
@@ -57,8 +57,10 @@ type Service struct {
 	belowChangeNumber uint64
 }
 
-// New returns a Service. Data is loaded on first use. There are two bookmarks: one records how far this site has filed
-// its own changes, and the other how far it has read the filings from below.
+// New returns a Service. Data is loaded on first use.
+//
+// A bookmark is a stored position. There are two of them. One records up to which change this site has filed its
+// entries with its parent. The other records how far this site has read the filings from below.
 func New(cfg Config) *Service {
 	svc := &Service{
 		cfg:       cfg,
@@ -122,7 +124,8 @@ type Pointer[E any] interface {
 	Entry
 }
 
-// List changes the entries of one kind.
+// List saves and removes the entries of one kind: units, persons or assets. importUndo stores the values that imports
+// have replaced, so that an import can be undone.
 type List[E any, P Pointer[E]] struct {
 	service    *Service
 	kind       string
@@ -170,8 +173,8 @@ func (i keyIndex) add(e Entry) {
 	}
 }
 
-// check converts an entry's values to their stored form, and returns a fault if the entry is invalid or conflicts with
-// others.
+// check validates an entry, and converts its values to their stored form. taken holds the unique keys of the existing
+// entries. check returns a Fault, which describes an invalid value, if the entry is invalid or conflicts with others.
 func (r *references) check(e Entry, taken keyIndex) *Fault {
 	id := e.Heading().ID
 	if !idPattern.MatchString(id) {
@@ -209,8 +212,8 @@ func (r *references) check(e Entry, taken keyIndex) *Fault {
 	return nil
 }
 
-// checkMissing returns one fault that names all empty required columns, if there are several. It returns nil for a
-// single empty column, which is left to the check of that column.
+// checkMissing returns one fault that names all empty required columns, if there are several. If only one is empty, it
+// returns nil, and column.set later reports that column.
 func checkMissing(e Entry) *Fault {
 	var names []string
 	for _, c := range e.columns() {

@@ -12,13 +12,15 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Limits on the undo history of one kind of entry.
+// Limits on the undo history of one kind of entry. An entry is a unit (an organisation), a person or an asset in the
+// directory. An import adds or changes many entries from a table. It is stored in one or more commits, and each commit
+// has an undoPart.
 const (
 	undoImportsMax  = 10
 	undoBytesMax    = 32 << 20
 	undoPartsMax    = 2000
 	partBytesMax    = 512 << 10 // half the maximum size of a document
-	undoRecordBytes = 80        // overhead per entry, besides its earlier content
+	undoRecordBytes = 80        // overhead per undoRecord, besides its Before content
 )
 
 // undoPart holds the values that one commit of an import replaced. It is written in that commit as an ordinary
@@ -30,9 +32,10 @@ type undoPart struct {
 	Entries []undoRecord `json:"entries"`
 }
 
+// undoRecord holds the data needed to undo the import of one directory entry.
 type undoRecord struct {
 	ID     string          `json:"id"`
-	Before json.RawMessage `json:"before,omitempty"` // absent: the import added it
+	Before json.RawMessage `json:"before,omitempty"` // the entry's content before the import; absent if the import added the entry
 	After  uint64          `json:"after"`            // fingerprint of the content that the import stored
 }
 
@@ -43,8 +46,9 @@ func (p *undoPart) bytes() (n int) {
 	return n
 }
 
-// encodeContent encodes an entry without its ID and version. Undoing a later import restores the entry's content but
-// not its version, so only this encoding can show that the entry is unchanged.
+// encodeContent encodes an entry without its ID and version. Undo compares these encodings to detect whether an entry
+// has changed since an import. It cannot compare versions, because undoing a later import brings back the entry's
+// content under a new version.
 func encodeContent[E any, P Pointer[E]](e P) ([]byte, error) {
 	bare := P(new(*e))
 	*bare.Heading() = docstore.Head{}
@@ -128,6 +132,7 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 		for _, p := range parts {
 			historyBytes += p.bytes()
 		}
+		// The history is sorted newest first, so i+1 imports are newer than this one, including the new import.
 		if i+1 >= undoImportsMax || historyBytes > undoBytesMax {
 			evictions = append(evictions, l.removeUndoParts(parts)...)
 		}
@@ -147,6 +152,7 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 				id, err)
 		}
 		committedRows = committedRows + len(b.entries)
+		// Only the first commit carries the evictions.
 		evictions = nil
 	}
 	return nil
@@ -159,7 +165,8 @@ func (l *List[E, P]) removeUndoParts(parts []*undoPart) (changes []docstore.Chan
 	return changes
 }
 
-// Undone is the result of undoing an import.
+// Undone is the result of undoing an import. It counts the entries that were removed, restored, or refused. A refused
+// entry is left unchanged. If any entry was refused, the import stays in the history, so that the undo can be repeated.
 type Undone struct {
 	ID       string    `json:"id" doc:"of the import"`
 	Removed  int       `json:"removed" doc:"entries that it had added"`
@@ -172,7 +179,13 @@ type Undone struct {
 type Refusal struct {
 	ID   string `json:"id"`
 	Name string `json:"name"`
-	// Code is "named" if another entry refers to this one, and "unfit" if its earlier content is no longer valid.
+	// Code is one of these values:
+	//
+	// "changed" or "removed": the entry has been changed or removed since the import.
+	//
+	// "named": another entry refers to this entry.
+	//
+	// "unfit": the entry's earlier content is no longer valid.
 	Code string `json:"code" enum:"changed,removed,named,unfit" doc:"changed or removed since the import; named by another entry; its earlier form no longer fits among the others"`
 	Text string `json:"text"`
 }
@@ -243,6 +256,7 @@ type undoState[E any, P Pointer[E]] struct {
 	result  Undone
 }
 
+// refuse cancels any planned restore or removal of e, and records the reason.
 func (u *undoState[E, P]) refuse(e P, code, text string) {
 	id := e.Heading().ID
 	delete(u.restore, id)
@@ -275,7 +289,7 @@ func (u *undoState[E, P]) plan(parts []*undoPart) error {
 			switch {
 			case err != nil:
 				return fmt.Errorf("undo import %s: %w", part.Import, err)
-			case string(stored) == string(record.Before): // restored by an earlier attempt
+			case string(stored) == string(record.Before): // An earlier attempt at this undo has already restored the entry, so there is nothing to do.
 			case fingerprint(stored) != record.After:
 				u.refuse(current, "changed", "it has been changed since")
 			case record.Before == nil:
@@ -289,9 +303,11 @@ func (u *undoState[E, P]) plan(parts []*undoPart) error {
 	return nil
 }
 
-// refuseInvalidRestores cancels the restoring of each entry whose earlier content is no longer valid. That is so if the
+// refuseInvalidRestores cancels the restore of each entry whose earlier content is no longer valid. That is so if the
 // content has another entry's address or name, or refers to a deleted entry.
 func (u *undoState[E, P]) refuseInvalidRestores(refs *references) {
+	// Let entries refer to the content that will be restored, and collect the unique keys of the entries that stay
+	// unchanged.
 	usedKeys := keyIndex{}
 	for id, e := range u.present {
 		if before := u.restore[id]; before != nil {
@@ -301,6 +317,7 @@ func (u *undoState[E, P]) refuseInvalidRestores(refs *references) {
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(u.restore)) {
+		// check normalizes the values of its argument, so it gets a copy.
 		if f := refs.check(P(new(*u.restore[id])), usedKeys); f != nil {
 			u.refuse(u.present[id], "unfit", "it cannot be as it was: "+f.Error())
 			usedKeys.add(u.present[id])
@@ -310,8 +327,9 @@ func (u *undoState[E, P]) refuseInvalidRestores(refs *references) {
 
 // refuseReferencedRemovals cancels the removal of each imported entry to which a remaining entry refers.
 func (u *undoState[E, P]) refuseReferencedRemovals(v *View) {
-	// keep cancels the removal of the entry id. referrer is the name of the entry that refers to it. The kept entry may
-	// itself refer to another of its kind (sameKindRef: a unit's parent or a person's deputy), so keep follows that chain.
+	// cancelRemoval keeps the entry id. referrer is the name of the entry that refers to it. The kept entry may itself
+	// refer to another entry of its kind (sameKindRef: a unit's parent or a person's deputy), so cancelRemoval follows
+	// that chain.
 	cancelRemoval := func(id, referrer string) {
 		for u.remove[id] {
 			e := u.present[id]
