@@ -26,8 +26,8 @@ const (
 	maxAttemptsPerWindow = 100 // per class, including failed messages, which may all go out when a gateway recovers
 	maxSummaryTitles     = 10
 
-	// critical is the severity level of critical alerts. The levels run from "1" to "4" (low).
-	critical                = "1"
+	// criticalLevel is the severity level of critical alerts. The levels run from "1" to "4" (low).
+	criticalLevel           = "1"
 	noticeLookBack          = 7 * 24 * time.Hour // older notices are ignored when deciding which groups to notify
 	maxAutoConfirmAge       = 24 * time.Hour     // confirmHandledCalls ignores older notices
 	criticalSummaryInterval = time.Minute        // minimum gap between summaries while the site has new critical groups
@@ -37,20 +37,20 @@ const (
 // Message keys are class/group, or class/more/time for the summary of a flood.
 type alertClass struct {
 	name, level string
-	// below selects the alerts of the sites below instead of this site's own.
-	below bool
-	label notify.Text
+	// fromSitesBelow selects the alerts of the sites below instead of this site's own.
+	fromSitesBelow bool
+	label          notify.Text
 }
 
 func alertClasses() []alertClass {
 	return []alertClass{
-		{name: "critical", level: critical, label: notify.Text{ZH: "危急告警", EN: "Critical alert"}},
+		{name: "critical", level: criticalLevel, label: notify.Text{ZH: "危急告警", EN: "Critical alert"}},
 		{name: "high", level: "2", label: notify.Text{ZH: "高危告警", EN: "High alert"}},
 		{
-			name:  "below",
-			level: critical,
-			below: true,
-			label: notify.Text{ZH: "下级未认领的危急告警", EN: "Critical alert unassigned below"},
+			name:           "below",
+			level:          criticalLevel,
+			fromSitesBelow: true,
+			label:          notify.Text{ZH: "下级未认领的危急告警", EN: "Critical alert unassigned below"},
 		},
 		{name: "medium", level: "3", label: notify.Text{ZH: "中危告警", EN: "Medium alert"}},
 		{name: "low", level: "4", label: notify.Text{ZH: "低危告警", EN: "Low alert"}},
@@ -78,12 +78,12 @@ type alertWatcher struct {
 
 func (w *alertWatcher) poll(ctx context.Context) error {
 	// A change in this counter shows that a new alert has arrived.
-	alarms := w.cfg.AlarmCount()
+	severeAlertCount := w.cfg.AlarmCount()
 	now := time.Now()
-	if alarms == w.lastAlarmCount && now.Sub(w.lastPoll) < pollInterval {
+	if severeAlertCount == w.lastAlarmCount && now.Sub(w.lastPoll) < pollInterval {
 		return nil
 	}
-	w.lastAlarmCount = alarms
+	w.lastAlarmCount = severeAlertCount
 	w.lastPoll = now
 	if !w.Notifier.IsDutyRoomReachable() {
 		return nil
@@ -115,7 +115,7 @@ func (w *alertWatcher) notifyClass(
 		States: []string{string(triage.StateOpen)},
 		Limit:  groupsMax,
 	}
-	if class.below {
+	if class.fromSitesBelow {
 		f.Scope = ""
 		// A group from below becomes due one escalation delay later for each tier, so look back further.
 		const maxTiers = 3
@@ -127,9 +127,9 @@ func (w *alertWatcher) notifyClass(
 		return err
 	}
 	messages := class.messages(w.cfg.Site, open.Groups, rules, sent, now)
-	planned := w.notifyPlan()
+	notifyPlan := w.notifyPlan()
 	for i := range messages {
-		w.applyPlanRules(&messages[i], planned.MatchingRules(plan.ForAlert, class.severity(), ""))
+		w.applyPlanRules(&messages[i], notifyPlan.MatchingRules(plan.ForAlert, class.severity(), ""))
 	}
 	return w.Notifier.Send(ctx, messages...)
 }
@@ -177,25 +177,25 @@ func (c alertClass) messages(
 		if received.Before(began) {
 			began = received
 		}
-		due := began.Add(time.Duration(tiers*rules.EscalateMinutes) * time.Minute)
+		dueAt := began.Add(time.Duration(tiers*rules.EscalateMinutes) * time.Minute)
 		// The class for the sites below skips this site's groups, and those that are not yet due.
-		notEscalated := c.below && (g.Origin == site || due.After(now))
+		notEscalated := c.fromSitesBelow && (g.Origin == site || dueAt.After(now))
 		// The last summary covered the group, and no alert has arrived since.
-		alreadySummarized := !due.After(lastSummary) && !received.After(lastSummary)
+		alreadySummarized := !dueAt.After(lastSummary) && !received.After(lastSummary)
 		if notified[g.ID] || notEscalated || alreadySummarized {
 			continue
 		}
 		switch {
 		case len(messages) < min(messagesLeft, attemptsLeft):
 			messages = append(messages, c.groupMessage(g))
-		case due.After(lastSummary):
+		case dueAt.After(lastSummary):
 			newlyDue = append(newlyDue, g)
 		default:
 			dueEarlier = append(dueEarlier, g)
 		}
 	}
 	summaryInterval := rateWindow
-	if c.level == critical && !c.below && len(newlyDue) > 0 {
+	if c.level == criticalLevel && !c.fromSitesBelow && len(newlyDue) > 0 {
 		summaryInterval = criticalSummaryInterval
 	}
 	if overCap := append(newlyDue, dueEarlier...); len(overCap) > 0 && now.Sub(lastSummary) >= summaryInterval {

@@ -15,16 +15,16 @@ import (
 	"fengsui/node/soc/notify"
 )
 
-// viewOf returns a site's directory, or an empty one if it cannot be read, because a case must open anyway. Run logs
+// directoryOf returns a site's directory, or an empty one if it cannot be read, because a case must open anyway. Run logs
 // the error.
-func (svc *Service) viewOf(site identity.Site) *directory.View {
+func (svc *Service) directoryOf(site identity.Site) *directory.View {
 	v, _ := svc.Directory.Below(site)
 	return cmp.Or(v, &directory.View{})
 }
 
 // Units implements cases.Directory.
 func (svc *Service) Units(site identity.Site, roles ...string) (list []cases.Unit) {
-	for _, u := range svc.viewOf(site).Units {
+	for _, u := range svc.directoryOf(site).Units {
 		if len(roles) == 0 || slices.ContainsFunc(u.Roles, func(r string) bool { return slices.Contains(roles, r) }) {
 			list = append(list, cases.Unit{ID: u.ID, Name: u.Name})
 		}
@@ -35,18 +35,18 @@ func (svc *Service) Units(site identity.Site, roles ...string) (list []cases.Uni
 // Asset implements cases.Directory. For an address that is not a registered asset, it may still find the unit by its
 // network.
 func (svc *Service) Asset(site identity.Site, address string) cases.Asset {
-	v := svc.viewOf(site)
-	at, _ := netip.ParseAddr(address) // an invalid address matches nothing
-	a := cmp.Or(v.AssetAt(at), &directory.Asset{})
-	known := cases.Asset{
+	v := svc.directoryOf(site)
+	addr, _ := netip.ParseAddr(address) // an invalid address matches nothing
+	a := cmp.Or(v.AssetAt(addr), &directory.Asset{})
+	result := cases.Asset{
 		Name:   a.Name,
 		System: a.System,
 		Place:  a.Place,
-		Unit:   v.UnitAt(at),
+		Unit:   v.UnitAt(addr),
 		CII:    a.CII,
 		Vital:  a.Importance == directory.EspeciallyImportant,
 	}
-	known.Important = known.Vital || a.Importance == directory.Important
+	result.Important = result.Vital || a.Importance == directory.Important
 	// Translate the directory's data classifications into the terms of the emergency plan. The first match, which is
 	// the most sensitive, wins.
 	for _, mapping := range [][2]string{
@@ -55,10 +55,10 @@ func (svc *Service) Asset(site identity.Site, address string) cases.Asset {
 		{"key_data", "key data"},
 	} {
 		if slices.Contains(a.Data, mapping[0]) {
-			known.Data = cmp.Or(known.Data, mapping[1])
+			result.Data = cmp.Or(result.Data, mapping[1])
 		}
 	}
-	return known
+	return result
 }
 
 // HasHolder implements cases.Directory. It reports whether anyone is assigned to a role. Any user may act in a vacant
@@ -171,13 +171,13 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		m.Link = ""
 		return m
 	}
-	planned := svc.notifyPlan()
+	notifyPlan := svc.notifyPlan()
 	// The plan may make notices about deadlines urgent, so that they are sent during quiet hours too.
-	if n.IsDeadline && planned.ClocksBreakQuiet {
+	if n.IsDeadline && notifyPlan.ClocksBreakQuiet {
 		m.Urgent = true
 	}
 	// The severity is 0, because only alerts have one.
-	svc.applyPlanRules(&m, planned.MatchingRules(m.Kind, 0, n.TimeLeft))
+	svc.applyPlanRules(&m, notifyPlan.MatchingRules(m.Kind, 0, n.TimeLeft))
 	return m
 }
 
@@ -186,7 +186,7 @@ const maxUnitRecipients = 500
 
 // unitAddresses returns an address for each person and each account of a unit.
 func (svc *Service) unitAddresses(unit string) (list []notify.Address) {
-	v, group := svc.viewOf(svc.cfg.Site), unit
+	v, group := svc.directoryOf(svc.cfg.Site), unit
 	if u := v.Unit(unit); u != nil {
 		group = u.Group
 	}
@@ -208,9 +208,9 @@ func (svc *Service) unitAddresses(unit string) (list []notify.Address) {
 func (svc *Service) Notified(key string) (list []cases.Addressee, err error) {
 	notices, err := svc.Notifier.NoticesByKey(caseKeyPrefix + key)
 	for _, n := range notices {
-		for _, r := range n.Rounds {
-			for _, p := range r.People {
-				if !r.At.IsZero() {
+		for _, round := range n.Rounds {
+			for _, p := range round.People {
+				if !round.At.IsZero() {
 					list = append(list, cases.Addressee{
 						ID:      p.Person,
 						Account: p.Account,

@@ -24,12 +24,12 @@ import (
 // of the emergency plan's roles. Unfiled lists the units that have not yet named both a leader and a responder to the
 // sites above.
 type Contacts struct {
-	Site    identity.Site       `json:"site"`
-	Sites   []identity.Site     `json:"sites" doc:"this one, and those below that have filed theirs"`
-	Units   []*directory.Unit   `json:"units"`
-	Persons []*directory.Person `json:"persons"`
-	Roles   []directory.Holding `json:"roles"`
-	Unfiled []string            `json:"unfiled" doc:"units, not offices, that lack a filed leader or a filed responder"`
+	Site                 identity.Site       `json:"site"`
+	Sites                []identity.Site     `json:"sites" doc:"this one, and those below that have filed theirs"`
+	Units                []*directory.Unit   `json:"units"`
+	Persons              []*directory.Person `json:"persons"`
+	Roles                []directory.Holding `json:"roles"`
+	UnitsMissingContacts []string            `json:"unfiled" doc:"units, not offices, that lack a filed leader or a filed responder"`
 }
 
 // Contacts returns the contacts of this site, or those that a site below has filed, that is, reported upward. An empty
@@ -47,12 +47,12 @@ func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 		tier = tierOf(site, p)
 	}
 	c := Contacts{
-		Site:    site,
-		Sites:   slices.Sorted(maps.Keys(all)),
-		Units:   v.Units,
-		Persons: v.Persons,
-		Roles:   v.Holdings(p, tier),
-		Unfiled: []string{},
+		Site:                 site,
+		Sites:                slices.Sorted(maps.Keys(all)),
+		Units:                v.Units,
+		Persons:              v.Persons,
+		Roles:                v.Holdings(p, tier),
+		UnitsMissingContacts: []string{},
 	}
 	for i, h := range c.Roles {
 		// This role is optional, so a vacancy is not reported.
@@ -68,7 +68,7 @@ func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 		hasLeader := len(v.FiledAs(u.ID, directory.FiledLeader)) > 0
 		hasResponder := len(v.FiledAs(u.ID, directory.FiledResponder)) > 0
 		if !hasLeader || !hasResponder {
-			c.Unfiled = append(c.Unfiled, u.ID)
+			c.UnitsMissingContacts = append(c.UnitsMissingContacts, u.ID)
 		}
 	}
 	return c, nil
@@ -89,9 +89,9 @@ func (svc *Service) OwnAssets(a *user.Account) (directory.Inventory, error) {
 func tierOf(site identity.Site, p *plan.Plan) string {
 	// Count the tiers between the site and the county level, so that a city is "up1". Each tier adds two digits to a
 	// site's code, and 440106 is an example of a county's code.
-	above := fmt.Sprint("up", (len("440106")-len(site.Prefix()))/2)
-	if slices.ContainsFunc(p.Roles, func(r plan.Role) bool { return r.Tier == above }) {
-		return above
+	siteTier := fmt.Sprint("up", (len("440106")-len(site.Prefix()))/2)
+	if slices.ContainsFunc(p.Roles, func(r plan.Role) bool { return r.Tier == siteTier }) {
+		return siteTier
 	}
 	return "here"
 }
@@ -255,22 +255,22 @@ type Receipts struct {
 
 // ListReceipts returns the delivery status of messages. maySeeAll is true for a caller who may read alerts and cases.
 // Other callers get only the tests and the notices about the roster.
-func (svc *Service) ListReceipts(f Filter, maySeeAll bool) (Receipts, error) {
+func (svc *Service) ListReceipts(filter Filter, maySeeAll bool) (Receipts, error) {
 	list, err := svc.Notifier.Notices(func(n *notify.Notice) bool {
 		switch {
 		case !maySeeAll && n.Kind != notify.KindDuty:
 			return false
-		case f.Key != "" && f.Key != n.Key:
+		case filter.Key != "" && filter.Key != n.Key:
 			return false
-		case f.Only == "calling":
+		case filter.Only == "calling":
 			// Such a notice is still waiting for a confirmation.
 			return n.State == notify.Calling
-		case f.Only == "troubled":
+		case filter.Only == "troubled":
 			return n.NeedsAttention()
 		}
 		// The only remaining value of Only is "test".
-		return f.Only == "" || strings.HasPrefix(n.Key, testKeyPrefix)
+		return filter.Only == "" || strings.HasPrefix(n.Key, testKeyPrefix)
 	})
-	page, total := paging.Slice(list, f.Offset, f.Limit)
+	page, total := paging.Slice(list, filter.Offset, filter.Limit)
 	return Receipts{page, total}, err
 }

@@ -53,7 +53,7 @@ func (c alertClass) shouldNotify(p plan.Notify) bool {
 			named = append(named, r.Severities...)
 		}
 	}
-	if c.below {
+	if c.fromSitesBelow {
 		return true
 	}
 	if named == nil {

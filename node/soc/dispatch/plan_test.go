@@ -110,7 +110,7 @@ func TestAMessageToAWholeUnitReachesEachOfItsPeople(t *testing.T) {
 		}))
 	people, err := o.Notified("k")
 	check(t, err)
-	staff := o.viewOf("440106").Staff("school")
+	staff := o.directoryOf("440106").Staff("school")
 	if len(staff) == 0 || len(people) != len(staff)+1 ||
 		!slices.ContainsFunc(people, func(p cases.Addressee) bool { return p.Account == "wang" }) {
 		t.Errorf("notified: %v, of %d persons and one account", people, len(staff))

@@ -116,12 +116,12 @@ func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	group := task.Group{Stop: cancel}
-	var published *directory.View
+	var lastPublished *directory.View
 	group.Go(func() {
-		svc.repeat(ctx, "read whose addresses are", tickInterval, func(context.Context) error {
+		svc.runPeriodically(ctx, "read whose addresses are", tickInterval, func(context.Context) error {
 			v, err := svc.Directory.View()
-			if err == nil && v != published {
-				published = v
+			if err == nil && v != lastPublished {
+				lastPublished = v
 				svc.cfg.SetAddresses(v.Addresses())
 			}
 			return err
@@ -144,11 +144,11 @@ func (svc *Service) runLeaderTasks(ctx context.Context) {
 	defer tasks.Wait()
 	defer cancel()
 	svc.cfg.Docs.WaitApplied(ctx) // avoids resending notices that the previous leader delivered
-	tasks.Go(func() { svc.repeat(ctx, "deliver notices", tickInterval, svc.Notifier.Run) })
-	tasks.Go(func() { svc.repeat(ctx, "call for alerts", tickInterval, (&alertWatcher{Service: svc}).poll) })
-	tasks.Go(func() { svc.repeat(ctx, "tell of gaps in the roster", time.Minute, svc.notifyRosterGaps) })
-	tasks.Go(func() { svc.repeat(ctx, "tell of channels that fail", time.Minute, svc.notifyFailingChannels) })
-	tasks.Go(func() { svc.repeat(ctx, "file the directory", tickInterval, svc.syncDirectory) })
+	tasks.Go(func() { svc.runPeriodically(ctx, "deliver notices", tickInterval, svc.Notifier.Run) })
+	tasks.Go(func() { svc.runPeriodically(ctx, "call for alerts", tickInterval, (&alertWatcher{Service: svc}).poll) })
+	tasks.Go(func() { svc.runPeriodically(ctx, "tell of gaps in the roster", time.Minute, svc.notifyRosterGaps) })
+	tasks.Go(func() { svc.runPeriodically(ctx, "tell of channels that fail", time.Minute, svc.notifyFailingChannels) })
+	tasks.Go(func() { svc.runPeriodically(ctx, "file the directory", tickInterval, svc.syncDirectory) })
 	for svc.cfg.IsLeader() {
 		if !task.Sleep(ctx, tickInterval) {
 			return
@@ -156,15 +156,15 @@ func (svc *Service) runLeaderTasks(ctx context.Context) {
 	}
 }
 
-// repeat calls fn periodically until ctx ends, and logs a warning when it begins to fail.
-func (svc *Service) repeat(ctx context.Context, action string, pause time.Duration, fn func(context.Context) error) {
+// runPeriodically calls fn periodically until ctx ends, and logs a warning when it begins to fail.
+func (svc *Service) runPeriodically(ctx context.Context, description string, interval time.Duration, fn func(context.Context) error) {
 	for failing := false; ; {
 		err := fn(ctx)
 		if err != nil && !failing && ctx.Err() == nil {
-			svc.cfg.Logger.Warn("cannot "+action+" now, and will go on trying", "error", err)
+			svc.cfg.Logger.Warn("cannot "+description+" now, and will go on trying", "error", err)
 		}
 		failing = err != nil
-		if !task.Sleep(ctx, pause) {
+		if !task.Sleep(ctx, interval) {
 			return
 		}
 	}

@@ -74,7 +74,7 @@ func (p Printer) Units(c dispatch.Contacts) string {
 	for _, u := range c.Units {
 		filing := "whole"
 		// Unfiled lists the units whose registration details are incomplete.
-		if slices.Contains(c.Unfiled, u.ID) {
+		if slices.Contains(c.UnitsMissingContacts, u.ID) {
 			filing = "incomplete"
 		}
 		t.Row(u.ID, u.Version, u.Name, name("unit", u.Parent), terminal.Word(filing), strings.Join(u.Networks, ", "),
