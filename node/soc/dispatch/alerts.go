@@ -65,11 +65,12 @@ func groupOf(n *notify.Notice) triage.ID {
 	return ""
 }
 
-// alertWatcher calls the duty room about unassigned alert groups. A call is a notice that the duty officer must
-// confirm.
+// alertWatcher notifies the duty officer of alert groups that nobody has taken. Such a notice must be confirmed, and is
+// termed a call.
 //
-// The site's own groups are called immediately, and those of a site below after an escalation delay. A call thus
-// escalates to the next tier without any message from the site below, which may be unable to send one.
+// The call for one of the site's own groups is made immediately. The call for a group of a site below is made after an
+// escalation delay. A group thus escalates to the next tier of sites without any message from the site below, which may
+// be unable to send one.
 type alertWatcher struct {
 	*Service
 	lastAlarmCount uint64
@@ -77,7 +78,7 @@ type alertWatcher struct {
 }
 
 func (w *alertWatcher) poll(ctx context.Context) error {
-	// A change in this counter shows that a new alert has arrived.
+	// This counter grows with every high or critical alert. If it has changed, poll without waiting for pollInterval.
 	severeAlertCount := w.cfg.AlarmCount()
 	now := time.Now()
 	if severeAlertCount == w.lastAlarmCount && now.Sub(w.lastPoll) < pollInterval {
@@ -129,6 +130,7 @@ func (w *alertWatcher) notifyClass(
 	messages := class.messages(w.cfg.Site, open.Groups, rules, sent, now)
 	notifyPlan := w.notifyPlan()
 	for i := range messages {
+		// Adjust the message to the emergency plan's notification rules for alerts of this severity.
 		w.applyPlanRules(&messages[i], notifyPlan.MatchingRules(plan.ForAlert, class.severity(), ""))
 	}
 	return w.Notifier.Send(ctx, messages...)
@@ -168,7 +170,7 @@ func (c alertClass) messages(
 	var newlyDue, dueEarlier []*triage.Group
 	for i := range slices.Backward(open) {
 		g := &open[i]
-		received := cmp.Or(g.Received, g.Last) // the event store does not provide Received
+		received := cmp.Or(g.Received, g.Last) // when the group's latest alert arrived; groups from the event store lack Received
 		// A group from below is due after one escalation delay for each tier between its site and this one. A site code
 		// has two digits per tier.
 		tiers := (len(g.Origin.Prefix()) - len(site.Prefix())) / 2
@@ -218,6 +220,8 @@ func (c alertClass) message(key, link string, title, body notify.Text) notify.Me
 }
 
 func (c alertClass) groupMessage(g *triage.Group) notify.Message {
+	// body builds the text in one language, from the words for "attacker" and "victim" and the outcome in that
+	// language.
 	body := func(attacker, victim, outcome string) string {
 		words := []string{g.First.In(duty.Zone).Format("01-02 15:04"), g.Origin.String()}
 		if g.Attacker != "" {
@@ -282,6 +286,8 @@ func (w *alertWatcher) confirmHandledCalls(ctx context.Context, sent []*notify.N
 		}
 		g, acts, err := w.cfg.Alerts().Group(ctx, groupOf(n))
 		if err == nil && g.State != triage.StateOpen && len(acts) > 0 {
+			// Attribute the confirmation to the user who acted on the group last. The empty account skips the check
+			// that this user received the notice.
 			by := acts[len(acts)-1].By
 			_, err = w.Notifier.Confirm(ctx, n.ID, "", notify.Answer{By: cmp.Or(by.FullName, by.String())})
 		}
@@ -296,6 +302,7 @@ func (w *alertWatcher) confirmHandledCalls(ctx context.Context, sent []*notify.N
 // assigns the group to them, so the tier above is not called.
 func (svc *Service) Confirm(ctx context.Context, id string, a *user.Account) error {
 	n, err := svc.Notifier.Confirm(ctx, id, a.Name, notify.Answer{By: cmp.Or(a.FullName, a.Name)})
+	// n is the notice as it was before this confirmation, so only the first user to confirm takes the group.
 	if err == nil && n.AwaitsConfirmation() && groupOf(n) != "" && a.HasRight(user.RightTriage) {
 		me := triage.Person{Site: svc.cfg.Site, Name: a.Name, FullName: a.FullName}
 		_, err = svc.cfg.Alerts().Decide(ctx, me, triage.Decision{Verb: triage.Take, Groups: []triage.ID{groupOf(n)}})

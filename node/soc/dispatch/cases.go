@@ -15,14 +15,18 @@ import (
 	"fengsui/node/soc/notify"
 )
 
-// directoryOf returns a site's directory, or an empty one if it cannot be read, because a case must open anyway. Run logs
-// the error.
+// directoryOf returns a site's directory, which lists its assets, its people and its units. A unit is an organisation
+// that the site looks after. Below returns this site's own directory, or the copy that a lower site has submitted.
+//
+// If the directory cannot be read, directoryOf returns an empty one, because a case must open anyway. Run logs the
+// error.
 func (svc *Service) directoryOf(site identity.Site) *directory.View {
 	v, _ := svc.Directory.Below(site)
 	return cmp.Or(v, &directory.View{})
 }
 
-// Units implements cases.Directory.
+// Units implements cases.Directory. It lists the site's units that have any of the roles, or all units if no role is
+// given.
 func (svc *Service) Units(site identity.Site, roles ...string) (list []cases.Unit) {
 	for _, u := range svc.directoryOf(site).Units {
 		if len(roles) == 0 || slices.ContainsFunc(u.Roles, func(r string) bool { return slices.Contains(roles, r) }) {
@@ -43,8 +47,9 @@ func (svc *Service) Asset(site identity.Site, address string) cases.Asset {
 		System: a.System,
 		Place:  a.Place,
 		Unit:   v.UnitAt(addr),
-		CII:    a.CII,
-		Vital:  a.Importance == directory.EspeciallyImportant,
+		// CII marks critical information infrastructure.
+		CII:   a.CII,
+		Vital: a.Importance == directory.EspeciallyImportant,
 	}
 	result.Important = result.Vital || a.Importance == directory.Important
 	// Translate the directory's data classifications into the terms of the emergency plan. The first match, which is
@@ -61,8 +66,8 @@ func (svc *Service) Asset(site identity.Site, address string) cases.Asset {
 	return result
 }
 
-// HasHolder implements cases.Directory. It reports whether anyone is assigned to a role. Any user may act in a vacant
-// role, so the safe answer is true if the directory cannot be read.
+// HasHolder implements cases.Directory. It reports whether anyone is assigned to a role of the emergency plan. It
+// returns true if the directory cannot be read, because false would allow any user to act in the role.
 func (svc *Service) HasHolder(role string) bool {
 	v, err := svc.Directory.View()
 	return err != nil || v.Held(role)
@@ -93,12 +98,12 @@ func (svc *Service) Notify(ctx context.Context, notices []cases.Notice) error {
 	return svc.Notifier.Send(ctx, messages...)
 }
 
-// Outcome implements cases.Messenger.
+// Outcome implements cases.Messenger. It returns the delivery result of the notice with the given key.
 func (svc *Service) Outcome(key string) (*cases.Outcome, error) {
 	return outcomeOf(svc.Notifier.Result(caseKeyPrefix + key))
 }
 
-// Preview implements cases.Messenger.
+// Preview implements cases.Messenger. It returns the recipients that a notice would reach, without sending it.
 func (svc *Service) Preview(n cases.Notice) (*cases.Outcome, error) {
 	return outcomeOf(svc.Notifier.Preview(svc.messageOf(&n)))
 }
@@ -130,26 +135,29 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		// the case itself follows up with its deadlines and receipts.
 		Confirm: n.Case.Kind == cases.KindIncident && n.Urgent && !n.IsDeadline && len(n.Roles) == 0,
 	}
-	// A key period (a time of heightened protection) is notified as a warning.
+	// A case of the kind KindPeriod declares a time of heightened protection. Its notices are sent as warnings.
 	if n.Case.Kind == cases.KindPeriod {
 		m.Kind = string(cases.KindWarning)
 	}
+	// Link to the case's page in the console, such as /incidents/NUMBER.
 	m.Link = "/" + m.Kind + "s/" + n.Case.Number
 	// A register is a record book that the emergency plan requires. All registers share one page.
 	if n.Case.Kind == cases.KindRegister {
 		m.Link = "/reports/registers"
 	}
 	if n.IsDeadline {
+		// "Clock" is the plan's term for a deadline.
 		m.Kind = notify.KindClock
 	}
 	if n.ToDutyOfficer {
+		// A post is a position on the duty roster.
 		m.To = append(m.To, notify.Address{Post: duty.Officer})
 	}
 	if n.Leader {
 		m.To = append(m.To, notify.Address{Post: duty.Leader})
 	}
 	for _, role := range n.Roles {
-		// a vacant role is left out if the duty officer, who covers it, is notified anyway
+		// The duty officer covers vacant roles, so a vacant role is left out if the officer is notified anyway.
 		if !n.ToDutyOfficer || svc.HasHolder(role) {
 			m.To = append(m.To, notify.Address{Role: role})
 		}
@@ -172,11 +180,13 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		return m
 	}
 	notifyPlan := svc.notifyPlan()
-	// The plan may make notices about deadlines urgent, so that they are sent during quiet hours too.
+	// With ClocksBreakQuiet, the plan makes notices about deadlines urgent, so that they are sent during quiet hours
+	// too.
 	if n.IsDeadline && notifyPlan.ClocksBreakQuiet {
 		m.Urgent = true
 	}
-	// The severity is 0, because only alerts have one.
+	// Add the recipients and delivery methods of the plan's matching rules. The argument 0 is the severity, which only
+	// alerts have.
 	svc.applyPlanRules(&m, notifyPlan.MatchingRules(m.Kind, 0, n.TimeLeft))
 	return m
 }
@@ -184,7 +194,8 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 // maxUnitRecipients limits the persons, and separately the accounts, in one message to a whole unit.
 const maxUnitRecipients = 500
 
-// unitAddresses returns an address for each person and each account of a unit.
+// unitAddresses returns an address for each person and each account of a unit. The accounts are those in the unit's
+// user group. A unit that is not in the directory is itself taken as the name of a group.
 func (svc *Service) unitAddresses(unit string) (list []notify.Address) {
 	v, group := svc.directoryOf(svc.cfg.Site), unit
 	if u := v.Unit(unit); u != nil {
@@ -196,7 +207,8 @@ func (svc *Service) unitAddresses(unit string) (list []notify.Address) {
 		list = append(list, notify.Address{Person: p.ID})
 	}
 	for _, name := range accounts[:min(len(accounts), maxUnitRecipients)] {
-		// An account whose person has a unit is reached through that unit's staff instead.
+		// Skip an account that belongs to a person with a unit. That person is notified as a member of that unit's
+		// staff instead.
 		if p := v.ByAccount(name); p == nil || p.Unit == "" {
 			list = append(list, notify.Address{Account: name})
 		}
@@ -208,6 +220,7 @@ func (svc *Service) unitAddresses(unit string) (list []notify.Address) {
 func (svc *Service) Notified(key string) (list []cases.Addressee, err error) {
 	notices, err := svc.Notifier.NoticesByKey(caseKeyPrefix + key)
 	for _, n := range notices {
+		// A notice escalates in rounds, each with its own recipients. At is zero for a round that has not started.
 		for _, round := range n.Rounds {
 			for _, p := range round.People {
 				if !round.At.IsZero() {

@@ -20,20 +20,21 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Contacts is a site's directory without its assets: the units (monitored organizations), their people, and the holders
-// of the emergency plan's roles. Unfiled lists the units that have not yet named both a leader and a responder to the
-// sites above.
+// Contacts is a site's directory without its assets. It holds the units (monitored organizations), their people, and
+// the holders of the emergency plan's roles. A site files its directory by reporting it to the sites above.
 type Contacts struct {
-	Site                 identity.Site       `json:"site"`
-	Sites                []identity.Site     `json:"sites" doc:"this one, and those below that have filed theirs"`
-	Units                []*directory.Unit   `json:"units"`
-	Persons              []*directory.Person `json:"persons"`
-	Roles                []directory.Holding `json:"roles"`
-	UnitsMissingContacts []string            `json:"unfiled" doc:"units, not offices, that lack a filed leader or a filed responder"`
+	Site identity.Site `json:"site"`
+	// Sites lists this site, and the sites below that have filed a directory.
+	Sites   []identity.Site     `json:"sites" doc:"this one, and those below that have filed theirs"`
+	Units   []*directory.Unit   `json:"units"`
+	Persons []*directory.Person `json:"persons"`
+	Roles   []directory.Holding `json:"roles"`
+	// UnitsMissingContacts lists the IDs of the units for which no leader or no responder has been filed. Offices
+	// within a unit are not listed.
+	UnitsMissingContacts []string `json:"unfiled" doc:"units, not offices, that lack a filed leader or a filed responder"`
 }
 
-// Contacts returns the contacts of this site, or those that a site below has filed, that is, reported upward. An empty
-// site means this site.
+// Contacts returns the contacts of this site, or those that a site below has filed. An empty site means this site.
 func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 	site = cmp.Or(site, svc.cfg.Site)
 	all, errAll := svc.Directory.Views()
@@ -42,8 +43,10 @@ func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 	if err = errors.Join(err, errAll, errSite); err != nil {
 		return Contacts{}, err
 	}
+	// Holdings reports vacancies only for the roles of this tier. For another site the tier stays empty, because only
+	// some of that site's people are known here.
 	tier := ""
-	if site == svc.cfg.Site { // of other sites only the filed persons are known, so their vacancies are not reported
+	if site == svc.cfg.Site { // this site's own directory is complete
 		tier = tierOf(site, p)
 	}
 	c := Contacts{
@@ -83,12 +86,12 @@ func (svc *Service) OwnAssets(a *user.Account) (directory.Inventory, error) {
 	return svc.Directory.Search(directory.OfUnits(svc.cfg.Site, units), time.Now())
 }
 
-// tierOf returns the tier, or administrative level, whose roles the site must fill under the emergency plan. A plan
-// names its own tier "here", and the tiers above it "up1", "up2" and so on. Only a county's plan has such higher tiers.
-// If the plan has none for this site's level, the site fills the roles of "here".
+// tierOf returns the tier, or administrative level, whose roles the site must fill under the emergency plan. A county's
+// plan calls the county's tier "here", the city's "up1", and the province's "up2". If the plan has no roles for the
+// tier that this site has by that count, the site fills the roles of "here".
 func tierOf(site identity.Site, p *plan.Plan) string {
-	// Count the tiers between the site and the county level, so that a city is "up1". Each tier adds two digits to a
-	// site's code, and 440106 is an example of a county's code.
+	// Count the levels between the site and a county. A county's code has six digits, as in 440106, and each level
+	// above has two digits fewer. A county itself yields "up0", which no plan has.
 	siteTier := fmt.Sprint("up", (len("440106")-len(site.Prefix()))/2)
 	if slices.ContainsFunc(p.Roles, func(r plan.Role) bool { return r.Tier == siteTier }) {
 		return siteTier
@@ -99,13 +102,14 @@ func tierOf(site identity.Site, p *plan.Plan) string {
 // Overview is the duty room's overview of watches (duty shifts), roster and notes.
 type Overview struct {
 	// Now is the current watch, or nil if no roster is in force.
-	Now     *duty.Watch  `json:"now,omitempty" doc:"none: no roster holds"`
-	Next    *duty.Watch  `json:"next,omitempty"`
-	Monday  time.Time    `json:"monday"`
+	Now    *duty.Watch `json:"now,omitempty" doc:"none: no roster holds"`
+	Next   *duty.Watch `json:"next,omitempty"`
+	Monday time.Time   `json:"monday"`
+	// Watches holds the watches that begin in the week that starts on Monday.
 	Watches []duty.Watch `json:"watches" doc:"that begin in the week"`
 	Roster  *duty.Roster `json:"roster,omitempty" doc:"the latest"`
-	// Notes holds the notes of the week and the day before it, and those still being handed over. Only users who may
-	// read alerts get them.
+	// Notes holds the duty notes from that week and from the day before it. It also holds older notes that each watch
+	// still passes on to the next. Only users who may read alerts get the notes.
 	Notes []*duty.Note `json:"notes" doc:"of the week and the day before it, and all that is still handed on; for who may read alerts"`
 }
 
@@ -177,13 +181,16 @@ func (svc *Service) notifyFailingChannels(ctx context.Context) error {
 
 // TestRequest is a request to test whether people can be reached, or whether a channel works.
 type TestRequest struct {
-	To      []notify.Address `json:"to,omitempty" maxItems:"100" doc:"none: all who are on duty"`
-	Channel string           `json:"channel,omitempty" maxLength:"64" doc:"only through this one, and without asking for a confirmation"`
+	// To lists the recipients. If it is empty, the test goes to everyone on duty or, for a channel test, to the duty
+	// officer.
+	To []notify.Address `json:"to,omitempty" maxItems:"100" doc:"none: all who are on duty"`
+	// Channel, if set, sends the test only through that channel, and asks for no confirmation.
+	Channel string `json:"channel,omitempty" maxLength:"64" doc:"only through this one, and without asking for a confirmation"`
 }
 
 const (
 	testKeyPrefix = "test/"
-	testsMax      = 20 // in ten minutes
+	testsMax      = 20 // per rateWindow, which is ten minutes
 )
 
 // SendTest sends a message that is marked as a test, and returns its notices, which record the deliveries to the
@@ -192,7 +199,8 @@ func (svc *Service) SendTest(ctx context.Context, by string, t TestRequest) ([]*
 	svc.testMu.Lock()
 	defer svc.testMu.Unlock()
 	channels, errChannels := svc.Notifier.Channels()
-	// A message can have several notices, and all but the first are marked Copy. Skipping those counts each test once.
+	// A message can have several notices, and Copy is set on all but the first. Skipping the copies counts each test
+	// once.
 	recent, err := svc.Notifier.Notices(func(n *notify.Notice) bool {
 		return strings.HasPrefix(n.Key, testKeyPrefix) && !n.Copy && time.Since(n.At) < rateWindow
 	})
@@ -241,13 +249,16 @@ func (svc *Service) SendTest(ctx context.Context, by string, t TestRequest) ([]*
 
 // Filter selects notices.
 type Filter struct {
-	Only   string `query:"only" enum:"calling,troubled,test" doc:"troubled: a gateway failed, or nobody answered"`
+	// Only selects the notices that wait for a confirmation ("calling"), those that failed, went unanswered or had no
+	// recipient ("troubled"), or those of tests ("test").
+	Only string `query:"only" enum:"calling,troubled,test" doc:"troubled: a gateway failed, or nobody answered"`
+	// Key selects the notices of one message.
 	Key    string `query:"key" maxLength:"256" doc:"those of one message"`
 	Offset int    `query:"offset" minimum:"0"`
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
-// Receipts is a page of notices, the newest first.
+// Receipts is a page of notices, the newest first. Each notice serves as the delivery receipt of a message.
 type Receipts struct {
 	Notices []*notify.Notice `json:"notices"`
 	Total   int              `json:"total"`

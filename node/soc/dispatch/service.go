@@ -21,6 +21,9 @@ import (
 )
 
 // Config holds the dependencies of a Service. All fields are required.
+//
+// Plan returns the emergency plan in force. SetAddresses receives the asset at each address or network whenever the
+// directory changes. MaskOwnerName masks the name of an asset's owner before the name is sent to the parent site.
 type Config struct {
 	Site     identity.Site
 	Name     string // the site's display name
@@ -31,14 +34,14 @@ type Config struct {
 	Accounts func() ([]user.Account, error)
 	Logger   *slog.Logger
 
-	// the networks of each group of accounts, by the group's name
+	// GroupNetworks returns the networks assigned to each group of accounts, by the group's name.
 	GroupNetworks func() (map[string][]netip.Prefix, error)
 
 	Alerts       func() *triage.Service
-	AlarmCount   func() uint64 // grows with every high or critical alert
+	AlarmCount   func() uint64 // number of high and critical alerts so far
 	SetAddresses func(map[netip.Prefix]asset.Asset)
 
-	Parent        func() string // returns "" if there is none
+	Parent        func() string // returns the parent site's code, or "" if there is none
 	MaskOwnerName func(name string) string
 	// SendFilings sends filings to the parent site, and ReadFilings reads those of the sites below. A filing is a
 	// record of a directory entry, which a site reports to the sites above it.
@@ -46,7 +49,8 @@ type Config struct {
 	ReadFilings directory.Journal
 }
 
-// Service combines a site's directory of units, persons and assets, its duty roster, and its notifier.
+// Service combines a site's directory, its duty roster, and its notifier. The directory lists units (the organisations
+// that the site looks after), persons and assets.
 type Service struct {
 	Directory *directory.Service
 	Duty      *duty.Service
@@ -110,8 +114,8 @@ func (svc *Service) accountsByGroup() map[string][]string {
 
 const tickInterval = time.Second
 
-// Run keeps this node's address ownership data current, and runs the site's background tasks while the node is leader,
-// until ctx ends.
+// Run runs two loops until ctx ends. The first passes the directory's addresses to Config.SetAddresses whenever the
+// directory changes. The second runs the site's background tasks while this node is the leader.
 func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -138,6 +142,9 @@ func (svc *Service) Run(ctx context.Context) error {
 	return nil
 }
 
+// runLeaderTasks runs the leader's periodic tasks until this node loses the leadership or ctx ends. The tasks deliver
+// notices, notify the duty officer of unassigned alerts, warn of gaps in the roster and of failing notification
+// channels, and synchronize the directory with other sites.
 func (svc *Service) runLeaderTasks(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	tasks := task.Group{Stop: cancel}
@@ -156,7 +163,8 @@ func (svc *Service) runLeaderTasks(ctx context.Context) {
 	}
 }
 
-// runPeriodically calls fn periodically until ctx ends, and logs a warning when it begins to fail.
+// runPeriodically calls fn every interval until ctx ends. It logs a warning for the first of consecutive failures.
+// description completes the warning "cannot … now".
 func (svc *Service) runPeriodically(ctx context.Context, description string, interval time.Duration, fn func(context.Context) error) {
 	for failing := false; ; {
 		err := fn(ctx)
@@ -170,8 +178,8 @@ func (svc *Service) runPeriodically(ctx context.Context, description string, int
 	}
 }
 
-// syncDirectory copies the directory entries that the sites below have reported, and reports this site's changes to its
-// parent.
+// syncDirectory copies the directory entries that the sites below have reported (Collect), and reports this site's
+// changes to its parent (File).
 func (svc *Service) syncDirectory(ctx context.Context) error {
 	if err := svc.Directory.Collect(ctx, svc.cfg.ReadFilings); err != nil {
 		return err
