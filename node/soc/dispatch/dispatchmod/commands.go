@@ -78,10 +78,10 @@ func directoryRolesCommand() command.Command {
 		})
 }
 
-func importEntries(ctx context.Context, f *command.Flags, c *api.Client, t TableImport) error {
-	result, err := ImportEntries(f.Args[0]).Call(ctx, c, api.BodyOf(t))
+func importEntries(ctx context.Context, f *command.Flags, c *api.Client, request TableImport) error {
+	result, err := ImportEntries(f.Args[0]).Call(ctx, c, api.BodyOf(request))
 	summarize := func(result directory.Imported) string {
-		return dispatchtext.For(f.Env.Stdout).Imported(f.Args[0], result, t.Typed)
+		return dispatchtext.For(f.Env.Stdout).Imported(f.Args[0], result, request.Typed)
 	}
 	// Bad counts the invalid rows.
 	if err = command.Present(f, result, err, summarize); err == nil && result.Bad > 0 {
@@ -142,17 +142,17 @@ func directoryImportCommand() command.Command {
 A row that would turn an entry into a different thing is refused, and a field left empty keeps the stored value. "directory set" lists the fields.
 
     fengsui directory import assets 资产.xlsx --column 保管员=owner --dry-run`, func(f *command.Flags) command.Action {
-			var t TableImport
-			f.BoolVar(&t.DryRun, "dry-run", false, "only say what would become of it")
-			f.BoolVar(&t.Overwrite, "overwrite", false, "let rows turn an entry into a different thing")
-			f.BoolVar(&t.ClearEmpty, "clear-empty", false, "let empty cells clear stored values")
-			f.Var(&t.Columns, "column", "HEADING=FIELD: what a column holds; HEADING= leaves it out")
+			var request TableImport
+			f.BoolVar(&request.DryRun, "dry-run", false, "only say what would become of it")
+			f.BoolVar(&request.Overwrite, "overwrite", false, "let rows turn an entry into a different thing")
+			f.BoolVar(&request.ClearEmpty, "clear-empty", false, "let empty cells clear stored values")
+			f.Var(&request.Columns, "column", "HEADING=FIELD: what a column holds; HEADING= leaves it out")
 			return func(ctx context.Context, c *api.Client) (err error) {
-				t.Content, err = command.ReadInput(f.Env, f.Args[1], TableBytesMax)
+				request.Content, err = command.ReadInput(f.Env, f.Args[1], TableBytesMax)
 				if err != nil {
 					return err
 				}
-				return importEntries(ctx, f, c, t)
+				return importEntries(ctx, f, c, request)
 			}
 		})
 }
@@ -169,10 +169,10 @@ Entries that have changed since, or that others name, stay and are listed, and t
 				if len(f.Args) > 1 {
 					importID = f.Args[1]
 				}
-				which := cmp.Or(importID, f.T("the latest"))
+				importName := cmp.Or(importID, f.T("the latest"))
 				if err := f.Confirm(
 					"An import of %s (%s) will be undone: what it added is removed, and what it changed is restored.",
-					command.Word(f.Args[0]), which); err != nil {
+					command.Word(f.Args[0]), importName); err != nil {
 					return err
 				}
 				result, err := UndoImport(f.Args[0]).Call(ctx, c, api.BodyOf(ImportUndo{ID: importID}))
@@ -240,12 +240,12 @@ func directoryExportCommand() command.Command {
 					}
 				}
 				var file bytes.Buffer
-				want := TableExport{
+				request := TableExport{
 					Format:   strings.TrimPrefix(filepath.Ext(f.Args[1]), "."),
 					Site:     *site,
 					Language: *language,
 				}
-				if err := ExportEntries(ctx, c, f.Args[0], want, &file); err != nil {
+				if err := ExportEntries(ctx, c, f.Args[0], request, &file); err != nil {
 					return err
 				}
 				return os.WriteFile(f.Args[1], file.Bytes(), 0o600)
@@ -276,11 +276,11 @@ func dutyShowCommand() command.Command {
     fengsui duty show --week 2027-01-04`, func(f *command.Flags) command.Action {
 			week := f.String("week", "now", "a day of the week to show")
 			return func(ctx context.Context, c *api.Client) error {
-				within, err := parseDutyTime(*week)
+				dayInWeek, err := parseDutyTime(*week)
 				if err != nil {
 					return err
 				}
-				overview, err := Duty.Call(ctx, c, DutyInput{Within: within})
+				overview, err := Duty.Call(ctx, c, DutyInput{Within: dayInWeek})
 				return command.Present(f, overview, err, dispatchtext.For(f.Env.Stdout).Overview)
 			}
 		})
@@ -437,19 +437,19 @@ func notifyTestCommand() command.Command {
 				if to != (notify.Address{}) {
 					test.To = []notify.Address{to}
 				}
-				var r dispatch.Receipts
-				r.Notices, err = SendTestNotice.Call(ctx, c, api.BodyOf(test))
+				var receipts dispatch.Receipts
+				receipts.Notices, err = SendTestNotice.Call(ctx, c, api.BodyOf(test))
 				// Poll until every delivery has been attempted.
-				for err == nil && slices.ContainsFunc(r.Notices, (*notify.Notice).HasUnattemptedDelivery) {
+				for err == nil && slices.ContainsFunc(receipts.Notices, (*notify.Notice).HasUnattemptedDelivery) {
 					time.Sleep(100 * time.Millisecond)
-					r, err = Notices.Call(ctx, c, dispatch.Filter{Key: r.Notices[0].Key, Limit: 1000})
+					receipts, err = Notices.Call(ctx, c, dispatch.Filter{Key: receipts.Notices[0].Key, Limit: 1000})
 				}
 				// Total is still zero if the loop did not poll.
-				r.Total = cmp.Or(r.Total, len(r.Notices))
+				receipts.Total = cmp.Or(receipts.Total, len(receipts.Notices))
 				// The test also fails if a gateway's answer could not be checked for success.
-				failed := slices.ContainsFunc(r.Notices, (*notify.Notice).NeedsAttention) ||
-					slices.ContainsFunc(r.Notices, (*notify.Notice).Unchecked)
-				if err = command.Present(f, r, err, dispatchtext.For(f.Env.Stdout).Receipts); err == nil && failed {
+				failed := slices.ContainsFunc(receipts.Notices, (*notify.Notice).NeedsAttention) ||
+					slices.ContainsFunc(receipts.Notices, (*notify.Notice).Unchecked)
+				if err = command.Present(f, receipts, err, dispatchtext.For(f.Env.Stdout).Receipts); err == nil && failed {
 					return command.Exit(command.ExitFailed)
 				}
 				return err
@@ -467,8 +467,8 @@ func notifyListCommand() command.Command {
 			limit := f.Int("limit", 20, "how many")
 			f.Rows("notices")
 			return func(ctx context.Context, c *api.Client) error {
-				r, err := Notices.Call(ctx, c, dispatch.Filter{Only: *only, Limit: *limit})
-				return command.Present(f, r, err, dispatchtext.For(f.Env.Stdout).Receipts)
+				receipts, err := Notices.Call(ctx, c, dispatch.Filter{Only: *only, Limit: *limit})
+				return command.Present(f, receipts, err, dispatchtext.For(f.Env.Stdout).Receipts)
 			}
 		})
 }
@@ -494,12 +494,12 @@ func kindCommand(
 	declare func(*command.Flags) command.Action,
 ) command.Command {
 	return command.ForNode(name, args, minArgs, maxArgs, summary, help, func(f *command.Flags) command.Action {
-		do := declare(f)
+		action := declare(f)
 		return func(ctx context.Context, c *api.Client) error {
 			if !slices.Contains([]string{"units", "persons", "assets"}, f.Args[0]) {
 				return command.Usagef("%q is not units, persons or assets", f.Args[0])
 			}
-			return do(ctx, c)
+			return action(ctx, c)
 		}
 	})
 }

@@ -50,12 +50,12 @@ func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 	const tag = "duty"
 	HandleWithService(router, disp, tag, ImportRoster,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[RosterImport]) (duty.Imported, error) {
-			r, err := rosterJSON(in.Body.Content)
+			jsonRoster, err := rosterJSON(in.Body.Content)
 			switch {
 			case err != nil:
 				return duty.Imported{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
-			case r != nil:
-				return svc.Duty.ImportRoster(ctx, *r, in.Body.DryRun)
+			case jsonRoster != nil:
+				return svc.Duty.ImportRoster(ctx, *jsonRoster, in.Body.DryRun)
 			}
 			return svc.Duty.Import(ctx, in.Body.Content, in.Body.Columns, in.Body.DryRun)
 		})
@@ -71,14 +71,14 @@ func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 			Body        []byte
 		}
 	)
-	template := api.Operation{
+	templateOp := api.Operation{
 		Method:  "GET",
 		Path:    RouteRosterTemplate,
 		ID:      "roster-template",
 		Need:    user.RightViewSite,
 		Summary: "A roster table to fill in",
 	}
-	described := template.Describe(tag)
+	described := templateOp.Describe(tag)
 	described.Responses = map[string]*huma.Response{
 		"200": {Content: map[string]*huma.MediaType{"application/octet-stream": {}}},
 	}
@@ -91,7 +91,7 @@ func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 			Columns: rows[0],
 			Rows:    rows[1:],
 		}); err != nil {
-			return nil, router.Problem(ctx, template.ID, err)
+			return nil, router.Problem(ctx, templateOp.ID, err)
 		}
 		return &file{
 			spreadsheet.MediaType(in.Format),
@@ -121,7 +121,7 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 				if err != nil {
 					return err
 				}
-				r, err := rosterJSON(request.Content)
+				jsonRoster, err := rosterJSON(request.Content)
 				if err != nil {
 					return command.Usagef("read %s: %v", f.Args[0], err)
 				}
@@ -138,8 +138,8 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 					}
 				}
 				// send a JSON roster through SetRoster, which nodes of earlier releases support too
-				if r != nil && !request.DryRun {
-					return SetRoster.Do(ctx, c, api.BodyOf(*r))
+				if jsonRoster != nil && !request.DryRun {
+					return SetRoster.Do(ctx, c, api.BodyOf(*jsonRoster))
 				}
 				result, err := ImportRoster.Call(ctx, c, api.BodyOf(request))
 				err = command.Present(f, result, err, dispatchtext.For(f.Env.Stdout).RosterImported)

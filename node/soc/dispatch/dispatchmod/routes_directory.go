@@ -117,29 +117,29 @@ func entryRoutes[E any, P directory.Pointer[E]](
 	r *api.Router,
 	disp *dispatch.Service,
 	tag, noun string,
-	list func(*dispatch.Service) *directory.List[E, P],
+	listOf func(*dispatch.Service) *directory.List[E, P],
 ) {
 	plural := noun + "s"
-	need := rightToEdit(plural)
+	editRight := rightToEdit(plural)
 	path := RouteDirectory + "/" + plural
 	HandleWithService(r, disp, tag, api.Operation{
 		Method:  "POST",
 		Path:    path,
 		ID:      "save-" + noun,
-		Need:    need,
+		Need:    editRight,
 		Summary: "Enter one of the " + plural + ", or with its id and version change it",
 	},
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[E]) (P, error) {
-			return list(svc).Save(ctx, in.Body)
+			return listOf(svc).Save(ctx, in.Body)
 		})
 	HandleNoContent(r, disp, tag, RemoveEntry(plural),
 		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
-			return list(svc).Remove(ctx, in.ID)
+			return listOf(svc).Remove(ctx, in.ID)
 		})
 	HandleWithService(r, disp, tag, ImportEntries(plural),
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[TableImport]) (directory.Imported, error) {
 			t := in.Body
-			return list(svc).Import(ctx, directory.Upload{
+			return listOf(svc).Import(ctx, directory.Upload{
 				Content:    t.Content,
 				Columns:    t.Columns,
 				Overwrite:  t.Overwrite,
@@ -149,7 +149,7 @@ func entryRoutes[E any, P directory.Pointer[E]](
 		})
 	HandleWithService(r, disp, tag, UndoImport(plural),
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[ImportUndo]) (directory.Undone, error) {
-			return list(svc).Undo(ctx, in.Body.ID)
+			return listOf(svc).Undo(ctx, in.Body.ID)
 		})
 	type templateParams struct {
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
@@ -165,13 +165,13 @@ func entryRoutes[E any, P directory.Pointer[E]](
 	huma.Register(r.Huma, template.Describe(tag),
 		func(_ context.Context, in *templateParams) (*huma.StreamResponse, error) {
 			inChinese := in.Language != "en"
-			return tableResponse(plural, in.Format, list(disp).Template(inChinese)), nil
+			return tableResponse(plural, in.Format, listOf(disp).Template(inChinese)), nil
 		})
 	export := api.Operation{
 		Method:   "POST",
 		Path:     path + "/export",
 		ID:       "export-" + plural,
-		Need:     need,
+		Need:     editRight,
 		Audited:  true,
 		ReadOnly: true,
 		Summary:  "All " + plural + " as a table",
@@ -179,7 +179,7 @@ func entryRoutes[E any, P directory.Pointer[E]](
 	huma.Register(r.Huma, export.Describe(tag),
 		func(ctx context.Context, in *api.Body[TableExport]) (*huma.StreamResponse, error) {
 			inChinese := in.Body.Language != "en"
-			rows, err := list(disp).Export(identity.Site(in.Body.Site), inChinese)
+			rows, err := listOf(disp).Export(identity.Site(in.Body.Site), inChinese)
 			if err != nil {
 				return nil, r.Problem(ctx, export.ID, err)
 			}

@@ -59,9 +59,9 @@ func callerName(ctx context.Context) string {
 	return "(operator)"
 }
 
-func dutyRoutes(r *api.Router, disp *dispatch.Service) {
+func dutyRoutes(r *api.Router, service *dispatch.Service) {
 	const tag = "duty"
-	HandleWithService(r, disp, tag, Duty,
+	HandleWithService(r, service, tag, Duty,
 		func(ctx context.Context, svc *dispatch.Service, in *DutyInput) (dispatch.Overview, error) {
 			overview, err := svc.DutyOverview(in.Within)
 			// Only users with the right to read alerts may see the duty log.
@@ -70,31 +70,31 @@ func dutyRoutes(r *api.Router, disp *dispatch.Service) {
 			}
 			return overview, err
 		})
-	HandleNoContent(r, disp, tag, SetRoster,
+	HandleNoContent(r, service, tag, SetRoster,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[duty.Roster]) error {
 			return svc.Duty.SetRoster(ctx, in.Body)
 		})
-	HandleNoContent(r, disp, tag, SwapDuty,
+	HandleNoContent(r, service, tag, SwapDuty,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[duty.Swap]) error {
 			return svc.Duty.Swap(ctx, in.Body)
 		})
-	HandleNoContent(r, disp, tag, WriteDutyNote,
+	HandleNoContent(r, service, tag, WriteDutyNote,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[DutyLine]) error {
 			return svc.Duty.Write(ctx, callerName(ctx), in.Body.Kind, in.Body.Text)
 		})
-	HandleNoContent(r, disp, tag, FinishDutyNote,
+	HandleNoContent(r, service, tag, FinishDutyNote,
 		func(ctx context.Context, svc *dispatch.Service, in *remarkInput) error {
 			return svc.Duty.Finish(ctx, callerName(ctx), in.ID, in.Body.Text)
 		})
 }
 
-func notifyRoutes(r *api.Router, disp *dispatch.Service) {
+func notifyRoutes(r *api.Router, service *dispatch.Service) {
 	const tag = "notification"
-	HandleWithService(r, disp, tag, Channels,
+	HandleWithService(r, service, tag, Channels,
 		func(_ context.Context, svc *dispatch.Service, _ *api.NoInput) ([]notify.ChannelStatus, error) {
 			return svc.Notifier.Channels()
 		})
-	HandleNoContent(r, disp, tag, SaveChannel,
+	HandleNoContent(r, service, tag, SaveChannel,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[notify.Channel]) error {
 			// The address of a file channel is a path on the node, so check that the caller may write there.
 			if in.Body.Kind == gateway.File {
@@ -106,27 +106,27 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 			isOperator := api.CallerOf(ctx).Local()
 			return svc.Notifier.SetChannel(ctx, in.Body, isOperator)
 		})
-	HandleNoContent(r, disp, tag, RemoveChannel,
+	HandleNoContent(r, service, tag, RemoveChannel,
 		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
 			return svc.Notifier.RemoveChannel(ctx, in.ID)
 		})
-	HandleWithService(r, disp, tag, NotifyRules,
+	HandleWithService(r, service, tag, NotifyRules,
 		func(_ context.Context, svc *dispatch.Service, _ *api.NoInput) (*notify.Rules, error) {
 			return svc.Notifier.Rules()
 		})
-	HandleNoContent(r, disp, tag, SetNotifyRules,
+	HandleNoContent(r, service, tag, SetNotifyRules,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[notify.Rules]) error {
 			return svc.Notifier.SetRules(ctx, in.Body)
 		})
-	HandleWithService(r, disp, tag, SendTestNotice,
+	HandleWithService(r, service, tag, SendTestNotice,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[dispatch.TestRequest]) ([]*notify.Notice, error) {
 			return svc.SendTest(ctx, callerName(ctx), in.Body)
 		})
-	HandleWithService(r, disp, tag, Notices,
+	HandleWithService(r, service, tag, Notices,
 		func(ctx context.Context, svc *dispatch.Service, in *dispatch.Filter) (dispatch.Receipts, error) {
 			return svc.ListReceipts(*in, api.CallerOf(ctx).HasRight(user.RightAlerts))
 		})
-	HandleNoContent(r, disp, tag, ConfirmNotice,
+	HandleNoContent(r, service, tag, ConfirmNotice,
 		func(ctx context.Context, svc *dispatch.Service, in *remarkInput) error {
 			// The empty account name means that the caller need not be a recipient. The caller attests that the message
 			// arrived by other means.
@@ -134,8 +134,8 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 			return err
 		})
 
-	me := func(ctx context.Context) *user.Account { return &api.CallerOf(ctx).Session.Account }
-	HandleWithService(r, disp, tag, api.Operation{
+	callerAccount := func(ctx context.Context) *user.Account { return &api.CallerOf(ctx).Session.Account }
+	HandleWithService(r, service, tag, api.Operation{
 		Method:         "GET",
 		Path:           RouteInbox,
 		ID:             "inbox",
@@ -144,9 +144,9 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 		Summary:        "What one has been told",
 	},
 		func(ctx context.Context, svc *dispatch.Service, _ *api.NoInput) (notify.Inbox, error) {
-			return svc.Notifier.Inbox(me(ctx).Name)
+			return svc.Notifier.Inbox(callerAccount(ctx).Name)
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
+	HandleNoContent(r, service, tag, api.Operation{
 		Method:         "POST",
 		Path:           RouteInbox + "/read",
 		ID:             "read-inbox",
@@ -155,9 +155,9 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 		Summary:        "Mark notices as seen",
 	},
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[InboxSeen]) error {
-			return svc.Notifier.MarkRead(ctx, me(ctx).Name, in.Body.IDs)
+			return svc.Notifier.MarkRead(ctx, callerAccount(ctx).Name, in.Body.IDs)
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
+	HandleNoContent(r, service, tag, api.Operation{
 		Method:         "POST",
 		Path:           RouteInbox + "/{id}/confirm",
 		ID:             "confirm-notice",
@@ -166,6 +166,6 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 		Summary:        "Confirm a notice, which ends its call",
 	},
 		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
-			return svc.Confirm(ctx, in.ID, me(ctx))
+			return svc.Confirm(ctx, in.ID, callerAccount(ctx))
 		})
 }
