@@ -21,6 +21,9 @@ import (
 	"fengsui/node/soc/notify"
 )
 
+// directoryListCommand returns the command that lists entries of the site's directory. An entry is a unit (an
+// organisation), a person or an asset. The two numbers in a command's declaration are its minimum and maximum number of
+// arguments, where -1 means no limit.
 func directoryListCommand() command.Command {
 	return kindCommand("directory list",
 		"KIND [WORD…] [--site SITE] [--only important|cii|unclaimed|overdue] [--limit N] [--json]", 1, -1,
@@ -78,6 +81,8 @@ func directoryRolesCommand() command.Command {
 		})
 }
 
+// importEntries imports a table of the kind that the first argument names, and prints the result. It fails if any row
+// is invalid.
 func importEntries(ctx context.Context, f *command.Flags, c *api.Client, request TableImport) error {
 	result, err := ImportEntries(f.Args[0]).Call(ctx, c, api.BodyOf(request))
 	summarize := func(result directory.Imported) string {
@@ -100,6 +105,7 @@ assets: name type ip system place owner unit importance cii data tags.
     fengsui directory set persons name=李慧 unit=教育局 phone=13800138000 filed=responder`,
 		func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
+				// Build a table with a single row from the arguments, and import it.
 				table := spreadsheet.Table{Rows: [][]string{nil}}
 				for _, pair := range f.Args[1:] {
 					column, value, ok := strings.Cut(pair, "=")
@@ -143,6 +149,8 @@ A row that would turn an entry into a different thing is refused, and a field le
 
     fengsui directory import assets 资产.xlsx --column 保管员=owner --dry-run`, func(f *command.Flags) command.Action {
 			var request TableImport
+			// --dry-run only reports what the import would change. --overwrite allows a row to change an existing entry
+			// so much that it describes something else.
 			f.BoolVar(&request.DryRun, "dry-run", false, "only say what would become of it")
 			f.BoolVar(&request.Overwrite, "overwrite", false, "let rows turn an entry into a different thing")
 			f.BoolVar(&request.ClearEmpty, "clear-empty", false, "let empty cells clear stored values")
@@ -310,6 +318,7 @@ func dutyNoteCommand() command.Command {
 			kind := f.String("kind", duty.KindLog, "of the note")
 			done := f.String("done", "", "the handover that this ends")
 			return func(ctx context.Context, c *api.Client) error {
+				// --done closes the handover note with that ID. The text then says how the matter ended.
 				if *done != "" {
 					return FinishDutyNote.Do(ctx, c, remarkInput{ID: *done, Body: DutyRemark{f.Args[0]}})
 				}
@@ -328,6 +337,8 @@ The secret is read from a file, or with - from standard input. --local allows a 
 
     fengsui channel set mail mail smtp://mail.example.gov.cn:587 --from soc@example.gov.cn --user soc --secret -`,
 		func(f *command.Flags) command.Action {
+			// --body is the request that is sent to an SMS gateway, and --expect identifies the gateway's response on
+			// success. --roots names the CA certificates with which to verify the gateway.
 			var ch notify.Channel
 			fromFile := func(to *string) func(string) error {
 				return func(name string) error {
@@ -364,6 +375,7 @@ The secret is read from a file, or with - from standard input. --local allows a 
 						"The channel %s will be replaced whole: its secret and every setting that is not given again are lost.", ch.ID); err != nil {
 						return err
 					}
+					// Replacing a channel requires the version of the stored one.
 					ch.Version = existing[i].Channel.Version
 				}
 				return SaveChannel.Do(ctx, c, api.BodyOf(ch))
@@ -412,6 +424,7 @@ func notifyRulesCommand() command.Command {
 				if len(f.Args) == 0 {
 					return command.PrintJSON(f.Env.Stdout, rules)
 				}
+				// Apply the settings in the named JSON file on top of the current rules.
 				if err := command.ReadDocument(f, rules); err != nil {
 					return err
 				}

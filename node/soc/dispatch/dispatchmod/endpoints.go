@@ -18,7 +18,8 @@ type DirectoryInput struct {
 	Site string `query:"site" pattern:"^[0-9]{6,12}$" doc:"one below, instead of this one"`
 }
 
-// Directory returns the units (supervised organisations) and persons of this site, or of a site below.
+// Directory returns the directory of this site, or of a site below. It lists the units (supervised organisations), the
+// persons, and the holders of the roles in the emergency plan.
 var Directory = api.Endpoint[DirectoryInput, dispatch.Contacts]{
 	Method:  "GET",
 	Path:    RouteDirectory,
@@ -42,7 +43,7 @@ type DutyInput struct {
 	Within time.Time `query:"week" doc:"any moment of it; without one, this week"`
 }
 
-// Duty returns the current shift, and the shifts of the week that contains the given time.
+// Duty returns the current shift, the shifts of the week that contains the given time, and the duty log.
 var Duty = api.Endpoint[DutyInput, dispatch.Overview]{
 	Method:  "GET",
 	Path:    RouteDuty,
@@ -51,7 +52,7 @@ var Duty = api.Endpoint[DutyInput, dispatch.Overview]{
 	Summary: "Who is on duty now and in a week, and the log",
 }
 
-// SetRoster puts a roster in force.
+// SetRoster puts a duty roster in force, starting on the day that the roster names.
 var SetRoster = api.Endpoint[api.Body[duty.Roster], struct{}]{
 	Method:  "PUT",
 	Path:    RouteRoster,
@@ -60,7 +61,7 @@ var SetRoster = api.Endpoint[api.Body[duty.Roster], struct{}]{
 	Summary: "Put a roster in force from a day on",
 }
 
-// SwapDuty assigns one post of one shift, such as duty officer, to another person.
+// SwapDuty assigns one post of one shift, such as duty officer, to another person. The summary calls a shift a watch.
 var SwapDuty = api.Endpoint[api.Body[duty.Swap], struct{}]{
 	Method:  "POST",
 	Path:    RouteSwaps,
@@ -69,7 +70,8 @@ var SwapDuty = api.Endpoint[api.Body[duty.Swap], struct{}]{
 	Summary: "Give one post of one watch to somebody else",
 }
 
-// WriteDutyNote adds a note to the duty log.
+// WriteDutyNote adds a note to the duty log. The note is an ordinary entry, a handover to the next shift, or the
+// takeover by that shift.
 var WriteDutyNote = api.Endpoint[api.Body[DutyLine], struct{}]{
 	Method:  "POST",
 	Path:    RouteDutyNotes,
@@ -78,7 +80,7 @@ var WriteDutyNote = api.Endpoint[api.Body[DutyLine], struct{}]{
 	Summary: "Write into the log, hand over, take over",
 }
 
-// FinishDutyNote marks a handover note as done.
+// FinishDutyNote marks a handover note, a task that was passed on to the next shift, as done.
 var FinishDutyNote = api.Endpoint[remarkInput, struct{}]{
 	Method:  "POST",
 	Path:    RouteDutyNoteDone,
@@ -87,7 +89,7 @@ var FinishDutyNote = api.Endpoint[remarkInput, struct{}]{
 	Summary: "Say that what was handed over is done",
 }
 
-// Channels lists the notification channels.
+// Channels lists the notification channels with their status, and without their secrets.
 var Channels = api.Endpoint[api.NoInput, []notify.ChannelStatus]{
 	Method:  "GET",
 	Path:    RouteChannels,
@@ -96,7 +98,7 @@ var Channels = api.Endpoint[api.NoInput, []notify.ChannelStatus]{
 	Summary: "Channels without their secrets, and how they fare",
 }
 
-// SaveChannel adds or changes a channel.
+// SaveChannel adds a channel. If the request carries the version of an existing channel, it changes that channel.
 var SaveChannel = api.Endpoint[api.Body[notify.Channel], struct{}]{
 	Method:  "POST",
 	Path:    RouteChannels,
@@ -114,7 +116,7 @@ var RemoveChannel = api.Endpoint[api.PathID, struct{}]{
 	Summary: "Remove a channel",
 }
 
-// NotifyRules returns the rules that route notifications to channels.
+// NotifyRules returns the rules that decide which notifications are sent through which channels, and when.
 var NotifyRules = api.Endpoint[api.NoInput, *notify.Rules]{
 	Method:  "GET",
 	Path:    RouteNotifyRules,
@@ -132,8 +134,8 @@ var SetNotifyRules = api.Endpoint[api.Body[notify.Rules], struct{}]{
 	Summary: "Change what goes which way, and when",
 }
 
-// SendTestNotice sends a test notification, and returns the resulting notices. A notice is a notification as addressed
-// to one party, with its delivery status.
+// SendTestNotice tests whether people can be reached, or whether a channel works. It sends a test notification, and
+// returns the resulting notices. A notice is a notification as addressed to one party, with its delivery status.
 var SendTestNotice = api.Endpoint[api.Body[dispatch.TestRequest], []*notify.Notice]{
 	Method:  "POST",
 	Path:    RouteNotifyTests,
@@ -143,7 +145,7 @@ var SendTestNotice = api.Endpoint[api.Body[dispatch.TestRequest], []*notify.Noti
 	Summary: "Try whether people can be reached, or a channel",
 }
 
-// Notices returns notices with their delivery status.
+// Notices returns notices with their delivery status. Only a caller who may read alerts gets all of them.
 var Notices = api.Endpoint[dispatch.Filter, dispatch.Receipts]{
 	Method:  "GET",
 	Path:    RouteNotices,
@@ -152,7 +154,8 @@ var Notices = api.Endpoint[dispatch.Filter, dispatch.Receipts]{
 	Summary: "What became of messages; all of them for who may read alerts",
 }
 
-// ConfirmNotice acknowledges a notice on behalf of a person who was reached in another way.
+// ConfirmNotice acknowledges a notice on behalf of a person who was reached in another way. The remark says who was
+// reached, and how. This ends the notice's escalation to further people, which the summary refers to as a call.
 var ConfirmNotice = api.Endpoint[remarkInput, struct{}]{
 	Method:  "POST",
 	Path:    RouteNoticeConfirm,
@@ -161,7 +164,7 @@ var ConfirmNotice = api.Endpoint[remarkInput, struct{}]{
 	Summary: "End a call, and say who was reached how",
 }
 
-// ImportRoster imports a duty roster from a table.
+// ImportRoster imports a duty roster from a table and puts it in force, unless a row is invalid.
 var ImportRoster = api.Endpoint[api.Body[RosterImport], duty.Imported]{
 	Method: "POST",
 	Path:   RouteRosterImport,

@@ -81,7 +81,8 @@ func (m *Module) open(h *module.Host) error {
 		// AlarmCount grows with every high or critical alert.
 		AlarmCount:   m.records.Reader.AlarmSequence,
 		SetAddresses: m.enrich.Assets.Set,
-		Parent:       func() string { return m.Parent().GetSite() },
+		// Parent returns the code of the parent site, or "" at the top site.
+		Parent: func() string { return m.Parent().GetSite() },
 		MaskOwnerName: func(name string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, event.DestinationOwner, []byte(name)))
 		},
@@ -100,9 +101,10 @@ func (m *Module) open(h *module.Host) error {
 	m.Gauge("fengsui_registered_assets", "Assets in this site's directory.", m.Service.Directory.AssetCount)
 	m.Counter("fengsui_filings_refused_total", "Entries of directories below that were left out.",
 		m.Service.Directory.Refused)
-	// "office" is the dispatch service's name in logs. Order is its position in the start-up sequence. Why gives the
-	// reason for that position: the service proposes ledger commands, and submits filings through m.Intake, which
-	// writes records to the ledger. Budget is the time that it may take to stop.
+	// "office" is the dispatch service's name in logs. Order is its position in the start-up sequence, and Budget is
+	// the time that it may take to stop. Why gives the reason for that position. The service proposes commands to the
+	// ledger, the site's replicated database. It also submits filings through m.Intake, which writes records to the
+	// ledger.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "office",
 		Order:   230,
@@ -144,6 +146,7 @@ func (m *Module) LookupAddress(a netip.Addr) (asset string, inside bool) {
 // commitDirectory writes directory records to the ledger and waits for the commit. From there they are replicated
 // upward like any other record.
 func (m *Module) commitDirectory(ctx context.Context, filings [][]byte) error {
+	// job tracks the submitted records until they are committed.
 	var job ingest.Job
 	for _, body := range filings {
 		r := journal.Record{

@@ -27,7 +27,8 @@ const (
 	RouteRosterTemplate = RouteRoster + "/template"
 )
 
-// RosterImport is a file with a roster.
+// RosterImport is a request to import a duty roster from a file. For a table, Columns maps a column heading to the
+// roster field that the column fills. A heading that maps to "" is ignored.
 type RosterImport struct {
 	Content []byte        `json:"content" doc:"CSV or XLSX; or JSON, as for PUT /api/v1/duty/roster"`
 	Columns table.Mapping `json:"columns,omitempty" maxProperties:"128" doc:"the field for a heading; an empty one leaves the column out"`
@@ -35,9 +36,11 @@ type RosterImport struct {
 	DryRun bool `json:"trial,omitempty" doc:"only say what would become of it"`
 }
 
-// rosterJSON decodes a roster file in JSON. It returns nil for any other file, such as a table.
+// rosterJSON decodes a roster file in JSON. If the file gives no start date, the roster applies from today. For any
+// other file, such as a table, rosterJSON returns a nil roster and no error.
 func rosterJSON(content []byte) (*duty.Roster, error) {
-	// The file is JSON if its text begins with a brace or a bracket. Fold converts full-width characters to ASCII.
+	// The file is JSON if its text begins with a brace or a bracket. Fold converts full-width characters to ASCII, so
+	// that a full-width brace counts too.
 	start := document.Fold(fmt.Sprintf("%.64s", document.PlainText(content)))
 	if !strings.HasPrefix(start, "{") && !strings.HasPrefix(start, "[") {
 		return nil, nil
@@ -78,6 +81,7 @@ func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 		Need:    user.RightViewSite,
 		Summary: "A roster table to fill in",
 	}
+	// The response is a file download instead of JSON, so the route is described and registered with huma directly.
 	described := templateOp.Describe(tag)
 	described.Responses = map[string]*huma.Response{
 		"200": {Content: map[string]*huma.MediaType{"application/octet-stream": {}}},
@@ -128,6 +132,7 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 				// Ask before replacing an existing roster. That is impossible if the file is "-", because standard
 				// input has then been consumed.
 				if f.WillPrompt() && !request.DryRun && f.Args[0] != "-" {
+					// Fetch the current week's overview to find out whether a roster exists.
 					overview, err := Duty.Call(ctx, c, DutyInput{Within: time.Now()})
 					if err == nil && overview.Roster != nil {
 						err = f.Confirm("%s will replace the present duty roster for the days that it covers.",

@@ -16,8 +16,9 @@ import (
 	"fengsui/node/soc/dispatch"
 )
 
-// These are the routes of the directory. RouteDirectory has /units, /persons and /assets below it, each with /{id},
-// /import, /import/undo, /export and /template.
+// These are the routes of the directory, the site's register of its units (member organisations), persons and assets.
+// RouteDirectory has /units, /persons and /assets below it, each with /{id}, /import, /import/undo, /export and
+// /template.
 const (
 	RouteDirectory = api.Prefix + "/directory"
 	RouteAssets    = api.Prefix + "/assets"
@@ -26,7 +27,9 @@ const (
 // TableBytesMax is the size limit of an imported file.
 const TableBytesMax = 12 << 20
 
-// TableImport is a file with entries of the directory.
+// TableImport is a file with entries of the directory. Columns maps the file's headings to fields, and an empty field
+// name ignores that column. Overwrite allows changes which suggest that a row describes another unit, person or asset
+// than the stored entry does.
 type TableImport struct {
 	Content    []byte        `json:"content" doc:"CSV, TSV or XLSX, headings in either language"`
 	Columns    table.Mapping `json:"columns,omitempty" maxProperties:"256" doc:"the field for a heading of the file; empty leaves the column out"`
@@ -112,7 +115,8 @@ func directoryRoutes(r *api.Router, disp *dispatch.Service) {
 	})
 }
 
-// entryRoutes adds the routes that save, remove, import and export one kind of directory entry.
+// entryRoutes adds the routes that save, remove, import and export one kind of directory entry. noun is the singular
+// name of that kind, and listOf returns the service's list of such entries.
 func entryRoutes[E any, P directory.Pointer[E]](
 	r *api.Router,
 	disp *dispatch.Service,
@@ -123,10 +127,11 @@ func entryRoutes[E any, P directory.Pointer[E]](
 	editRight := rightToEdit(plural)
 	path := RouteDirectory + "/" + plural
 	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    path,
-		ID:      "save-" + noun,
-		Need:    editRight,
+		Method: "POST",
+		Path:   path,
+		ID:     "save-" + noun,
+		Need:   editRight,
+		// Creates an entry, or updates one if the body has its ID and version.
 		Summary: "Enter one of the " + plural + ", or with its id and version change it",
 	},
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[E]) (P, error) {
@@ -156,10 +161,11 @@ func entryRoutes[E any, P directory.Pointer[E]](
 		Language string `query:"language" enum:"zh,en" default:"zh"`
 	}
 	template := api.Operation{
-		Method:  "GET",
-		Path:    path + "/template",
-		ID:      "template-" + plural,
-		Need:    user.RightViewSite,
+		Method: "GET",
+		Path:   path + "/template",
+		ID:     "template-" + plural,
+		Need:   user.RightViewSite,
+		// Returns a spreadsheet template for an import.
 		Summary: "A table of " + plural + " to fill in",
 	}
 	huma.Register(r.Huma, template.Describe(tag),

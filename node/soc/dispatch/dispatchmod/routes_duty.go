@@ -12,7 +12,7 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// These are the routes for duty and notification.
+// These are the routes for duty (the shift roster and its log) and for notification.
 const (
 	RouteDuty         = api.Prefix + "/duty"
 	RouteRoster       = RouteDuty + "/roster"
@@ -35,8 +35,8 @@ type DutyLine struct {
 	Text string `json:"text,omitempty" maxLength:"1000"`
 }
 
-// DutyRemark is the text with which a user closes a handover item (a task passed on to the next shift) or confirms a
-// notice. Confirming a notice ends its call, that is, its escalation to further people.
+// DutyRemark is the text that a user enters in two situations. One is closing a handover item, which is a task passed
+// on to the next shift. The other is confirming a notice, which is a message that was sent to people.
 type DutyRemark struct {
 	Text string `json:"text" minLength:"1" maxLength:"500"`
 }
@@ -134,6 +134,9 @@ func notifyRoutes(r *api.Router, service *dispatch.Service) {
 			return err
 		})
 
+	// The remaining routes work on the caller's own inbox. The first lists the notices that were sent to the caller.
+	// The second marks notices as read. The third confirms a notice, which stops its escalation to further people (its
+	// "call").
 	callerAccount := func(ctx context.Context) *user.Account { return &api.CallerOf(ctx).Session.Account }
 	HandleWithService(r, service, tag, api.Operation{
 		Method:         "GET",
