@@ -165,17 +165,17 @@ func (p Printer) weekday(t time.Time) string {
 	return beijing.Format(t, "Mon")
 }
 
-func (p Printer) watchTable(watches []duty.Watch, now *duty.Watch) string {
+func (p Printer) watchTable(watches []duty.Watch, current *duty.Watch) string {
 	week := terminal.NewTable(append([]string{"", "from", "shift"}, duty.Posts()...)...)
 	for _, w := range watches {
 		// A row has a marker for the current shift, the start, the shift's name, and then one column for each post.
 		row := []any{" ", p.weekday(w.Start) + " " + formatMinute(w.Start), w.Shift, "", "", "", ""}
-		if now != nil && w.Start.Equal(now.Start) {
+		if current != nil && w.Start.Equal(current.Start) {
 			row[0] = p.T("now")
 		}
-		for _, s := range w.Holders {
+		for _, holder := range w.Holders {
 			const firstPostColumn = 3
-			row[firstPostColumn+slices.Index(duty.Posts(), s.Post)] = cmp.Or(s.Name, p.T("NOBODY"))
+			row[firstPostColumn+slices.Index(duty.Posts(), holder.Post)] = cmp.Or(holder.Name, p.T("NOBODY"))
 		}
 		week.Row(row...)
 	}
