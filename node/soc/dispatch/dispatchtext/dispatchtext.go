@@ -36,7 +36,7 @@ func For(w io.Writer) Printer {
 
 func (p Printer) render(t *terminal.Table) string {
 	if t.Len() == 0 {
-		_ = t.Print(p.out) // prints nothing, but records that the list is empty
+		_ = t.Print(p.out) // prints nothing, but notifies the output stream that the table is empty
 		return ""
 	}
 	var b strings.Builder
@@ -168,7 +168,8 @@ func (p Printer) weekday(t time.Time) string {
 func (p Printer) watchTable(watches []duty.Watch, current *duty.Watch) string {
 	week := terminal.NewTable(append([]string{"", "from", "shift"}, duty.Posts()...)...)
 	for _, w := range watches {
-		// A row has a marker for the current shift, the start, the shift's name, and then one column for each post.
+		// A row has a marker for the current shift, the start, the shift's name, and then one column for each of the
+		// four posts: leader, officer, analyst and backup.
 		row := []any{" ", p.weekday(w.Start) + " " + formatMinute(w.Start), w.Shift, "", "", "", ""}
 		if current != nil && w.Start.Equal(current.Start) {
 			row[0] = p.T("now")
