@@ -14,13 +14,13 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// dashes normalizes the separators that people write between the two ends of a range.
-var dashes = strings.NewReplacer("——", "~", "--", "~", "—", "~", "–", "~", "－", "-", "～", "~", "〜", "~", "至", "~", "到",
+// rangeSeparators normalizes the separators that people write between the two ends of a range.
+var rangeSeparators = strings.NewReplacer("——", "~", "--", "~", "—", "~", "–", "~", "－", "-", "～", "~", "〜", "~", "至", "~", "到",
 	"~", " - ", "~", " to ", "~")
 
 // normalizeRange normalizes a cell to one lower-case line, with "~" between the ends of a range.
 func normalizeRange(cell string) string {
-	return dashes.Replace(strings.ToLower(document.Fold(strings.ReplaceAll(cell, "\n", " "))))
+	return rangeSeparators.Replace(strings.ToLower(document.Fold(strings.ReplaceAll(cell, "\n", " "))))
 }
 
 func isListSeparator(r rune) bool { return strings.ContainsRune("、,;\n", r) }
@@ -178,7 +178,7 @@ func atoiOrZero(digits string) int {
 
 const (
 	minutesPerDay = 24 * 60
-	unstated      = -1
+	noTime        = -1
 )
 
 // shiftHours is a shift as a table gives it. start and end are minutes of the day.
@@ -187,7 +187,7 @@ type shiftHours struct {
 	start, end int
 }
 
-var noHours = shiftHours{start: unstated, end: unstated}
+var noHours = shiftHours{start: noTime, end: noTime}
 
 func formatClock(minutes int) string { return fmt.Sprintf("%02d:%02d", minutes/60, minutes%60) }
 
@@ -270,8 +270,8 @@ var (
 	emptyCellValues = []string{"", "-", "--", "—", "——", "/", "无", "休", "休息", "空", "空缺", "待定"}
 )
 
-// wordsMax is how many words of a cell one name may span. A name padded with spaces has one word per character.
-const wordsMax = 4
+// maxNameWords is how many words of a cell one name may span. A name padded with spaces has one word per character.
+const maxNameWords = 4
 
 // find returns the IDs of the persons in a cell. Names may be padded, and followed by a telephone number, or by the
 // person's unit or title.
@@ -304,7 +304,7 @@ func (p personFinder) find(cell string) (ids []string, err error) {
 
 // takeName removes the longest matching name from the front of words.
 func (p personFinder) takeName(words []string) (id string, rest []string, err error) {
-	for n := min(len(words), wordsMax); n > 0; n-- {
+	for n := min(len(words), maxNameWords); n > 0; n-- {
 		name := strings.Join(words[:n], "")
 		found := p.byName[nameKey(name)]
 		rest := words[n:]
@@ -313,11 +313,11 @@ func (p personFinder) takeName(words []string) (id string, rest []string, err er
 		}
 		if len(rest) > 0 {
 			// If the next word is the title or unit of some of these persons, it selects them and is consumed.
-			described := slices.DeleteFunc(slices.Clone(found), func(person *directory.Person) bool {
+			matchingNextWord := slices.DeleteFunc(slices.Clone(found), func(person *directory.Person) bool {
 				return person.Title != rest[0] && p.view.UnitName(person.Unit) != rest[0]
 			})
-			if len(described) > 0 {
-				found = described
+			if len(matchingNextWord) > 0 {
+				found = matchingNextWord
 				rest = rest[1:]
 			}
 		}

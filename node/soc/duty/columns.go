@@ -134,7 +134,7 @@ func parseColumnHeading(heading string) (c personColumn, ok bool) {
 	c.hours, err = parseHours(rest)
 	// The heading must name a usual shift, or give hours without mentioning a telephone (电话).
 	namesShift := shiftWord.MatchString(c.hours.name)
-	givesHours := c.hours.start != unstated && !strings.ContainsAny(c.hours.name, "电话")
+	givesHours := c.hours.start != noTime && !strings.ContainsAny(c.hours.name, "电话")
 	return c, err == nil && (namesShift || givesHours)
 }
 
@@ -147,11 +147,11 @@ func withTwoRowHeadings(fields []table.Field) []table.Field {
 		}
 		words := append([]string{f.ZH}, f.Aliases...)
 		for _, shift := range []string{"白班", "夜班", "早班", "中班", "晚班"} {
-			group := table.Field{Name: headingFieldPrefix + shift + f.ZH}
+			combined := table.Field{Name: headingFieldPrefix + shift + f.ZH}
 			for _, word := range words {
-				group.Aliases = append(group.Aliases, shift+word)
+				combined.Aliases = append(combined.Aliases, shift+word)
 			}
-			fields = append(fields, group)
+			fields = append(fields, combined)
 		}
 	}
 	return fields
@@ -173,16 +173,16 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	}
 	options := table.Options{Fields: withTwoRowHeadings(Fields()), Mapping: table.Mapping{}, RowsMax: RowsMax}
 	userFields := map[string]string{}
-	for heading, field := range mapping {
+	for heading, userField := range mapping {
 		// Skip derived fields. They appear in mapping only because a client sends back the result of a preview.
-		if !strings.HasPrefix(field, headingFieldPrefix) {
-			options.Mapping[heading] = field
-			userFields[document.Heading(heading)] = field
+		if !strings.HasPrefix(userField, headingFieldPrefix) {
+			options.Mapping[heading] = userField
+			userFields[document.Heading(heading)] = userField
 		}
 	}
 	// Scan the headings first, give each column of names a field of its own, and then read the table with those fields.
 	scannedColumns := scanColumns(source, options)
-	if slices.ContainsFunc(scannedColumns, func(c table.Column) bool { return c.Field == "shift" }) {
+	if slices.ContainsFunc(scannedColumns, func(parsed table.Column) bool { return parsed.Field == "shift" }) {
 		// The table has a shift column, so 白班 (day shift) and 夜班 (night shift) are cell values here. Drop them as
 		// fields, so that they do not make their row look like headings.
 		options.Fields = slices.DeleteFunc(options.Fields, func(f table.Field) bool {
@@ -191,31 +191,31 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 		scannedColumns = scanColumns(source, options)
 	}
 	columns := map[string]personColumn{}
-	displayedField := map[string]string{}
+	summaryFields := map[string]string{}
 	for _, column := range scannedColumns {
-		key := document.Heading(column.Heading)
-		field, userMapped := userFields[key]
-		c, ok := classifyColumn(column.Heading, cmp.Or(column.Field, field), userMapped)
+		headingKey := document.Heading(column.Heading)
+		userField, userMapped := userFields[headingKey]
+		parsed, ok := classifyColumn(column.Heading, cmp.Or(column.Field, userField), userMapped)
 		if !ok {
 			continue
 		}
-		maps.DeleteFunc(options.Mapping, func(heading, _ string) bool { return document.Heading(heading) == key })
+		maps.DeleteFunc(options.Mapping, func(heading, _ string) bool { return document.Heading(heading) == headingKey })
 		// If this column repeats the heading of an earlier one, leave it unmapped.
-		_, duplicate := columns[key]
+		_, seenBefore := columns[headingKey]
 		hasSameHeading := func(other table.Column) bool {
 			return other.Heading == column.Heading && other.Field != column.Field
 		}
-		if duplicate && slices.ContainsFunc(scannedColumns, hasSameHeading) {
+		if seenBefore && slices.ContainsFunc(scannedColumns, hasSameHeading) {
 			// the table reader maps only one column to a field; the cells are still read, by their position
 			options.Mapping[column.Heading] = ""
 			continue
 		}
-		columns[key] = c
-		displayedField[key] = cmp.Or(field, headingFieldPrefix+column.Heading)
+		columns[headingKey] = parsed
+		summaryFields[headingKey] = cmp.Or(userField, headingFieldPrefix+column.Heading)
 		options.Mapping[column.Heading] = headingFieldPrefix + column.Heading
 		// A heading that names only a post is shown as that post's field.
-		if c.hours == noHours && c.weekdays == 0 && c.dates == "" && !userMapped {
-			displayedField[key] = c.post
+		if parsed.hours == noHours && parsed.weekdays == 0 && parsed.dates == "" && !userMapped {
+			summaryFields[headingKey] = parsed.post
 		}
 		options.Fields = append(options.Fields, table.Field{Name: headingFieldPrefix + column.Heading})
 	}
@@ -238,11 +238,11 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	}
 	// Rewrite the summary with the field names that the user knows.
 	t.Summary.Fields = Fields()
-	for i, c := range t.Summary.Columns {
-		field := cmp.Or(displayedField[document.Heading(c.Heading)], c.Field)
-		t.Summary.Columns[i].Field = field
-		if strings.HasPrefix(field, headingFieldPrefix) {
-			t.Summary.Fields = append(t.Summary.Fields, table.Field{Name: field, ZH: c.Heading})
+	for i, parsed := range t.Summary.Columns {
+		userField := cmp.Or(summaryFields[document.Heading(parsed.Heading)], parsed.Field)
+		t.Summary.Columns[i].Field = userField
+		if strings.HasPrefix(userField, headingFieldPrefix) {
+			t.Summary.Fields = append(t.Summary.Fields, table.Field{Name: userField, ZH: parsed.Heading})
 		}
 	}
 	return t, columns, err

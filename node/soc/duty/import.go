@@ -38,7 +38,7 @@ func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Ma
 	if len(content) > TableBytesMax {
 		return out, docstore.Invalidf("a roster table has at most %d MiB", TableBytesMax>>20)
 	}
-	people, errPeople := svc.people()
+	people, errPeople := svc.loadDirectory()
 	swaps, errSwaps := svc.swaps.All()
 	existing, err := svc.rosters.All()
 	if err = errors.Join(err, errPeople, errSwaps); err != nil {
@@ -61,15 +61,15 @@ func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Ma
 	if len(faults) > 0 {
 		return out, nil
 	}
-	next := tableSchedule.merge(existing, rosters)
+	updated := tableSchedule.merge(existing, rosters)
 	out.Roster = rosters[0]
 	out.Weekly = tableSchedule.weekly
-	out.Watches = tableSchedule.watches(people, next, swaps)
+	out.Watches = tableSchedule.watches(people, updated, swaps)
 	out.Notes = append(out.Notes, tableSchedule.notes...)
 	if dryRun {
 		return out, nil
 	}
-	err = svc.replace(ctx, existing, next,
+	err = svc.replace(ctx, existing, updated,
 		fmt.Sprintf("roster %s to %s", formatDate(tableSchedule.days[0]),
 			formatDate(tableSchedule.days[len(tableSchedule.days)-1])))
 	out.Applied = err == nil
@@ -83,7 +83,7 @@ func (svc *Service) ImportRoster(ctx context.Context, r Roster, dryRun bool) (Im
 		return Imported{}, docstore.Invalidf("a roster has at most %d shifts, each with a name of 1 to 32 characters and at most %d persons for a post",
 			shiftsMax, rotationMax)
 	}
-	people, errPeople := svc.people()
+	people, errPeople := svc.loadDirectory()
 	swaps, errSwaps := svc.swaps.All()
 	existing, err := svc.rosters.All()
 	if err = errors.Join(err, errPeople, errSwaps); err != nil {
@@ -112,17 +112,17 @@ func (s Shift) exceedsLimits() bool {
 // planRosters converts a table to rosters. It returns at least one roster, or at least one fault. existing holds the
 // site's rosters, keyed by the date on which each begins.
 func planRosters(
-	t *table.Table, columns map[string]personColumn, v *directory.View, existing map[string]*Roster,
+	t *table.Table, columns map[string]personColumn, people *directory.View, existing map[string]*Roster,
 ) (*schedule, []*Roster, []Fault) {
 	// A date without a year is placed close to near, which starts as the current time.
-	r := rowReader{people: newPersonFinder(v), columns: columns, skipped: t.Summary.Skipped, referenceDate: time.Now()}
+	r := rowReader{people: newPersonFinder(people), columns: columns, skipped: t.Summary.Skipped, referenceDate: time.Now()}
 	for _, row := range t.Rows {
-		r.read(row)
+		r.readRow(row)
 		if len(r.faults) == faultsMax {
 			return nil, nil, r.faults
 		}
-		// cellDays counts each cell of names once for every day that it applies to.
-		if r.cellDays > cellDaysMax {
+		// totalDays counts each cell of names once for every day that it applies to.
+		if r.totalDays > cellDaysMax {
 			return nil, nil, []Fault{
 				{
 					Sheet: row.Sheet,
@@ -146,7 +146,7 @@ func planRosters(
 	current := cmp.Or(inForce(existing, today), &Roster{})
 	// Give a start time to the shifts that have only a name, and then arrange the entries by day and shift.
 	s.fillHours(r.entries, current)
-	s.fill(r.entries, current)
+	s.addEntries(r.entries, current)
 	if len(r.faults) > 0 {
 		return nil, nil, r.faults
 	}
@@ -160,7 +160,7 @@ func planRosters(
 		}
 	} else if pastDays > 0 && len(existing) > 0 {
 		s.days = s.days[pastDays:]
-		s.note("days before today are left as they were: %d", pastDays)
+		s.addNote("days before today are left as they were: %d", pastDays)
 	}
 	rosters := s.rosters(posts)
 	return s, rosters, r.faults
@@ -168,50 +168,50 @@ func planRosters(
 
 // merge returns the site's rosters combined with those from a table.
 func (s *schedule) merge(existing map[string]*Roster, rosters []*Roster) map[string]*Roster {
-	next := maps.Clone(existing)
+	merged := maps.Clone(existing)
 	inTable := map[string]bool{}
-	if next == nil {
-		next = map[string]*Roster{}
+	if merged == nil {
+		merged = map[string]*Roster{}
 	}
 	for _, d := range s.days {
 		inTable[formatDate(d)] = true
 	}
 	oldestRetained := cmp.Or(inForce(existing, formatDate(time.Now().Add(-retention))), &Roster{}).From
-	maps.DeleteFunc(next, func(from string, _ *Roster) bool {
+	maps.DeleteFunc(merged, func(from string, _ *Roster) bool {
 		// Drop the rosters that the table replaces and those past retention. A weekly table also replaces all later
 		// ones.
 		replacedByWeekly := s.weekly && from > rosters[0].From
 		return inTable[from] || from < oldestRetained || replacedByWeekly
 	})
 	for _, r := range rosters {
-		next[r.From] = r
+		merged[r.From] = r
 		// Unless another roster begins the day after this one ends, resume the earlier roster then, or leave the posts
 		// vacant.
-		dayAfter := formatDate(timeAt(r.From, "00:00").AddDate(0, 0, r.length()))
+		dayAfter := formatDate(timeAt(r.From, "00:00").AddDate(0, 0, r.dayCount()))
 		if s.weekly || inTable[dayAfter] || existing[dayAfter] != nil {
 			continue
 		}
 		if old := inForce(existing, dayAfter); old != nil {
-			next[dayAfter] = old.resumedFrom(dayAfter)
+			merged[dayAfter] = old.resumedFrom(dayAfter)
 		} else {
-			next[dayAfter] = r.vacatedFrom(dayAfter)
+			merged[dayAfter] = r.vacatedFrom(dayAfter)
 		}
 	}
 	if s.weekly {
-		return next
+		return merged
 	}
 	first := s.days[0]
 	last := s.days[len(s.days)-1]
 	if unnamedDays := int(last.Sub(first)/day) + 1 - len(s.days); unnamedDays > 0 {
-		s.note("days between %s and %s that the table does not name stay as they were planned: %d", formatDate(first),
+		s.addNote("days between %s and %s that the table does not name stay as they were planned: %d", formatDate(first),
 			formatDate(last), unnamedDays)
 	}
-	if dayAfter := formatDate(last.Add(day)); next[dayAfter].isStaffed() {
-		s.note("from %s on, the earlier roster holds again", dayAfter)
+	if dayAfter := formatDate(last.Add(day)); merged[dayAfter].isStaffed() {
+		s.addNote("from %s on, the earlier roster holds again", dayAfter)
 	} else {
-		s.note("from %s on, nobody is on duty: import the next table before then", dayAfter)
+		s.addNote("from %s on, nobody is on duty: import the next table before then", dayAfter)
 	}
-	return next
+	return merged
 }
 
 // resumedFrom returns a roster that continues from a later day as r would have.
@@ -231,21 +231,21 @@ func (r *Roster) vacatedFrom(from string) *Roster {
 }
 
 // withPersons returns a copy of r that begins on another day, with each rotation replaced by the result of persons.
-func (r *Roster) withPersons(from string, persons func([]string) []string) *Roster {
-	other := &Roster{From: from, Shifts: slices.Clone(r.Shifts)}
+func (r *Roster) withPersons(from string, newRotation func([]string) []string) *Roster {
+	copied := &Roster{From: from, Shifts: slices.Clone(r.Shifts)}
 	for i, s := range r.Shifts {
-		other.Shifts[i].Assignments = slices.Clone(s.Assignments)
-		for j, t := range s.Assignments {
-			other.Shifts[i].Assignments[j].Persons = persons(t.Persons)
+		copied.Shifts[i].Assignments = slices.Clone(s.Assignments)
+		for j, assignment := range s.Assignments {
+			copied.Shifts[i].Assignments[j].Persons = newRotation(assignment.Persons)
 		}
 	}
-	return other
+	return copied
 }
 
 func (r *Roster) isStaffed() bool {
 	for _, s := range r.Shifts {
-		for _, t := range s.Assignments {
-			if slices.ContainsFunc(t.Persons, func(id string) bool { return id != "" }) {
+		for _, assignment := range s.Assignments {
+			if slices.ContainsFunc(assignment.Persons, func(id string) bool { return id != "" }) {
 				return true
 			}
 		}
@@ -254,11 +254,11 @@ func (r *Roster) isStaffed() bool {
 }
 
 // watches returns the shifts of the table's days as they will be after the import.
-func (s *schedule) watches(v *directory.View, rosters map[string]*Roster, swaps map[string]*storedSwap) []Watch {
-	list := slices.DeleteFunc(watchesOf(v, rosters, swaps, s.days[0], s.days[len(s.days)-1].Add(day)),
+func (s *schedule) watches(people *directory.View, rosters map[string]*Roster, swaps map[string]*storedSwap) []Watch {
+	list := slices.DeleteFunc(watchesOf(people, rosters, swaps, s.days[0], s.days[len(s.days)-1].Add(day)),
 		func(w Watch) bool {
-			_, named := slices.BinarySearchFunc(s.days, timeAt(formatDate(w.Start), "00:00"), time.Time.Compare)
-			return !named
+			_, inTable := slices.BinarySearchFunc(s.days, timeAt(formatDate(w.Start), "00:00"), time.Time.Compare)
+			return !inTable
 		})
 	vacant, substituted := 0, 0
 	for _, w := range list {
@@ -271,23 +271,23 @@ func (s *schedule) watches(v *directory.View, rosters map[string]*Roster, swaps 
 		}
 	}
 	if vacant > 0 {
-		s.note("posts that nobody holds: %d", vacant)
+		s.addNote("posts that nobody holds: %d", vacant)
 	}
 	if substituted > 0 {
-		s.note("posts that go to somebody else, by an earlier swap or as a deputy: %d", substituted)
+		s.addNote("posts that go to somebody else, by an earlier swap or as a deputy: %d", substituted)
 	}
 	return list
 }
 
 // replace stores the difference between two sets of rosters in one command.
-func (svc *Service) replace(ctx context.Context, existing, next map[string]*Roster, auditObject string) error {
+func (svc *Service) replace(ctx context.Context, existing, updated map[string]*Roster, auditObject string) error {
 	var changes []docstore.Change
 	for from, old := range existing {
-		if next[from] == nil {
+		if updated[from] == nil {
 			changes = append(changes, svc.rosters.Remove(old))
 		}
 	}
-	for from, r := range next {
+	for from, r := range updated {
 		if r != existing[from] {
 			r.Head = docstore.Head{ID: from, Version: cmp.Or(existing[from], &Roster{}).Version}
 			changes = append(changes, svc.rosters.Put(r))

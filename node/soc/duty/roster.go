@@ -93,9 +93,9 @@ type PostHolder struct {
 // Holder returns the ID of the person who holds a post, or "" if the post is vacant or w is nil.
 func (w *Watch) Holder(post string) string {
 	if w != nil {
-		for _, s := range w.Holders {
-			if s.Post == post {
-				return s.Person
+		for _, holder := range w.Holders {
+			if holder.Post == post {
+				return holder.Person
 			}
 		}
 	}
@@ -104,29 +104,29 @@ func (w *Watch) Holder(post string) string {
 
 // Service stores the rosters and the duty log of a site.
 type Service struct {
-	store   *docstore.Store
-	people  func() (*directory.View, error)
-	rosters *docstore.Collection[*Roster]
-	swaps   *docstore.Collection[*storedSwap]
-	notes   *docstore.Collection[*Note]
+	store         *docstore.Store
+	loadDirectory func() (*directory.View, error)
+	rosters       *docstore.Collection[*Roster]
+	swaps         *docstore.Collection[*storedSwap]
+	notes         *docstore.Collection[*Note]
 }
 
 // New returns a Service.
 func New(s *docstore.Store, people func() (*directory.View, error)) *Service {
 	return &Service{
-		store:   s,
-		people:  people,
-		rosters: docstore.Open[*Roster](s, "rosters", rostersMax),
-		swaps:   docstore.Open[*storedSwap](s, "swaps", swapsMax),
-		notes:   docstore.Open[*Note](s, "duty notes", notesMax),
+		store:         s,
+		loadDirectory: people,
+		rosters:       docstore.Open[*Roster](s, "rosters", rostersMax),
+		swaps:         docstore.Open[*storedSwap](s, "swaps", swapsMax),
+		notes:         docstore.Open[*Note](s, "duty notes", notesMax),
 	}
 }
 
 func formatDate(t time.Time) string { return t.In(Zone).Format(time.DateOnly) }
 
 // timeAt returns a time of day on a date, or zero if either is invalid.
-func timeAt(date, clock string) time.Time {
-	t, _ := time.ParseInLocation("2006-01-02 15:04", date+" "+clock, Zone)
+func timeAt(date, timeOfDay string) time.Time {
+	t, _ := time.ParseInLocation("2006-01-02 15:04", date+" "+timeOfDay, Zone)
 	return t
 }
 
@@ -150,7 +150,7 @@ func inForce(all map[string]*Roster, date string) (r *Roster) {
 // SetRoster puts a roster in force from its day on, replacing all that begin then or later. Persons may be given by
 // name. Only a site's first roster may begin before today.
 func (svc *Service) SetRoster(ctx context.Context, r Roster) error {
-	v, errPeople := svc.people()
+	v, errPeople := svc.loadDirectory()
 	all, err := svc.rosters.All()
 	if err = errors.Join(err, errPeople); err != nil {
 		return err
@@ -189,23 +189,23 @@ func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 		return docstore.Invalidf("shifts before today cannot be changed: start the roster today or later")
 	}
 	slices.SortFunc(r.Shifts, func(a, b Shift) int { return strings.Compare(a.Start, b.Start) })
-	for i, s := range r.Shifts {
+	for i, shift := range r.Shifts {
 		// A valid start time is unchanged by parsing and formatting it.
-		validStart := timeAt(r.From, s.Start).Format("15:04") == s.Start
-		duplicateStart := i > 0 && r.Shifts[i-1].Start == s.Start
+		validStart := timeAt(r.From, shift.Start).Format("15:04") == shift.Start
+		duplicateStart := i > 0 && r.Shifts[i-1].Start == shift.Start
 		if !validStart || duplicateStart {
-			return docstore.Invalidf("the shift %q needs a start of its own, like 08:00", s.Name)
+			return docstore.Invalidf("the shift %q needs a start of its own, like 08:00", shift.Name)
 		}
-		slices.SortFunc(s.Assignments, func(a, b Assignment) int {
+		slices.SortFunc(shift.Assignments, func(a, b Assignment) int {
 			return slices.Index(Posts(), a.Post) - slices.Index(Posts(), b.Post)
 		})
-		for j, t := range s.Assignments {
-			duplicatePost := j > 0 && s.Assignments[j-1].Post == t.Post
-			if !slices.Contains(Posts(), t.Post) || duplicatePost {
-				return docstore.Invalidf("the shift %q may have each of %s once", s.Name, strings.Join(Posts(), ", "))
+		for j, assignment := range shift.Assignments {
+			duplicatePost := j > 0 && shift.Assignments[j-1].Post == assignment.Post
+			if !slices.Contains(Posts(), assignment.Post) || duplicatePost {
+				return docstore.Invalidf("the shift %q may have each of %s once", shift.Name, strings.Join(Posts(), ", "))
 			}
-			for k := range t.Persons {
-				if err := resolvePersonID(v, &t.Persons[k]); err != nil {
+			for k := range assignment.Persons {
+				if err := resolvePersonID(v, &assignment.Persons[k]); err != nil {
 					return err
 				}
 			}
@@ -227,7 +227,7 @@ func resolvePersonID(v *directory.View, person *string) error {
 
 // Swap changes one post of a watch that has not ended.
 func (svc *Service) Swap(ctx context.Context, s Swap) error {
-	v, errPeople := svc.people()
+	v, errPeople := svc.loadDirectory()
 	w, errWatch := svc.At(s.Start)
 	all, err := svc.swaps.All()
 	if err = errors.Join(err, errPeople, errWatch); err != nil {
@@ -258,7 +258,7 @@ func (svc *Service) Swap(ctx context.Context, s Swap) error {
 
 // Watches lists the shifts that overlap the interval from from to to.
 func (svc *Service) Watches(from, to time.Time) ([]Watch, error) {
-	v, errPeople := svc.people()
+	v, errPeople := svc.loadDirectory()
 	swaps, errSwaps := svc.swaps.All()
 	rosters, err := svc.rosters.All()
 	if err = errors.Join(err, errPeople, errSwaps); err != nil {
@@ -278,8 +278,8 @@ func watchesOf(
 			continue
 		}
 		daysSinceStart := int(at.Sub(timeAt(r.From, "00:00")) / day)
-		for i, s := range r.Shifts {
-			w := Watch{Shift: s.Name, Start: timeAt(formatDate(at), s.Start), Holders: []PostHolder{}}
+		for i, shift := range r.Shifts {
+			w := Watch{Shift: shift.Name, Start: timeAt(formatDate(at), shift.Start), Holders: []PostHolder{}}
 			if i+1 == len(r.Shifts) {
 				// The last shift of a day lasts until the first one of the next day, which may have another roster.
 				next := formatDate(at.Add(day))
@@ -290,9 +290,9 @@ func watchesOf(
 			if !w.End.After(from) || !w.Start.Before(to) {
 				continue
 			}
-			for _, t := range s.Assignments {
+			for _, assignment := range shift.Assignments {
 				w.Holders = append(w.Holders,
-					w.resolveHolder(v, t, daysSinceStart, swaps[swapID(w.Start, t.Post)], now))
+					w.resolveHolder(v, assignment, daysSinceStart, swaps[swapID(w.Start, assignment.Post)], now))
 			}
 			list = append(list, w)
 		}

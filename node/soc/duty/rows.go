@@ -47,15 +47,15 @@ type rowReader struct {
 	columns map[string]personColumn // by document.Heading
 	skipped []table.Skip
 
-	entries  []entry
-	faults   []Fault
-	cellDays int // sum of the days of all entries, which the caller limits
+	entries   []entry
+	faults    []Fault
+	totalDays int // sum of the days of all entries, which the caller limits
 
 	nonNameColumns map[string]bool   // columns of this sheet that hold no names, according to a second row of headings
 	referenceDate  time.Time         // the last date read; a date without a year gets the year that is closest to it
 	month          titleMonth        // the month named in this sheet's name or title
 	sheet          string            // name of the sheet of the previous row
-	above          map[string]string // the cells of the previous row, by field
+	previousCells  map[string]string // the cells of the previous row, by field
 	cells          map[string]string // the cells of the current row, by field
 	headings       map[string]string // the column headings, by field
 	nameColumns    []rowNamesColumn  // the current row's columns of names
@@ -81,10 +81,10 @@ func (r *rowReader) faultAt(field string) Fault {
 // loadCells makes row the current row and reads its cells. A cell with 同上 ("same as above") repeats the cell above. So
 // does an empty date, because a date is often written only once for all rows of a day.
 func (r *rowReader) loadCells(row table.Row) {
-	r.above = r.cells
+	r.previousCells = r.cells
 	if row.Sheet != r.sheet || r.row.Number == 0 {
 		// This is the first row of a sheet.
-		r.above = nil
+		r.previousCells = nil
 		r.nonNameColumns = nil
 		r.month = monthOf(row.Sheet, r.skipped)
 		r.referenceDate = r.month.referenceTime(r.referenceDate)
@@ -97,8 +97,8 @@ func (r *rowReader) loadCells(row table.Row) {
 	setCell := func(field, heading, cell string) {
 		r.headings[field] = heading
 		r.cells[field] = cell
-		if document.FoldName(cell) == "同上" && r.above[field] != "" {
-			r.cells[field] = r.above[field]
+		if document.FoldName(cell) == "同上" && r.previousCells[field] != "" {
+			r.cells[field] = r.previousCells[field]
 		}
 	}
 	for _, field := range []string{"date", "until", "weekday", "post", "shift", "hours", "start", "end"} {
@@ -117,7 +117,7 @@ func (r *rowReader) loadCells(row table.Row) {
 	}
 	// A column headed 时间 ("time") is read as hours, but holds dates just as often. If the table has no date column and
 	// the cell looks like a date, use it as the date.
-	if _, dated := row.Cell("date"); !dated {
+	if _, hasDateColumn := row.Cell("date"); !hasDateColumn {
 		_, err := parseDays(r.cells["hours"], r.referenceDate)
 		parsesAsDates := err == nil && r.cells["hours"] != ""
 		hasDateWord := strings.ContainsAny(r.cells["hours"], "年月周星") // from the words for year, month and weekday
@@ -132,12 +132,12 @@ func (r *rowReader) loadCells(row table.Row) {
 	hasDayColumn := r.headings["date"] != "" || r.headings["weekday"] != ""
 	if namesNoDay && hasDayColumn {
 		for _, field := range []string{"date", "weekday", "until"} {
-			r.cells[field] = r.above[field]
+			r.cells[field] = r.previousCells[field]
 		}
 	}
 }
 
-func (r *rowReader) read(row table.Row) {
+func (r *rowReader) readRow(row table.Row) {
 	r.loadCells(row)
 	if row.Fault != "" {
 		r.addFault(r.faultAt(""), errors.New(row.Fault))
@@ -150,19 +150,19 @@ func (r *rowReader) read(row table.Row) {
 	}) {
 		r.nonNameColumns = map[string]bool{}
 		for _, c := range r.nameColumns {
-			below := document.Heading(r.cells[c.field])
+			secondHeading := document.Heading(r.cells[c.field])
 			// A column holds no names if its second heading is something other than 姓名, empty, or a repetition of the
 			// first.
-			r.nonNameColumns[c.field] = below != nameHeading && below != "" &&
-				below != document.Heading(r.headings[c.field])
+			r.nonNameColumns[c.field] = secondHeading != nameHeading && secondHeading != "" &&
+				secondHeading != document.Heading(r.headings[c.field])
 		}
 		r.cells = nil
 		return
 	}
-	var common entry
-	field, err := r.readDays(&common)
+	var rowEntry entry
+	field, err := r.readDays(&rowEntry)
 	if err == nil {
-		field, err = r.readShift(&common)
+		field, err = r.readShift(&rowEntry)
 	}
 	if err != nil {
 		r.addFault(r.faultAt(field), err)
@@ -172,12 +172,12 @@ func (r *rowReader) read(row table.Row) {
 		if r.nonNameColumns[c.field] {
 			continue
 		}
-		e := common
+		e := rowEntry
 		if err := r.readCell(&e, c); err != nil {
 			r.addFault(e.location, err)
 		} else {
 			r.entries = append(r.entries, e)
-			r.cellDays = r.cellDays + max(len(e.days), 1)
+			r.totalDays = r.totalDays + max(len(e.days), 1)
 		}
 	}
 }
@@ -245,20 +245,20 @@ func (r *rowReader) readShift(e *entry) (field string, err error) {
 			return field, errors.New("write hours like 08:00-20:00")
 		case field == "end":
 			// parseHours returns a single time as the start, but in this column it is the end.
-			h.start, h.end = unstated, h.start
+			h.start, h.end = noTime, h.start
 		}
-		e.post, e.hours = cmp.Or(e.post, post), e.hours.or(h)
+		e.post, e.hours = cmp.Or(e.post, post), e.hours.withDefaults(h)
 	}
 	return "", nil
 }
 
-// or fills the unstated values of h from other.
-func (h shiftHours) or(other shiftHours) shiftHours {
+// withDefaults fills the unstated values of h from other.
+func (h shiftHours) withDefaults(other shiftHours) shiftHours {
 	h.name = cmp.Or(h.name, other.name)
-	if h.start == unstated {
+	if h.start == noTime {
 		h.start = other.start
 	}
-	if h.end == unstated {
+	if h.end == noTime {
 		h.end = other.end
 	}
 	return h

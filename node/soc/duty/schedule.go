@@ -35,14 +35,14 @@ type schedule struct {
 	days   []time.Time // in order; for a weekly table, seven from today
 	// slots is indexed by the day's Unix time, and then by the shift's start in minutes of the day. Entries that name
 	// no shift are stored under the constant unstated, and apply to the whole day.
-	slots  map[int64]map[int]*slot
-	names  map[int]string     // shift names, by start minute
-	starts []int              // start minutes of the shifts, in ascending order
-	notes  []string           // tell the user how the table was interpreted
-	fail   func(Fault, error) // reports an error in a cell of the table
+	slots      map[int64]map[int]*slot
+	shiftNames map[int]string     // shift names, by start minute
+	starts     []int              // start minutes of the shifts, in ascending order
+	notes      []string           // tell the user how the table was interpreted
+	fail       func(Fault, error) // reports an error in a cell of the table
 }
 
-func (s *schedule) note(format string, args ...any) {
+func (s *schedule) addNote(format string, args ...any) {
 	if text := fmt.Sprintf(format, args...); !slices.Contains(s.notes, text) {
 		s.notes = append(s.notes, text)
 	}
@@ -64,17 +64,17 @@ var defaultStarts = map[string]int{
 func (s *schedule) fillHours(entries []entry, current *Roster) {
 	known := map[string]shiftHours{}
 	for _, e := range entries {
-		if _, seen := known[e.hours.name]; !seen && e.hours.start != unstated {
+		if _, seen := known[e.hours.name]; !seen && e.hours.start != noTime {
 			known[e.hours.name] = e.hours
 		}
 	}
 	for i := range entries {
 		h := &entries[i].hours
-		if h.name == "" || h.start != unstated {
+		if h.name == "" || h.start != noTime {
 			continue
 		}
-		if other, ok := known[h.name]; ok {
-			*h = h.or(other)
+		if other, hasStart := known[h.name]; hasStart {
+			*h = h.withDefaults(other)
 			continue
 		}
 		if strings.HasPrefix(h.name, allDay) { // an all-day shift begins with the table's first shift
@@ -88,7 +88,7 @@ func (s *schedule) fillHours(entries []entry, current *Roster) {
 		}
 		h.start = start
 		if ok {
-			s.note("the table gives no hours for %s: it begins at %s", h.name, formatClock(start))
+			s.addNote("the table gives no hours for %s: it begins at %s", h.name, formatClock(start))
 		} else {
 			s.fail(entries[i].location, fmt.Errorf("give the hours of the shift %.32q, like 08:00-20:00", h.name))
 		}
@@ -98,11 +98,11 @@ func (s *schedule) fillHours(entries []entry, current *Roster) {
 // minuteOf converts a time of the form HH:MM to minutes of the day.
 func minuteOf(start string) int { return atoiOrZero(start[:2])*60 + atoiOrZero(start[3:]) }
 
-// fill sorts entries, the table's cells of names, into days and shifts. If no entry has a date, the table is weekly.
+// addEntries sorts entries, the table's cells of names, into days and shifts. If no entry has a date, the table is weekly.
 // current is the roster in force, which supplies a start time if the table gives none.
-func (s *schedule) fill(entries []entry, current *Roster) {
+func (s *schedule) addEntries(entries []entry, current *Roster) {
 	s.slots = map[int64]map[int]*slot{}
-	s.names = map[int]string{}
+	s.shiftNames = map[int]string{}
 	s.weekly = !slices.ContainsFunc(entries, func(e entry) bool { return e.days != nil })
 	var week []time.Time
 	for i := range 7 {
@@ -116,33 +116,33 @@ func (s *schedule) fill(entries []entry, current *Roster) {
 			s.fail(e.location, errors.New("it has no date, although other rows have"))
 		}
 		// Name the shift that starts at this time, unless it already has a name other than "all day" (全天).
-		if e.hours.start != unstated && (s.names[e.hours.start] == "" || s.names[e.hours.start] == allDay) {
-			s.names[e.hours.start] = e.hours.name
-			if len(s.names) > shiftsMax {
+		if e.hours.start != noTime && (s.shiftNames[e.hours.start] == "" || s.shiftNames[e.hours.start] == allDay) {
+			s.shiftNames[e.hours.start] = e.hours.name
+			if len(s.shiftNames) > shiftsMax {
 				s.fail(e.location, fmt.Errorf("the shifts begin at more than %d different times", shiftsMax))
 				return
 			}
 		}
 		for _, d := range e.days {
-			s.put(d, e)
+			s.addEntry(d, e)
 		}
 	}
-	if len(s.names) == 0 {
+	if len(s.shiftNames) == 0 {
 		start := defaultStart
 		if len(current.Shifts) > 0 {
 			start = minuteOf(current.Shifts[0].Start)
 		}
-		s.names[start] = allDay
-		s.note("the table gives no hours: a day of duty begins at %s", formatClock(start))
+		s.shiftNames[start] = allDay
+		s.addNote("the table gives no hours: a day of duty begins at %s", formatClock(start))
 	}
-	s.starts = slices.Sorted(maps.Keys(s.names))
+	s.starts = slices.Sorted(maps.Keys(s.shiftNames))
 	if s.weekly {
 		s.days = week
 	}
 	slices.SortFunc(s.days, time.Time.Compare)
 }
 
-func (s *schedule) put(d time.Time, e entry) {
+func (s *schedule) addEntry(d time.Time, e entry) {
 	if s.slots[d.Unix()] == nil {
 		s.slots[d.Unix()] = map[int]*slot{}
 		s.days = append(s.days, d)
@@ -170,7 +170,7 @@ func (s *slot) covers(minute int) bool {
 	switch {
 	case s == nil:
 		return false
-	case s.end != unstated:
+	case s.end != noTime:
 		return minute-s.start <= lastMinuteBefore(s.start, s.end)
 	}
 	return strings.HasPrefix(s.name, allDay) && minute-s.start < minutesPerDay
@@ -180,15 +180,15 @@ func (s *slot) covers(minute int) bool {
 // fall on the next day. An end equal to the start means 24 hours.
 func lastMinuteBefore(start, end int) int { return (end - start + minutesPerDay - 1) % minutesPerDay }
 
-// shifts returns the shifts of a day, each post with one person or an empty ID.
-func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
+// shiftsOn returns the shifts of a day, each post with one person or an empty ID.
+func (s *schedule) shiftsOn(d time.Time, posts []string) (list []Shift) {
 	slots := maps.Clone(s.slots[d.Unix()])
-	allDaySlot := slots[unstated]
-	delete(slots, unstated)
+	allDaySlot := slots[noTime]
+	delete(slots, noTime)
 	if allDaySlot != nil && len(slots) == 0 {
 		// The day has only entries without a shift, so give it one all-day shift.
 		slots[s.starts[0]] = &slot{
-			shiftHours: shiftHours{name: allDay, start: s.starts[0], end: unstated},
+			shiftHours: shiftHours{name: allDay, start: s.starts[0], end: noTime},
 			location:   allDaySlot.location,
 		}
 	}
@@ -204,7 +204,7 @@ func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 		running = cmp.Or(s.slots[yesterday.Unix()][start], running)
 	}
 	for i, start := range s.starts {
-		sl, name := slots[start], s.names[start]
+		sl, name := slots[start], s.shiftNames[start]
 		switch {
 		case sl != nil:
 			running, dayOffset = sl, 0
@@ -233,8 +233,8 @@ func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 
 // noteEarlyEnd adds a note if a shift ends before next, the start of the following shift.
 func (s *schedule) noteEarlyEnd(sl *slot, next int) {
-	if sl.end != unstated && !sl.covers(sl.start+lastMinuteBefore(sl.start, next)) {
-		s.note("the shift from %s ends at %s in the table, but lasts until the next one begins at %s",
+	if sl.end != noTime && !sl.covers(sl.start+lastMinuteBefore(sl.start, next)) {
+		s.addNote("the shift from %s ends at %s in the table, but lasts until the next one begins at %s",
 			formatClock(sl.start), formatClock(sl.end), formatClock(next))
 	}
 }
@@ -264,7 +264,7 @@ func (s *schedule) assignPosts(sl, allDaySlot *slot, posts []string) (assignment
 		if len(extra) > 0 && holder[post] == "" {
 			holder[post] = extra[0]
 			extra = extra[1:]
-			s.note("where a shift has several persons for one post, the first holds it and the next is its %s", post)
+			s.addNote("where a shift has several persons for one post, the first holds it and the next is its %s", post)
 		}
 	}
 	if len(extra) > 0 {
@@ -293,10 +293,10 @@ func (s *schedule) rosters(posts []string) (list []*Roster) {
 		posts = s.postsOfWeek(posts)
 	}
 	for i, d := range s.days {
-		shifts := s.shifts(d, posts)
+		shifts := s.shiftsOn(d, posts)
 		// Start a new roster on the first day, after a gap in the days, when the rotation is full, or when the shifts
 		// or posts change.
-		if i == 0 || d.Sub(s.days[i-1]) != day || list[len(list)-1].length() == rotationMax ||
+		if i == 0 || d.Sub(s.days[i-1]) != day || list[len(list)-1].dayCount() == rotationMax ||
 			!sameShiftsAndPosts(list[len(list)-1].Shifts, shifts) {
 			list = append(list, &Roster{From: formatDate(d), Shifts: shifts})
 			continue
@@ -314,10 +314,10 @@ func (s *schedule) rosters(posts []string) (list []*Roster) {
 func (s *schedule) postsOfWeek(posts []string) []string {
 	all := slices.Clone(posts)
 	for _, d := range s.days {
-		for _, shift := range s.shifts(d, posts) {
-			for _, t := range shift.Assignments {
-				if !slices.Contains(all, t.Post) {
-					all = append(all, t.Post)
+		for _, shift := range s.shiftsOn(d, posts) {
+			for _, assignment := range shift.Assignments {
+				if !slices.Contains(all, assignment.Post) {
+					all = append(all, assignment.Post)
 				}
 			}
 		}
@@ -325,5 +325,5 @@ func (s *schedule) postsOfWeek(posts []string) []string {
 	return all
 }
 
-// length returns the number of days of a roster that was made from a table.
-func (r *Roster) length() int { return len(r.Shifts[0].Assignments[0].Persons) }
+// dayCount returns the number of days of a roster that was made from a table.
+func (r *Roster) dayCount() int { return len(r.Shifts[0].Assignments[0].Persons) }
