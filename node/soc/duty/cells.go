@@ -14,7 +14,8 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// rangeSeparators normalizes the separators that people write between the two ends of a range.
+// rangeSeparators rewrites as "~" the separators that people write between the two ends of a range. A plain hyphen is
+// left alone, because it also occurs inside dates.
 var rangeSeparators = strings.NewReplacer("——", "~", "--", "~", "—", "~", "–", "~", "－", "-", "～", "~", "〜", "~", "至", "~", "到",
 	"~", " - ", "~", " to ", "~")
 
@@ -75,7 +76,8 @@ func parseWeekdays(cell string) (set weekdays) {
 	return set
 }
 
-// parseNamedWeekdays is like parseWeekdays, for a cell that may also hold a date, so bare digits are not weekdays.
+// parseNamedWeekdays is like parseWeekdays, but for a cell that may hold a date instead. It therefore does not accept
+// bare digits as weekdays.
 func parseNamedWeekdays(cell string) weekdays {
 	// 日 means Sunday, but after a number it means the day of the month, as 号 does.
 	isChineseDate := strings.ContainsAny(cell, "日号") && strings.ContainsFunc(cell, unicode.IsDigit)
@@ -93,9 +95,11 @@ var (
 	hyphenatedRange = regexp.MustCompile(`^(\d{4}-\d\d?-\d\d?|\d{8}|[^-]*[月日号/.][^-]*)-(.+)$`)
 )
 
-// parseDays parses dates and ranges of dates. A date without a year gets the year that puts it closest to near.
+// parseDays parses a list of dates and ranges of dates. A date without a year gets the year that puts it closest to the
+// previous date in the list or, for the first date, to near.
 func parseDays(cell string, near time.Time) (days []time.Time, err error) {
 	for _, part := range strings.FieldsFunc(normalizeRange(cell), isListSeparator) {
+		// Remove any weekday, as in 1月4日(周一). It is checked against the date below.
 		namedWeekdays := weekdayWord.FindAllString(part, -1)
 		part = strings.TrimSpace(emptyParens.ReplaceAllString(weekdayWord.ReplaceAllString(part, ""), ""))
 		if !strings.Contains(part, "~") {
@@ -113,6 +117,7 @@ func parseDays(cell string, near time.Time) (days []time.Time, err error) {
 			return nil, err
 		case last.Before(first):
 			return nil, errors.New("the range ends before it begins")
+		// retention is the 400 days for which rosters are kept.
 		case time.Since(first).Abs() > retention || time.Until(last) > retention:
 			return nil, fmt.Errorf("%s is more than 400 days from today", formatDate(last))
 		case len(days)+int(last.Sub(first)/day) >= daysMax:
@@ -132,20 +137,23 @@ func weekdayMismatch(t time.Time) error {
 	return fmt.Errorf("%s is a %s: the date or the weekday is wrong", formatDate(t), t.Weekday())
 }
 
-// parseDay parses one date. If it follows another date in the same cell, its month may be omitted too.
+// parseDay parses one date, whose year may be omitted. If followsDate is set, the date follows another one in the same
+// cell. Its month may then be omitted too, and the form 1-4 is accepted.
 func parseDay(text string, near time.Time, followsDate bool) (time.Time, error) {
 	compact := strings.ReplaceAll(text, " ", "")
 	m := chineseDateWithoutYear.FindStringSubmatch(compact)
 	if m == nil && followsDate {
 		m = monthDayPair.FindStringSubmatch(compact)
 	}
-	// The first date of a cell is ambiguous if it has the form 1-4, or has no month. m[1] is the month, m[2] the day.
+	// The first date of a cell is ambiguous if it has the form 1-4, or has no month. In a match, m[1] is the month and
+	// m[2] is the day.
 	isBarePair := m == nil && monthDayPair.MatchString(compact)
 	lacksMonth := m != nil && m[1] == "" && !followsDate
 	switch {
 	case isBarePair || lacksMonth:
 		return time.Time{}, errors.New("write the date like 2027-01-04 or 1月4日")
 	case m == nil:
+		// No short form matched, so parse a complete date. It must not include a time of day.
 		d, err := document.ParseDate(strings.TrimSpace(text), Zone)
 		if err == nil && d.In(Zone).Format("15:04") != "00:00" {
 			err = errors.New("put the time of day in the column of hours (时间)")
@@ -165,6 +173,7 @@ func parseDay(text string, near time.Time, followsDate bool) (time.Time, error) 
 			best = t
 		}
 	}
+	// time.Date normalizes an invalid date such as 30 February, which changes its month or day.
 	if int(best.Month()) != month || best.Day() != dayOfMonth {
 		return best, errors.New("there is no such day")
 	}
@@ -181,7 +190,8 @@ const (
 	noTime        = -1
 )
 
-// shiftHours is a shift as a table gives it. start and end are minutes of the day.
+// shiftHours is a shift as a table gives it. start and end are minutes since midnight, or noTime if the table does not
+// give them.
 type shiftHours struct {
 	name       string
 	start, end int
@@ -191,6 +201,7 @@ var noHours = shiftHours{start: noTime, end: noTime}
 
 func formatClock(minutes int) string { return fmt.Sprintf("%02d:%02d", minutes/60, minutes%60) }
 
+// clockPattern matches a time of day, such as 8:30, 8pm, 下午3点半 or 次日8:00. It has six groups; see parseClock.
 const clockPattern = `(?:当[日天]|[次翌]日|第二天|next day)?\s*(凌晨|早[上晨]?|上午|中午|下午|晚上?)?\s*(\d{1,2})(?::(\d\d)(?::00)?|[点时](半|\d\d?)?分?|())\s*([ap]m)?`
 
 var (
@@ -199,9 +210,11 @@ var (
 	wholeDay   = regexp.MustCompile(`24\s*(小时|h)`)
 )
 
-// parseClock converts the six groups of clockPattern to minutes of the day. m[0] is the Chinese part of the day, such
-// as 下午 (afternoon) or 晚 (evening). m[1] is the hour, m[2] or m[3] the minutes (半 means 30), and m[5] am or pm. m[4] is
-// always empty.
+// parseClock converts the six groups of clockPattern to minutes since midnight.
+//
+// m[0] is the Chinese part of the day: 凌晨 (before dawn), 中午 (midday), 下午 (afternoon), 晚 (evening) or a word for
+// morning. m[1] is the hour. The minutes are in m[2] if they follow a colon, and in m[3] if they follow 点 or 时
+// (o'clock), where 半 means 30. m[4] is the empty alternative for an hour without minutes. m[5] is am or pm.
 func parseClock(m []string) (int, error) {
 	hour := atoiOrZero(m[1])
 	minute := atoiOrZero(m[2] + strings.ReplaceAll(m[3], "半", "30"))
@@ -209,7 +222,7 @@ func parseClock(m []string) (int, error) {
 	evening := strings.HasPrefix(partOfDay, "晚")
 	beforeDawn := partOfDay == "凌晨"
 	afternoon := partOfDay == "下午"
-	justAfterNoon := partOfDay == "中午" && hour < 3 // 中午 means midday
+	justAfterNoon := partOfDay == "中午" && hour < 3 // 中午1点 (1 o'clock at midday) is 13:00
 	switch {
 	case hour == 12 && (evening || beforeDawn || amOrPM == "am"):
 		hour = 0
@@ -237,9 +250,11 @@ func parseHours(cell string) (h shiftHours, err error) {
 		text = strings.Replace(text, m[0], "", 1)
 		err = errors.Join(err, errEnd)
 	} else if m := clockAlone.FindStringSubmatch(text); m != nil && strings.ContainsAny(m[0], ":点时") {
+		// There is only a start time. It needs a colon, 点 or 时, so that a bare number stays part of the name.
 		h.start, err = parseClock(m[1:])
 		text = strings.TrimSuffix(text, m[0])
 	}
+	// A remaining colon or range sign means further times, or times that could not be parsed.
 	if strings.ContainsAny(strings.Trim(text, ": "), ":~") {
 		err = errors.New("write one shift's hours like 08:00-20:00")
 	}
@@ -273,13 +288,14 @@ var (
 // maxNameWords is how many words of a cell one name may span. A name padded with spaces has one word per character.
 const maxNameWords = 4
 
-// find returns the IDs of the persons in a cell. Names may be padded, and followed by a telephone number, or by the
-// person's unit or title.
+// find returns the IDs of the persons in a cell. Names may be padded with spaces, and may be followed by a telephone
+// number, or by the person's unit (organisation) or title.
 func (p personFinder) find(cell string) (ids []string, err error) {
 	cell = document.Fold(strings.ReplaceAll(cell, "\n", "、"))
 	if slices.Contains(emptyCellValues, cell) {
 		return nil, nil
 	}
+	// The whole cell may be one person's ID or unambiguous name.
 	if person := p.view.Person(cell); person != nil {
 		return []string{person.ID}, nil
 	}
@@ -308,6 +324,7 @@ func (p personFinder) takeName(words []string) (id string, rest []string, err er
 		name := strings.Join(words[:n], "")
 		found := p.byName[nameKey(name)]
 		rest := words[n:]
+		// A person's ID takes precedence over names.
 		if person := p.view.Person(name); person != nil && person.ID == name {
 			found = []*directory.Person{person}
 		}

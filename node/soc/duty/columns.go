@@ -19,15 +19,15 @@ const (
 	RowsMax       = 10_000
 	// A roster may reach 400 days before and after today.
 	daysMax     = 2*400 + 1
-	cellDaysMax = 200_000 // cells of names, each counted once per day that it applies to
-	rotationMax = 62      // persons in the rotation of one Assignment
+	cellDaysMax = 200_000 // limit on the cells with names, where a cell counts once for each day that it applies to
+	rotationMax = 62      // limit on the persons who take turns in one Assignment
 	shiftsMax   = 6
 )
 
 const dayShift, nightShift = "day_shift", "night_shift"
 
-// Fields returns the columns of a roster table. Those with an example form the template. A post is a duty role: Leader,
-// Officer, Analyst or Backup.
+// Fields returns the fields to which the columns of a roster table can be mapped. The fields that have an example form
+// the template. A post is a duty role: Leader, Officer, Analyst or Backup.
 func Fields() []table.Field {
 	words := strings.Fields
 	return []table.Field{
@@ -66,8 +66,8 @@ type personColumn struct {
 	dates    string
 }
 
-// nameHeading means "name". It is not an alias of a field, because it also appears in a second row of headings, below a
-// post.
+// nameHeading means "name". It is not an alias of any field, because it also appears in a second row of headings, below
+// the heading of a post.
 const nameHeading = "姓名"
 
 // postWords maps each word for a post to that post. Generic words such as "persons" map to Officer.
@@ -110,8 +110,9 @@ func postWordsLongestFirst() []string {
 	})
 }
 
-// headingFieldPrefix begins the name of a derived field. A column of names can have almost any heading, so each such
-// column gets a field of its own, named after that heading.
+// headingFieldPrefix begins the name of a derived field, which is a field that is made up for one column of names. Such
+// a column can have almost any heading, and the table reader maps only one column to each field. Each such column
+// therefore gets its own field, named after its heading.
 const headingFieldPrefix = "persons:"
 
 // parseColumnHeading parses the heading of a column of names. The heading may give a post (值班员2), a shift and a post
@@ -138,8 +139,8 @@ func parseColumnHeading(heading string) (c personColumn, ok bool) {
 	return c, err == nil && (namesShift || givesHours)
 }
 
-// withTwoRowHeadings adds fields for headings of two rows, such as 白班 above 值班员. The table reader joins only the
-// headings that it knows.
+// withTwoRowHeadings adds a derived field for each combination of a shift and a post, such as 白班 (day shift) above 值班员
+// (duty officer). The table reader joins two rows of headings only if the joined text is the alias of a field.
 func withTwoRowHeadings(fields []table.Field) []table.Field {
 	for _, f := range fields {
 		if !slices.Contains(Posts(), f.Name) {
@@ -157,15 +158,16 @@ func withTwoRowHeadings(fields []table.Field) []table.Field {
 	return fields
 }
 
-// scanColumns returns the columns of a file, and ignores errors. At this stage, two headings may still map to one
-// field, which is an error. That is resolved once each heading has its own field, and the real read reports any error
-// that remains.
+// scanColumns returns the columns of a file, and ignores errors. Two headings may still map to one field at this stage,
+// which the table reader reports as an error. readTable resolves that by giving each heading its own field. Its final
+// read reports any error that remains.
 func scanColumns(source *table.Source, o table.Options) []table.Column {
 	summary, _ := source.Scan(table.Scanner{Options: o}, func(table.Row) error { return nil })
 	return summary.Columns
 }
 
-// readTable reads a file and finds its columns of names, keyed by normalized heading.
+// readTable reads a file and finds its columns of names, keyed by normalized heading. mapping holds the fields that the
+// user has chosen for some headings.
 func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]personColumn, error) {
 	source, err := table.Open(content, RowsMax)
 	if err != nil {
@@ -191,6 +193,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 		scannedColumns = scanColumns(source, options)
 	}
 	columns := map[string]personColumn{}
+	// summaryFields holds the field that the summary shows to the user for each column of names, by normalized heading.
 	summaryFields := map[string]string{}
 	for _, column := range scannedColumns {
 		headingKey := document.Heading(column.Heading)
@@ -199,21 +202,23 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 		if !ok {
 			continue
 		}
+		// Remove any mapping of this heading, in whatever spelling. It is replaced below.
 		maps.DeleteFunc(options.Mapping, func(heading, _ string) bool { return document.Heading(heading) == headingKey })
-		// If this column repeats the heading of an earlier one, leave it unmapped.
+		// Two columns with exactly the same heading would share a derived field, but the table reader maps only one
+		// column to a field.
 		_, seenBefore := columns[headingKey]
 		hasSameHeading := func(other table.Column) bool {
 			return other.Heading == column.Heading && other.Field != column.Field
 		}
 		if seenBefore && slices.ContainsFunc(scannedColumns, hasSameHeading) {
-			// the table reader maps only one column to a field; the cells are still read, by their position
+			// Leave the heading unmapped. The cells of both columns are still read, by their position.
 			options.Mapping[column.Heading] = ""
 			continue
 		}
 		columns[headingKey] = parsed
 		summaryFields[headingKey] = cmp.Or(userField, headingFieldPrefix+column.Heading)
 		options.Mapping[column.Heading] = headingFieldPrefix + column.Heading
-		// A heading that names only a post is shown as that post's field.
+		// A column whose heading names only a post is shown as that post's field.
 		if parsed.hours == noHours && parsed.weekdays == 0 && parsed.dates == "" && !userMapped {
 			summaryFields[headingKey] = parsed.post
 		}
@@ -248,8 +253,9 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	return t, columns, err
 }
 
-// classifyColumn determines the post, hours and days of a column of names. A heading that is more specific than its
-// field takes precedence, unless the user has chosen the field.
+// classifyColumn reports whether a column holds names, and returns its post, hours and days. field is the field to
+// which the column is mapped, if any. The post or shift in the heading takes precedence over that field, unless the
+// user has chosen the field.
 func classifyColumn(heading, field string, userMapped bool) (personColumn, bool) {
 	c, parsed := parseColumnHeading(heading)
 	if !parsed {

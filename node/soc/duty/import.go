@@ -19,11 +19,15 @@ import (
 // Imported is the result of importing a roster table. A roster lists the shifts of a day and, for each post (a duty
 // role, such as leader), the persons who take it in rotation. A watch is one shift on one day.
 //
-// A table of dates may yield several rosters. Roster is only the first of them, so displays should use Watches, which
-// lists every watch that the table sets. If there are Faults, Roster is nil and nothing is applied.
+// A table of dates may yield several rosters. Roster is only the first of them, so displays should use Watches. Watches
+// lists every watch that the table sets; for a table of weekdays, it lists one week.
+//
+// If there are Faults (errors in the table, at most 200), Roster is nil and nothing is applied. Applied is also false
+// after a dry run. Notes tells the user what the import assumed or left out.
 type Imported struct {
-	Roster  *Roster        `json:"roster,omitempty" doc:"the first that the table gives; one with dates may give several, so show watches; none with faults"`
-	Watches []Watch        `json:"watches" doc:"every shift that the table sets, with names; a week of a table of weekdays"`
+	Roster  *Roster `json:"roster,omitempty" doc:"the first that the table gives; one with dates may give several, so show watches; none with faults"`
+	Watches []Watch `json:"watches" doc:"every shift that the table sets, with names; a week of a table of weekdays"`
+	// Weekly is true if the table has weekdays instead of dates, and so repeats every week.
 	Weekly  bool           `json:"weekly,omitempty" doc:"the table has weekdays and no dates, and repeats"`
 	Applied bool           `json:"applied" doc:"false after a trial, and with faults"`
 	Faults  []Fault        `json:"faults" doc:"the first 200"`
@@ -33,6 +37,8 @@ type Imported struct {
 
 // Import applies a roster table, or none of it if any row is invalid. A table of weekdays repeats from today on, like a
 // roster given to SetRoster. A table of dates sets those days, and leaves all others as they were planned.
+//
+// The returned watches include the site's swaps, in which one person stands in for another.
 func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Mapping, dryRun bool) (Imported, error) {
 	out := Imported{Watches: []Watch{}, Faults: []Fault{}, Notes: []string{}}
 	if len(content) > TableBytesMax {
@@ -114,14 +120,16 @@ func (s Shift) exceedsLimits() bool {
 func planRosters(
 	t *table.Table, columns map[string]personColumn, people *directory.View, existing map[string]*Roster,
 ) (*schedule, []*Roster, []Fault) {
-	// A date without a year is placed close to near, which starts as the current time.
+	// A date without a year gets the year that puts it closest to referenceDate. That is the current time at first, and
+	// then the last date read.
 	r := rowReader{people: newPersonFinder(people), columns: columns, skipped: t.Summary.Skipped, referenceDate: time.Now()}
 	for _, row := range t.Rows {
 		r.readRow(row)
 		if len(r.faults) == faultsMax {
 			return nil, nil, r.faults
 		}
-		// totalDays counts each cell of names once for every day that it applies to.
+		// Limit the work that one table can cause. totalDays adds up, for each cell that names persons, the number of
+		// days that the cell applies to.
 		if r.totalDays > cellDaysMax {
 			return nil, nil, []Fault{
 				{
@@ -150,7 +158,8 @@ func planRosters(
 	if len(r.faults) > 0 {
 		return nil, nil, r.faults
 	}
-	// The index of the first day from today on is the number of past days. Only a site's first roster may set those.
+	// s.days is sorted, so the index of the first day that is not in the past equals the number of past days. It is -1
+	// if all days are in the past. Only a site's first roster may set past days.
 	if pastDays := slices.IndexFunc(s.days, func(d time.Time) bool { return formatDate(d) >= today }); pastDays < 0 {
 		return nil, nil, []Fault{
 			{
@@ -176,6 +185,7 @@ func (s *schedule) merge(existing map[string]*Roster, rosters []*Roster) map[str
 	for _, d := range s.days {
 		inTable[formatDate(d)] = true
 	}
+	// Keep the roster that was in force at the start of the retention period, and all later ones.
 	oldestRetained := cmp.Or(inForce(existing, formatDate(time.Now().Add(-retention))), &Roster{}).From
 	maps.DeleteFunc(merged, func(from string, _ *Roster) bool {
 		// Drop the rosters that the table replaces and those past retention. A weekly table also replaces all later
@@ -185,8 +195,9 @@ func (s *schedule) merge(existing map[string]*Roster, rosters []*Roster) map[str
 	})
 	for _, r := range rosters {
 		merged[r.From] = r
-		// Unless another roster begins the day after this one ends, resume the earlier roster then, or leave the posts
-		// vacant.
+		// A roster stays in force until the next one begins, so a roster from a table of dates needs a successor. If
+		// none begins on the day after it ends, resume the earlier roster on that day, or leave the posts vacant if
+		// there is none.
 		dayAfter := formatDate(timeAt(r.From, "00:00").AddDate(0, 0, r.dayCount()))
 		if s.weekly || inTable[dayAfter] || existing[dayAfter] != nil {
 			continue
@@ -227,10 +238,12 @@ func (r *Roster) resumedFrom(from string) *Roster {
 // vacatedFrom returns a roster that begins on the day from and has the posts of r, all vacant. It follows the end of a
 // table. Vacant posts are reported as gaps, whereas a repetition of the table would put the wrong persons on duty.
 func (r *Roster) vacatedFrom(from string) *Roster {
+	// An empty person ID stands for a vacant post.
 	return r.withPersons(from, func([]string) []string { return []string{""} })
 }
 
-// withPersons returns a copy of r that begins on another day, with each rotation replaced by the result of persons.
+// withPersons returns a copy of r that begins on the day from. Each rotation, the list of persons who take a post in
+// turn, is replaced by the result of newRotation.
 func (r *Roster) withPersons(from string, newRotation func([]string) []string) *Roster {
 	copied := &Roster{From: from, Shifts: slices.Clone(r.Shifts)}
 	for i, s := range r.Shifts {

@@ -43,7 +43,8 @@ type Roster struct {
 	Shifts []Shift `json:"shifts" minItems:"1" maxItems:"6"`
 }
 
-// Shift is a daily shift, which lasts until the next one begins.
+// Shift defines a shift that recurs every day. It lasts until the next shift begins. Its occurrence on one particular
+// day is a Watch.
 type Shift struct {
 	Name        string       `json:"name" minLength:"1" maxLength:"32"`
 	Start       string       `json:"start" doc:"08:00, Beijing time"`
@@ -57,7 +58,8 @@ type Assignment struct {
 	Persons []string `json:"persons" maxItems:"62" doc:"one a day from the roster's first day on, then again; an empty one leaves the day open"`
 }
 
-// Swap assigns one post of one shift to another person.
+// Swap assigns one post of one watch to another person. Start may be any time within the watch. An empty Person leaves
+// the post vacant.
 type Swap struct {
 	Start  time.Time `json:"start" doc:"any moment of the watch"`
 	Post   string    `json:"post" enum:"leader,officer,analyst,backup"`
@@ -256,7 +258,7 @@ func (svc *Service) Swap(ctx context.Context, s Swap) error {
 		append(changes, svc.swaps.Put(doc))...)
 }
 
-// Watches lists the shifts that overlap the interval from from to to.
+// Watches lists the watches that overlap the interval between from and to.
 func (svc *Service) Watches(from, to time.Time) ([]Watch, error) {
 	v, errPeople := svc.loadDirectory()
 	swaps, errSwaps := svc.swaps.All()
@@ -314,7 +316,7 @@ func (w *Watch) resolveHolder(
 		id = swap.Person
 	}
 	p := v.Person(id)
-	if w.End.After(now) { // current absences do not apply to past shifts
+	if w.End.After(now) { // current absences do not apply to past watches
 		// Acting returns the person, or a deputy if the person is absent.
 		p = v.Acting(id, w.Start)
 	}
@@ -324,7 +326,7 @@ func (w *Watch) resolveHolder(
 	return PostHolder{Post: assignment.Post, Person: p.ID, Name: p.Name, Substitute: p.ID != planned}
 }
 
-// At returns the shift at time t, or nil if no roster applies then.
+// At returns the watch at time t, or nil if no roster applies then.
 func (svc *Service) At(t time.Time) (*Watch, error) {
 	list, err := svc.Watches(t, t.Add(time.Nanosecond))
 	if len(list) == 0 {

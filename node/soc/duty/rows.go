@@ -14,8 +14,9 @@ import (
 
 // Fault is an error in a row of a roster table.
 type Fault struct {
-	Sheet  string `json:"sheet,omitempty"`
-	Row    int    `json:"row"`
+	Sheet string `json:"sheet,omitempty"`
+	Row   int    `json:"row"`
+	// Column is the heading of the column.
 	Column string `json:"column,omitempty" doc:"its heading"`
 	Value  string `json:"value,omitempty"`
 	Text   string `json:"text"`
@@ -41,10 +42,12 @@ type rowNamesColumn struct {
 	field string
 }
 
-// rowReader turns the rows of a table into entries.
+// rowReader turns the rows of a table into entries. It identifies each cell of a row by a key called its field. The
+// field is a fixed name such as "date" or "shift" or, for a column of persons' names, the column's index.
 type rowReader struct {
 	people  personFinder
-	columns map[string]personColumn // by document.Heading
+	columns map[string]personColumn // the columns that hold names, by normalized heading
+	// skipped holds the rows that are not part of the table, such as titles, which may name the month.
 	skipped []table.Skip
 
 	entries   []entry
@@ -69,6 +72,7 @@ func (r *rowReader) addFault(fault Fault, err error) {
 	}
 }
 
+// faultAt returns a Fault that locates a cell of the current row. An empty field stands for the whole row.
 func (r *rowReader) faultAt(field string) Fault {
 	return Fault{
 		Sheet:  r.row.Sheet,
@@ -137,14 +141,15 @@ func (r *rowReader) loadCells(row table.Row) {
 	}
 }
 
+// readRow adds one entry for each column of names in the row, or records the row's faults.
 func (r *rowReader) readRow(row table.Row) {
 	r.loadCells(row)
 	if row.Fault != "" {
 		r.addFault(r.faultAt(""), errors.New(row.Fault))
 		return
 	}
-	// This row is a second row of headings, such as 姓名 (name), 职务 (title) and 电话 (telephone) below a post. Only the
-	// name columns are read.
+	// Check whether this row is a second row of headings, such as 姓名 (name), 职务 (title) and 电话 (telephone) below a
+	// post. Such a row gives no entries. It only determines which columns hold names.
 	if slices.ContainsFunc(r.nameColumns, func(c rowNamesColumn) bool {
 		return document.Heading(r.cells[c.field]) == nameHeading
 	}) {
@@ -156,9 +161,11 @@ func (r *rowReader) readRow(row table.Row) {
 			r.nonNameColumns[c.field] = secondHeading != nameHeading && secondHeading != "" &&
 				secondHeading != document.Heading(r.headings[c.field])
 		}
+		// The next row must not repeat these headings as "same as above".
 		r.cells = nil
 		return
 	}
+	// rowEntry holds the days, hours and post that all of the row's entries start from.
 	var rowEntry entry
 	field, err := r.readDays(&rowEntry)
 	if err == nil {
@@ -228,7 +235,8 @@ func (r *rowReader) readDays(e *entry) (field string, err error) {
 	return "", nil
 }
 
-// readShift reads the shift and the post of a row.
+// readShift reads the shift and the post of a row. Any of the five cells may hold a post, a shift's name or times, and
+// the first value found for each wins. On error it also returns the field concerned.
 func (r *rowReader) readShift(e *entry) (field string, err error) {
 	e.hours = noHours
 	for _, field := range []string{"post", "shift", "hours", "start", "end"} {
@@ -284,6 +292,8 @@ func (r *rowReader) readCell(e *entry, c rowNamesColumn) (err error) {
 	case c.weekdays != 0 && e.days != nil:
 		e.days = slices.DeleteFunc(slices.Clone(e.days), func(d time.Time) bool { return !c.weekdays.has(d) })
 		if len(e.days) == 0 {
+			// None of the row's days is on this column's weekdays. days is now empty but not nil, so the entry applies
+			// to no day.
 			e.weekdays = 0
 		}
 	}

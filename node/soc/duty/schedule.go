@@ -11,7 +11,8 @@ import (
 )
 
 // slot is one shift on one day of an imported duty table. A post is a role in a shift: leader, officer, analyst or
-// backup.
+// backup. The embedded shiftHours has the shift's name, and its start and end in minutes of the day. A start or end
+// that the table does not give has the value unstated.
 type slot struct {
 	shiftHours
 	posts map[string][]string // person IDs by post; a post with a column but no person is vacant
@@ -19,17 +20,19 @@ type slot struct {
 	location Fault
 }
 
+// add adds persons to a post, skipping duplicates.
 func (s *slot) add(post string, persons []string) {
 	list := s.posts[post]
 	for _, id := range persons {
-		if !slices.Contains(list, id) && len(list) <= len(Posts()) { // one person too many suffices to report the error
+		if !slices.Contains(list, id) && len(list) <= len(Posts()) { // A shift has one person for each of the Posts. The list stops growing at one more than that, which is enough for assignPosts to report that there are too many.
 			list = append(list, id)
 		}
 	}
 	s.posts[post] = list
 }
 
-// schedule holds a table's shifts for each day.
+// schedule holds a duty table's shifts for each day. It is built from entries. An entry is one cell of the table: the
+// persons who take a post during a shift on some days.
 type schedule struct {
 	weekly bool
 	days   []time.Time // in order; for a weekly table, seven from today
@@ -74,10 +77,11 @@ func (s *schedule) fillHours(entries []entry, current *Roster) {
 			continue
 		}
 		if other, hasStart := known[h.name]; hasStart {
+			// Take the missing values from the other row.
 			*h = h.withDefaults(other)
 			continue
 		}
-		if strings.HasPrefix(h.name, allDay) { // an all-day shift begins with the table's first shift
+		if strings.HasPrefix(h.name, allDay) { // An all-day shift becomes an entry without hours, which applies to the whole day.
 			*h = noHours
 			continue
 		}
@@ -98,8 +102,8 @@ func (s *schedule) fillHours(entries []entry, current *Roster) {
 // minuteOf converts a time of the form HH:MM to minutes of the day.
 func minuteOf(start string) int { return atoiOrZero(start[:2])*60 + atoiOrZero(start[3:]) }
 
-// addEntries sorts entries, the table's cells of names, into days and shifts. If no entry has a date, the table is weekly.
-// current is the roster in force, which supplies a start time if the table gives none.
+// addEntries sorts entries into days and shifts. If no entry has a date, the table is weekly. current is the roster in
+// force, which supplies a start time if the table gives none.
 func (s *schedule) addEntries(entries []entry, current *Roster) {
 	s.slots = map[int64]map[int]*slot{}
 	s.shiftNames = map[int]string{}
@@ -142,6 +146,7 @@ func (s *schedule) addEntries(entries []entry, current *Roster) {
 	slices.SortFunc(s.days, time.Time.Compare)
 }
 
+// addEntry adds the persons of e to their shift on day d.
 func (s *schedule) addEntry(d time.Time, e entry) {
 	if s.slots[d.Unix()] == nil {
 		s.slots[d.Unix()] = map[int]*slot{}
@@ -180,7 +185,7 @@ func (s *slot) covers(minute int) bool {
 // fall on the next day. An end equal to the start means 24 hours.
 func lastMinuteBefore(start, end int) int { return (end - start + minutesPerDay - 1) % minutesPerDay }
 
-// shiftsOn returns the shifts of a day, each post with one person or an empty ID.
+// shiftsOn returns the shifts of day d, each post with one person or an empty ID.
 func (s *schedule) shiftsOn(d time.Time, posts []string) (list []Shift) {
 	slots := maps.Clone(s.slots[d.Unix()])
 	allDaySlot := slots[noTime]
@@ -196,8 +201,9 @@ func (s *schedule) shiftsOn(d time.Time, posts []string) (list []Shift) {
 	if s.weekly && d.Equal(s.days[0]) {
 		yesterday = s.days[6] // the week repeats, so its last day precedes its first
 	}
-	// running is the latest shift that has begun, which at first is yesterday's last shift. Adding dayOffset to a
-	// minute of today gives the minute counted from the start of that shift's day.
+	// running is the latest shift that has begun, which at first is yesterday's last shift. running.covers counts
+	// minutes from the midnight before that shift began. dayOffset converts a minute of today to that scale: it is a
+	// whole day while running is yesterday's shift, and 0 afterwards.
 	var running *slot
 	dayOffset := minutesPerDay
 	for _, start := range s.starts {
@@ -301,6 +307,7 @@ func (s *schedule) rosters(posts []string) (list []*Roster) {
 			list = append(list, &Roster{From: formatDate(d), Shifts: shifts})
 			continue
 		}
+		// Extend each rotation of the last roster with this day's person.
 		for j, shift := range list[len(list)-1].Shifts {
 			for k := range shift.Assignments {
 				shift.Assignments[k].Persons = append(shift.Assignments[k].Persons, shifts[j].Assignments[k].Persons...)
@@ -325,5 +332,6 @@ func (s *schedule) postsOfWeek(posts []string) []string {
 	return all
 }
 
-// dayCount returns the number of days of a roster that was made from a table.
+// dayCount returns the number of days of a roster that was made from a table. All its rotations have one person per
+// day.
 func (r *Roster) dayCount() int { return len(r.Shifts[0].Assignments[0].Persons) }
