@@ -16,10 +16,10 @@ import (
 )
 
 const (
-	listMax                = 100 // incidents or warnings in one response
-	openMax                = 20  // cases that one platform's reports may keep open
-	receiptsPerPlatformMax = 200 // the oldest settled receipts are removed beyond this
-	platformsMax           = 64  // per site
+	listMax                 = 100 // incidents or warnings in one response
+	openCasesPerPlatformMax = 20  // cases that one platform's reports may keep open
+	receiptsPerPlatformMax  = 200 // the oldest settled receipts are removed beyond this
+	platformsMax            = 64  // per site
 )
 
 // Service serves third-party platforms. It is safe for concurrent use.

@@ -18,9 +18,9 @@ import (
 
 const (
 	caseSource = "department" // the Source of the cases that platforms report
-	// openTimeout is how long a call may take to open a case. After that, a repeated call for the same report assumes
+	// caseOpeningTimeout is how long a call may take to open a case. After that, a repeated call for the same report assumes
 	// that the first one has failed, and opens the case itself.
-	openTimeout = time.Minute
+	caseOpeningTimeout = time.Minute
 )
 
 // Report holds the fields common to the incidents and warnings that a third-party platform reports. ID is the
@@ -84,69 +84,69 @@ func (s *Service) ReportWarning(ctx context.Context, platform identity.Site, r W
 // openOnce opens a case for a report, unless the platform's reference has already opened one. note, if not empty, is
 // added to the case once.
 func (s *Service) openOnce(
-	ctx context.Context, platform identity.Site, reference string, o cases.OpenRequest, note string,
+	ctx context.Context, platform identity.Site, reference string, request cases.OpenRequest, note string,
 ) (ReportedCase, error) {
 	// Give up well before a repeated call may take over.
-	ctx, cancel := context.WithTimeout(ctx, openTimeout/2)
+	ctx, cancel := context.WithTimeout(ctx, caseOpeningTimeout/2)
 	defer cancel()
-	sum := gmcrypto.SM3(fmt.Appendf(nil, "%s %s %s", platform, o.Kind, reference))
+	sum := gmcrypto.SM3(fmt.Appendf(nil, "%s %s %s", platform, request.Kind, reference))
 	who := platformCaller(platform)
 	id := hex.EncodeToString(sum[:16])
-	o.Source = caseSource
-	o.Informant = who.Name + " " + reference
+	request.Source = caseSource
+	request.Informant = who.Name + " " + reference
 
-	r, err := s.receipts.Get(id)
-	var v cases.View
+	rcpt, err := s.receipts.Get(id)
+	var opened cases.View
 	switch {
 	case errors.Is(err, docstore.ErrUnknown):
-		r = &receipt{Head: docstore.Head{ID: id}, Platform: platform, Reference: reference, FirstReceived: time.Now()}
+		rcpt = &receipt{Head: docstore.Head{ID: id}, Platform: platform, Reference: reference, FirstReceived: time.Now()}
 	case err != nil:
 		return ReportedCase{}, err
-	case r.Number != "":
-		return ReportedCase{Number: r.Number, Repeated: true}, nil
+	case rcpt.Number != "":
+		return ReportedCase{Number: rcpt.Number, Repeated: true}, nil
 	// A receipt without a number belongs to an earlier call that is still running or was interrupted.
 	default:
-		v, err = s.findOpenedCase(ctx, who, o, r.FirstReceived)
+		opened, err = s.findOpenedCase(ctx, who, request, rcpt.FirstReceived)
 		if err != nil {
 			return ReportedCase{}, err
 		}
-		if v.Number == "" && time.Since(r.Changed) < openTimeout {
+		if opened.Number == "" && time.Since(rcpt.Changed) < caseOpeningTimeout {
 			return ReportedCase{}, errInProgress
 		}
 	}
-	repeated := v.Number != ""
+	repeated := opened.Number != ""
 	if !repeated {
-		r, err = s.reserve(ctx, r)
+		rcpt, err = s.reserve(ctx, rcpt)
 		if err != nil {
 			return ReportedCase{}, err
 		}
-		v, err = s.cases.Open(ctx, who, o)
+		opened, err = s.cases.Open(ctx, who, request)
 		if errors.Is(err, cases.ErrInvalid) {
 			// No case was opened. Remove the receipt, so that a corrected report is accepted at once. If the removal
-			// fails, the corrected report has to wait for openTimeout.
-			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(r))
+			// fails, the corrected report has to wait for caseOpeningTimeout.
+			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(rcpt))
 		}
 		if err != nil {
 			return ReportedCase{}, err
 		}
 	}
 	isPlatformNote := func(l cases.Line) bool { return l.What.EN == cases.Noted && l.Who == who.Person }
-	if note != "" && !slices.ContainsFunc(v.Timeline, isPlatformNote) {
-		if _, err := s.cases.Enter(ctx, who, v.Number, cases.Entry{What: cases.Noted, Text: note}); err != nil {
+	if note != "" && !slices.ContainsFunc(opened.Timeline, isPlatformNote) {
+		if _, err := s.cases.Enter(ctx, who, opened.Number, cases.Entry{What: cases.Noted, Text: note}); err != nil {
 			return ReportedCase{}, err
 		}
 	}
-	done := *r
-	done.Number = v.Number
-	err = s.commit(ctx, who.Name, fmt.Sprintf("report filed as %s", v.Number), s.receipts.Put(&done))
-	return ReportedCase{Number: v.Number, Repeated: repeated}, err
+	completed := *rcpt
+	completed.Number = opened.Number
+	err = s.commit(ctx, who.Name, fmt.Sprintf("report filed as %s", opened.Number), s.receipts.Put(&completed))
+	return ReportedCase{Number: opened.Number, Repeated: repeated}, err
 }
 
 var errInProgress = fmt.Errorf("%w: an earlier call with this id is under way", thirdparty.ErrBusy)
 
 // commit stores changes to receipts. A version conflict means that another call is handling the same report.
-func (s *Service) commit(ctx context.Context, object, what string, changes ...docstore.Change) error {
-	err := s.store.Commit(ctx, object, what, changes...)
+func (s *Service) commit(ctx context.Context, object, action string, changes ...docstore.Change) error {
+	err := s.store.Commit(ctx, object, action, changes...)
 	if errors.Is(err, docstore.ErrChanged) {
 		return errInProgress
 	}
@@ -156,14 +156,14 @@ func (s *Service) commit(ctx context.Context, object, what string, changes ...do
 // findOpenedCase returns the case that an earlier call opened before it could complete its receipt, or the zero View if
 // that call opened none. The case is recognized by its Informant, which contains the platform's reference.
 func (s *Service) findOpenedCase(
-	ctx context.Context, who cases.Caller, o cases.OpenRequest, firstReceived time.Time,
+	ctx context.Context, who cases.Caller, request cases.OpenRequest, firstReceived time.Time,
 ) (cases.View, error) {
 	var numbers []string
 	err := s.cases.Each(ctx, who, cases.Filter{
-		Kind: o.Kind,
+		Kind: request.Kind,
 		// The suffix "!" selects this site without its subtree.
 		Scope: s.cases.Log.Site.String() + "!",
-		From:  firstReceived.Add(-openTimeout),
+		From:  firstReceived.Add(-caseOpeningTimeout),
 	}, func(r *cases.Row) bool {
 		if r.Source == caseSource {
 			numbers = append(numbers, r.Number)
@@ -171,7 +171,7 @@ func (s *Service) findOpenedCase(
 		return true
 	})
 	for _, number := range numbers {
-		if v, err := s.cases.View(ctx, who, number); err != nil || v.Informant == o.Informant {
+		if v, err := s.cases.View(ctx, who, number); err != nil || v.Informant == request.Informant {
 			return v, err
 		}
 	}
@@ -180,10 +180,10 @@ func (s *Service) findOpenedCase(
 
 // reserve stores a receipt without a number, within the platform's limits, and returns it as stored.
 func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
-	open := map[string]bool{}
+	openCases := map[string]bool{}
 	who := platformCaller(r.Platform)
 	if err := s.cases.Each(ctx, who, cases.Filter{State: "open"}, func(c *cases.Row) bool {
-		open[c.Number] = true
+		openCases[c.Number] = true
 		return true
 	}); err != nil {
 		return nil, err
@@ -194,11 +194,11 @@ func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 	}
 	// A receipt is settled unless its case is open or its call may still be running.
 	settled := slices.DeleteFunc(slices.Clone(all), func(r *receipt) bool {
-		mayBeRunning := r.Number == "" && time.Since(r.Changed) < openTimeout
-		return open[r.Number] || mayBeRunning
+		mayBeRunning := r.Number == "" && time.Since(r.Changed) < caseOpeningTimeout
+		return openCases[r.Number] || mayBeRunning
 	})
-	if len(all)-len(settled) >= openMax {
-		return nil, fmt.Errorf("%w: %d of its reports are open at the site", thirdparty.ErrBusy, openMax)
+	if len(all)-len(settled) >= openCasesPerPlatformMax {
+		return nil, fmt.Errorf("%w: %d of its reports are open at the site", thirdparty.ErrBusy, openCasesPerPlatformMax)
 	}
 	changes := []docstore.Change{s.receipts.Put(r)}
 	// Version 0 means that the receipt is new. Keep the platform within receiptsPerPlatformMax by removing its oldest
