@@ -18,8 +18,8 @@ import (
 
 const (
 	caseSource = "department" // the Source of the cases that platforms report
-	// caseOpeningTimeout is how long a call may take to open a case. After that, a repeated call for the same report assumes
-	// that the first one has failed, and opens the case itself.
+	// caseOpeningTimeout is how long a call may take to open a case. After that, a repeated call for the same report
+	// assumes that the first one has failed, and opens the case itself.
 	caseOpeningTimeout = time.Minute
 )
 
@@ -44,14 +44,16 @@ type WarningReport struct {
 	Colour string `json:"colour" enum:"red,orange,yellow,blue"`
 }
 
-// ReportedCase identifies the case that a report has opened.
+// ReportedCase identifies the case that a report has opened. Repeated is set if an earlier call with the same ID had
+// already opened it.
 type ReportedCase struct {
 	Number   string `json:"number"`
 	Repeated bool   `json:"repeated" doc:"the site had it before"`
 }
 
-// receipt makes a report idempotent. It is written before the case is opened and completed afterwards, so a repeated
-// call at any node finds either the receipt or the case.
+// receipt makes a report idempotent. Number is the number of the report's case. The receipt is stored without it before
+// the case is opened, and is completed afterwards. A repeated call at any node of the site therefore finds the receipt,
+// and through it the case. Head.Changed is the time at which the receipt was last stored.
 type receipt struct {
 	docstore.Head
 	Platform      identity.Site `json:"platform"`
@@ -89,6 +91,7 @@ func (s *Service) openOnce(
 	// Give up well before a repeated call may take over.
 	ctx, cancel := context.WithTimeout(ctx, caseOpeningTimeout/2)
 	defer cancel()
+	// The receipt's ID is a hash of the values that identify the report.
 	sum := gmcrypto.SM3(fmt.Appendf(nil, "%s %s %s", platform, request.Kind, reference))
 	who := platformCaller(platform)
 	id := hex.EncodeToString(sum[:16])
@@ -104,7 +107,9 @@ func (s *Service) openOnce(
 		return ReportedCase{}, err
 	case rcpt.Number != "":
 		return ReportedCase{Number: rcpt.Number, Repeated: true}, nil
-	// A receipt without a number belongs to an earlier call that is still running or was interrupted.
+	// A receipt without a case number belongs to an earlier call that is still running or was interrupted. If that call
+	// opened the case, this call completes its work. If it did not, this call may open the case only after
+	// caseOpeningTimeout.
 	default:
 		opened, err = s.findOpenedCase(ctx, who, request, rcpt.FirstReceived)
 		if err != nil {
@@ -114,6 +119,7 @@ func (s *Service) openOnce(
 			return ReportedCase{}, errInProgress
 		}
 	}
+	// opened is still the zero value unless an earlier call opened the case.
 	repeated := opened.Number != ""
 	if !repeated {
 		rcpt, err = s.reserve(ctx, rcpt)
@@ -130,6 +136,7 @@ func (s *Service) openOnce(
 			return ReportedCase{}, err
 		}
 	}
+	// Add the note to the case's timeline, unless an earlier call has done so.
 	isPlatformNote := func(l cases.Line) bool { return l.What.EN == cases.Noted && l.Who == who.Person }
 	if note != "" && !slices.ContainsFunc(opened.Timeline, isPlatformNote) {
 		if _, err := s.cases.Enter(ctx, who, opened.Number, cases.Entry{What: cases.Noted, Text: note}); err != nil {
@@ -144,7 +151,8 @@ func (s *Service) openOnce(
 
 var errInProgress = fmt.Errorf("%w: an earlier call with this id is under way", thirdparty.ErrBusy)
 
-// commit stores changes to receipts. A version conflict means that another call is handling the same report.
+// commit stores changes to receipts. object and action describe them in the audit log. A version conflict means that
+// another call is handling the same report.
 func (s *Service) commit(ctx context.Context, object, action string, changes ...docstore.Change) error {
 	err := s.store.Commit(ctx, object, action, changes...)
 	if errors.Is(err, docstore.ErrChanged) {
@@ -178,7 +186,8 @@ func (s *Service) findOpenedCase(
 	return cases.View{}, err
 }
 
-// reserve stores a receipt without a number, within the platform's limits, and returns it as stored.
+// reserve stores a receipt without a case number, and returns it as stored. It fails if too many of the platform's
+// reports are still open.
 func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 	openCases := map[string]bool{}
 	who := platformCaller(r.Platform)
