@@ -208,14 +208,14 @@ func (c alertClass) messages(
 
 func (c alertClass) message(key, link string, title, body notify.Text) notify.Message {
 	return notify.Message{
-		Key:     c.name + "/" + key,
-		Kind:    notify.KindAlert,
-		To:      []notify.Address{{Post: duty.Officer}},
-		Link:    link,
-		Urgent:  c.isUrgent(),
-		Confirm: true,
-		Title:   notify.Text{ZH: c.label.ZH + "：" + title.ZH, EN: c.label.EN + ": " + title.EN},
-		Body:    body,
+		Key:               c.name + "/" + key,
+		Kind:              notify.KindAlert,
+		To:                []notify.Address{{Post: duty.Officer}},
+		Link:              link,
+		Urgent:            c.isUrgent(),
+		NeedsConfirmation: true,
+		Title:             notify.Text{ZH: c.label.ZH + "：" + title.ZH, EN: c.label.EN + ": " + title.EN},
+		Body:              body,
 	}
 }
 

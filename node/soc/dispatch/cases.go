@@ -133,7 +133,7 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		// Confirm asks the recipient to acknowledge the message. This is required only for an urgent notice of an
 		// incident, and only if the notice is not about a deadline and not addressed to roles. For all other notices,
 		// the case itself follows up with its deadlines and receipts.
-		Confirm: n.Case.Kind == cases.KindIncident && n.Urgent && !n.IsDeadline && len(n.Roles) == 0,
+		NeedsConfirmation: n.Case.Kind == cases.KindIncident && n.Urgent && !n.IsDeadline && len(n.Roles) == 0,
 	}
 	// A case of the kind KindPeriod declares a time of heightened protection. Its notices are sent as warnings.
 	if n.Case.Kind == cases.KindPeriod {
@@ -147,7 +147,7 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	}
 	if n.IsDeadline {
 		// "Clock" is the plan's term for a deadline.
-		m.Kind = notify.KindClock
+		m.Kind = notify.KindDeadline
 	}
 	if n.ToDutyOfficer {
 		// A post is a position on the duty roster.

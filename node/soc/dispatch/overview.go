@@ -214,25 +214,25 @@ func (svc *Service) SendTest(ctx context.Context, by string, t TestRequest) ([]*
 		return nil, fmt.Errorf("%w: the channel %q", docstore.ErrUnknown, t.Channel)
 	}
 	m := notify.Message{
-		Key:         testKeyPrefix + docstore.NewID(),
-		Kind:        notify.KindDuty,
-		To:          t.To,
-		TestChannel: t.Channel,
-		Urgent:      true,
-		Confirm:     t.Channel == "",
-		Title:       notify.Text{ZH: "试呼：收到请确认", EN: "Test call: please confirm"},
+		Key:               testKeyPrefix + docstore.NewID(),
+		Kind:              notify.KindDuty,
+		To:                t.To,
+		TestChannel:       t.Channel,
+		Urgent:            true,
+		NeedsConfirmation: t.Channel == "",
+		Title:             notify.Text{ZH: "试呼：收到请确认", EN: "Test call: please confirm"},
 		Body: notify.Text{
 			ZH: by + " 正在测试通知是否可达，并非真实事件。",
 			EN: by + " is testing notifications. This is not an incident.",
 		},
 	}
-	if !m.Confirm {
+	if !m.NeedsConfirmation {
 		m.Title = notify.Text{ZH: "通道测试：" + t.Channel, EN: "Test of the channel " + t.Channel}
 	}
 	if len(m.To) == 0 {
 		m.To = []notify.Address{{Post: duty.Officer}}
 		// an error is ignored here, because Send returns it too
-		if w, _ := svc.Duty.At(time.Now()); w != nil && m.Confirm {
+		if w, _ := svc.Duty.At(time.Now()); w != nil && m.NeedsConfirmation {
 			for _, s := range w.Holders {
 				m.To = append(m.To, notify.Address{Post: s.Post})
 			}

@@ -31,11 +31,11 @@ type dueDelivery struct {
 	deliveryIndex
 
 	// The remaining fields hold the result of the attempt.
-	ended      time.Time
-	err        error
-	summarized bool      // sent as part of a summary
-	throttled  bool      // not attempted, because the chat robot is in the cooldown that follows a rate limit error
-	resume     time.Time // end of the cooldown
+	ended       time.Time
+	err         error
+	summarized  bool      // sent as part of a summary
+	throttled   bool      // not attempted, because the chat robot is in the cooldown that follows a rate limit error
+	cooldownEnd time.Time // end of the cooldown
 }
 
 // batch is the next set of deliveries to send on a channel.
@@ -49,30 +49,30 @@ type batch struct {
 type pendingWork struct {
 	escalations []string                 // IDs of notices whose round has timed out
 	deliveries  map[string][]dueDelivery // by channel
-	next        time.Time
+	wakeAt      time.Time
 }
 
 // findPendingWork collects the escalations and deliveries that are due at now.
 func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 	// Check again within a minute at most, because the wall clock may be changed.
-	work := pendingWork{deliveries: map[string][]dueDelivery{}, next: now.Add(time.Minute)}
+	work := pendingWork{deliveries: map[string][]dueDelivery{}, wakeAt: now.Add(time.Minute)}
 	// due reports whether the given time has passed. For a time in the future, it also lowers work.next to that time if
 	// it is sooner.
-	due := func(dueAt time.Time) bool {
-		if dueAt.After(now) && dueAt.Before(work.next) {
-			work.next = dueAt
+	checkDue := func(dueAt time.Time) bool {
+		if dueAt.After(now) && dueAt.Before(work.wakeAt) {
+			work.wakeAt = dueAt
 		}
 		return !dueAt.After(now)
 	}
-	for _, n := range notices {
+	for _, notice := range notices {
 		// A Calling notice waits for a confirmation, and NextRoundAt is when it escalates to its next round of people.
-		if n.State == Calling && due(n.NextRoundAt) && len(work.escalations) < batchMax {
-			work.escalations = append(work.escalations, n.ID)
+		if notice.State == Calling && checkDue(notice.NextRoundAt) && len(work.escalations) < noticesPerCommit {
+			work.escalations = append(work.escalations, notice.ID)
 		}
-		for index, d := range n.deliveries {
-			if d.State == Waiting && due(d.At) {
+		for index, d := range notice.deliveries {
+			if d.State == Waiting && checkDue(d.At) {
 				work.deliveries[d.Channel] = append(work.deliveries[d.Channel],
-					dueDelivery{notice: n, deliveryIndex: index})
+					dueDelivery{notice: notice, deliveryIndex: index})
 			}
 		}
 	}
@@ -86,7 +86,7 @@ func (n *Notifier) Run(ctx context.Context) error {
 	senders := task.Group{Stop: cancel}
 	defer senders.Wait()
 	defer cancel()
-	busy := map[string]bool{}
+	busyQueues := map[string]bool{}
 	finished := make(chan string)
 	robotPacers := pacers{}
 	for {
@@ -95,7 +95,7 @@ func (n *Notifier) Run(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if len(notices) == 0 && len(busy) == 0 { // an idle node need not load its emergency plan and other settings
+		if len(notices) == 0 && len(busyQueues) == 0 { // an idle node need not load its emergency plan and other settings
 			select {
 			case <-ctx.Done():
 				return nil
@@ -108,23 +108,23 @@ func (n *Notifier) Run(ctx context.Context) error {
 			return err
 		}
 		work := findPendingWork(notices, snap.now)
-		for channel, deliveries := range work.deliveries {
-			c := snap.channel(channel)
-			queue := queueKey(channel, c)
-			if busy[queue] {
+		for channelName, deliveries := range work.deliveries {
+			c := snap.channel(channelName)
+			queue := queueKey(channelName, c)
+			if busyQueues[queue] {
 				continue
 			}
 			b := nextBatch(c, deliveries, func() *pacer { return robotPacers.forChannel(c, snap, notices) })
 			if b.deliveries == nil {
-				if b.retryAt.Before(work.next) {
-					work.next = b.retryAt
+				if b.retryAt.Before(work.wakeAt) {
+					work.wakeAt = b.retryAt
 				}
 				continue
 			}
-			busy[queue] = true
+			busyQueues[queue] = true
 			senders.Go(func() {
 				n.sendBatch(ctx, snap, c, b)
-				n.recordOutcomes(ctx, channel, b.deliveries)
+				n.recordOutcomes(ctx, channelName, b.deliveries)
 				select {
 				case finished <- queue:
 				case <-ctx.Done():
@@ -133,16 +133,16 @@ func (n *Notifier) Run(ctx context.Context) error {
 		}
 		if len(work.escalations) > 0 {
 			if err := n.escalate(ctx, snap, work.escalations); err != nil {
-				work.next = time.Now().Add(ledgerRetryDelay)
+				work.wakeAt = time.Now().Add(ledgerRetryDelay)
 			}
 		}
 		select {
 		case <-ctx.Done():
 			return nil
 		case queue := <-finished:
-			delete(busy, queue)
+			delete(busyQueues, queue)
 		case <-changed:
-		case <-time.After(time.Until(work.next)):
+		case <-time.After(time.Until(work.wakeAt)):
 		}
 	}
 }
@@ -164,11 +164,11 @@ func (n *Notifier) escalate(ctx context.Context, s *snapshot, ids []string) erro
 
 // priority returns 0 for alerts, 1 for other urgent notices and 2 for the rest, so that a warning to a thousand units
 // does not delay the call to the duty officer.
-func priority(n *Notice) int {
+func priority(notice *Notice) int {
 	switch {
-	case n.Kind == KindAlert:
+	case notice.Kind == KindAlert:
 		return 0
-	case n.Urgent:
+	case notice.Urgent:
 		return 1
 	default:
 		return 2
@@ -182,8 +182,8 @@ func compareByPriority(a, b dueDelivery) int {
 	return cmp.Or(a.deliveryIn(a.notice).At.Compare(b.deliveryIn(b.notice).At), a.notice.At.Compare(b.notice.At))
 }
 
-func (i deliveryIndex) deliveryIn(n *Notice) *Delivery {
-	return &n.Rounds[i.round].Deliveries[i.delivery]
+func (i deliveryIndex) deliveryIn(notice *Notice) *Delivery {
+	return &notice.Rounds[i.round].Deliveries[i.delivery]
 }
 
 // channel returns the named channel, or nil if it has been removed.
@@ -271,7 +271,7 @@ func (n *Notifier) recordOutcomes(ctx context.Context, channel string, deliverie
 
 // outcome returns the delivery as updated by the attempt. state is its current state, because it may have been dropped
 // in the meantime.
-func (dd dueDelivery) outcome(state string) Delivery {
+func (dd dueDelivery) outcome(currentState string) Delivery {
 	d := *dd.deliveryIn(dd.notice)
 	if !dd.throttled {
 		d.Tries++
@@ -279,7 +279,7 @@ func (dd dueDelivery) outcome(state string) Delivery {
 	d.State = Accepted
 	d.At = dd.ended.UTC()
 	d.Error = ""
-	d.Summary = dd.summarized
+	d.Summarized = dd.summarized
 	switch {
 	case dd.err == nil:
 		return d
@@ -290,19 +290,19 @@ func (dd dueDelivery) outcome(state string) Delivery {
 	}
 	d.State = Failed
 	d.Error = fmt.Sprintf("%.160s", dd.err)
-	dropped := state != Waiting
+	dropped := currentState != Waiting
 	switch {
 	case dd.throttled && dropped:
 		// The delivery was not attempted, so it has not failed and stays dropped.
-		d.State = state
+		d.State = currentState
 		d.Error = ""
 	case dropped || d.Tries >= maxAttempts || errors.Is(dd.err, gateway.ErrRefused):
 		// The failure is final. ErrRefused is a permanent error.
 		return d
-	case !dd.resume.IsZero():
+	case !dd.cooldownEnd.IsZero():
 		// The robot's rate limit was hit, so retry when its cooldown ends.
 		d.State = Waiting
-		d.At = dd.resume.UTC()
+		d.At = dd.cooldownEnd.UTC()
 	default:
 		pause := initialRetryDelay
 		for range d.Tries - 1 {
@@ -317,40 +317,40 @@ func (dd dueDelivery) outcome(state string) Delivery {
 // gatewayMessage builds the outgoing message. It looks up phone numbers and addresses on every attempt, so that
 // correcting the directory fixes a failing delivery.
 func (s *snapshot) gatewayMessage(site string, dd dueDelivery) gateway.Message {
-	n := dd.notice
-	person := dd.deliveryIn(dd.notice).Person
+	notice := dd.notice
+	personID := dd.deliveryIn(dd.notice).Person
 	language := ""
 	msg := gateway.Message{
-		ID:     fmt.Sprintf("%s-%d-%d", n.ID, dd.round, dd.delivery),
+		ID:     fmt.Sprintf("%s-%d-%d", notice.ID, dd.round, dd.delivery),
 		Site:   site,
-		Kind:   n.Kind,
-		At:     n.At.In(duty.Zone),
-		Urgent: n.Urgent,
-		Drill:  n.Drill,
+		Kind:   notice.Kind,
+		At:     notice.At.In(duty.Zone),
+		Urgent: notice.Urgent,
+		Drill:  notice.Drill,
 	}
-	for _, r := range n.Rounds[dd.round].People {
+	for _, r := range notice.Rounds[dd.round].People {
 		// A delivery without a person serves all the recipients of its round, and uses the default language.
-		if p := s.people.Person(r.Person); p != nil && (person == "" || person == p.ID) {
+		if p := s.directory.Person(r.Person); p != nil && (personID == "" || personID == p.ID) {
 			msg.To = append(msg.To, gateway.Contact{Name: p.Name, Phone: p.Phone, Mail: p.Mail})
-			if person != "" {
+			if personID != "" {
 				language = p.Language
 			}
 		}
 	}
 	if s.rules.Console != "" {
-		msg.Link = s.rules.Console + n.Link
-		if n.Confirm {
+		msg.Link = s.rules.Console + notice.Link
+		if notice.NeedsConfirmation {
 			msg.Link = s.rules.Console + "/inbox"
 		}
 	}
 	// A drill's title begins with the drill mark. In the text, move that mark in front of the whole template.
 	drillPrefix := ""
-	msg.Title = n.Title.In(language)
-	if n.Drill {
+	msg.Title = notice.Title.In(language)
+	if notice.Drill {
 		drillPrefix = drillTitlePrefix.In(language)
 	}
 	fill := strings.NewReplacer("{site}", site, "{title}", strings.TrimPrefix(msg.Title, drillPrefix),
-		"{body}", n.Body.In(language), "{time}", msg.At.Format("01-02 15:04"), "{link}", msg.Link)
+		"{body}", notice.Body.In(language), "{time}", msg.At.Format("01-02 15:04"), "{link}", msg.Link)
 	msg.Text = drillPrefix + strings.TrimSpace(fill.Replace(s.rules.Template.In(language)))
 	return msg
 }

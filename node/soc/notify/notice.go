@@ -38,14 +38,14 @@ type Address struct {
 // These are the kinds of messages that do not concern a case. The others, such as "incident" and "ticket", are named
 // after the kind of case.
 const (
-	KindAlert = "alert"
-	KindClock = "clock"
-	KindDuty  = "duty" // gaps in the roster, test calls, and any kind without a rule
+	KindAlert    = "alert"
+	KindDeadline = "clock"
+	KindDuty     = "duty" // gaps in the roster, test calls, and any kind without a rule
 )
 
 // Kinds lists the kinds of messages that have a rule.
 func Kinds() []string {
-	return []string{KindAlert, KindClock, "incident", "warning", "ticket", "report", KindDuty}
+	return []string{KindAlert, KindDeadline, "incident", "warning", "ticket", "report", KindDuty}
 }
 
 // Message is a notification to send.
@@ -59,9 +59,9 @@ type Message struct {
 	Body        Text      `json:"body"`
 	Link        string    `json:"link,omitempty" doc:"a page of the console"`
 	Urgent      bool      `json:"urgent,omitempty" doc:"breaks the quiet hours"`
-	// Confirm makes the notice escalate to the next round until someone confirms it.
-	Confirm bool `json:"confirm,omitempty" doc:"goes to the next while nobody confirms"`
-	Drill   bool `json:"drill,omitempty"`
+	// NeedsConfirmation makes the notice escalate to the next round until someone confirms it.
+	NeedsConfirmation bool `json:"confirm,omitempty" doc:"goes to the next while nobody confirms"`
+	Drill             bool `json:"drill,omitempty"`
 	// Via lists the delivery methods that the emergency plan prescribes for this message. It is ignored if the site has
 	// saved its own Rules.
 	Via []string `json:"via,omitempty" doc:"the ways that the plan's rule for it names; rules that the site has saved come first"`
@@ -127,14 +127,14 @@ const (
 
 // Delivery is a notice on one channel. Person is empty if a single message serves all the recipients of the round.
 type Delivery struct {
-	Channel string    `json:"channel"`
-	Kind    string    `json:"kind"`
-	Person  string    `json:"person,omitempty" doc:"none: one post for the whole round"`
-	State   string    `json:"state" enum:"waiting,accepted,failed,dropped,unchecked"`
-	At      time.Time `json:"at" doc:"waiting: the next try; else when it ended"`
-	Tries   int       `json:"tries,omitempty"`
-	Error   string    `json:"error,omitempty" doc:"of the last try"`
-	Summary bool      `json:"summary,omitempty" doc:"a robot was sent one summary of this and other notices"`
+	Channel    string    `json:"channel"`
+	Kind       string    `json:"kind"`
+	Person     string    `json:"person,omitempty" doc:"none: one post for the whole round"`
+	State      string    `json:"state" enum:"waiting,accepted,failed,dropped,unchecked"`
+	At         time.Time `json:"at" doc:"waiting: the next try; else when it ended"`
+	Tries      int       `json:"tries,omitempty"`
+	Error      string    `json:"error,omitempty" doc:"of the last try"`
+	Summarized bool      `json:"summary,omitempty" doc:"a robot was sent one summary of this and other notices"`
 }
 
 func (n *Notice) clone() *Notice {
@@ -196,8 +196,8 @@ func (n *Notice) Undelivered() (failed bool) {
 	return failed
 }
 
-// Unchecked reports whether the notice has a delivery whose acceptance by the gateway is unknown.
-func (n *Notice) Unchecked() bool {
+// HasUncheckedDelivery reports whether the notice has a delivery whose acceptance by the gateway is unknown.
+func (n *Notice) HasUncheckedDelivery() bool {
 	for _, d := range n.deliveries {
 		if d.State == Unchecked {
 			return true

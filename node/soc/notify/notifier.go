@@ -21,11 +21,11 @@ import (
 )
 
 const (
-	channelsMax = 16
-	noticesMax  = 20_000 // beyond this the oldest notices are evicted, and no longer prevent duplicates
-	batchMax    = 250    // notices in one commit
-	titleMax    = 200    // characters
-	bodyMax     = 1000
+	channelsMax      = 16
+	noticesMax       = 20_000 // beyond this the oldest notices are evicted, and no longer prevent duplicates
+	noticesPerCommit = 250    // notices in one commit
+	titleRunesMax    = 200    // characters
+	bodyRunesMax     = 1000
 )
 
 // Config holds the dependencies of a Notifier.
@@ -83,9 +83,9 @@ func (n *Notifier) sortedChannels() ([]*Channel, error) {
 }
 
 func (n *Notifier) loadSnapshot() (*snapshot, error) {
-	s := &snapshot{now: time.Now().UTC(), members: sync.OnceValue(n.cfg.Members), escalationPosts: n.cfg.Plan().Then}
+	s := &snapshot{now: time.Now().UTC(), groupMembers: sync.OnceValue(n.cfg.Members), escalationPosts: n.cfg.Plan().Then}
 	var errs [4]error
-	s.people, errs[0] = n.cfg.People()
+	s.directory, errs[0] = n.cfg.People()
 	s.shift, errs[1] = n.cfg.Duty.At(s.now)
 	s.rules, errs[2] = n.Rules()
 	s.channels, errs[3] = n.sortedChannels()
@@ -132,7 +132,7 @@ func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
 				}
 			}
 		}
-		for batch := range slices.Chunk(newNotices, batchMax) {
+		for batch := range slices.Chunk(newNotices, noticesPerCommit) {
 			if err := n.storeNotices(ctx, batch); err != nil {
 				return err
 			}
@@ -149,7 +149,7 @@ func (n *Notifier) storeNotices(ctx context.Context, newNotices []*Notice) error
 	}
 	var changes []docstore.Change
 	if len(stored)+len(newNotices) > noticesMax {
-		for _, old := range slices.SortedFunc(maps.Values(stored), newestFirst)[noticesMax-batchMax:] {
+		for _, old := range slices.SortedFunc(maps.Values(stored), newestFirst)[noticesMax-noticesPerCommit:] {
 			changes = append(changes, n.notices.Remove(old))
 			// Calling means that the notice was still waiting for a confirmation.
 			if old.State == Calling {
@@ -181,8 +181,8 @@ func (t Text) truncated(maxRunes int) Text {
 // buildNotices creates a notice for each party of a message and starts its first round. A person who is addressed twice
 // is notified once.
 func (s *snapshot) buildNotices(m Message) (list []*Notice) {
-	m.Title = m.Title.truncated(titleMax)
-	m.Body = m.Body.truncated(bodyMax)
+	m.Title = m.Title.truncated(titleRunesMax)
+	m.Body = m.Body.truncated(bodyRunesMax)
 	if m.Drill {
 		m.Title = Text{
 			ZH: drillTitlePrefix.ZH + strings.TrimPrefix(m.Title.ZH, drillTitlePrefix.ZH),
@@ -203,7 +203,7 @@ func (s *snapshot) buildNotices(m Message) (list []*Notice) {
 			case !slices.ContainsFunc(p.rounds[0].People, needsNotice):
 				continue
 			// Without confirmation there is no escalation. Keep only the first round, less those already notified.
-			case !m.Confirm:
+			case !m.NeedsConfirmation:
 				n.State = Notified
 				n.Rounds = p.rounds[:1]
 				n.Rounds[0].People = slices.DeleteFunc(n.Rounds[0].People, func(r Recipient) bool {

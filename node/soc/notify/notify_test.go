@@ -171,7 +171,7 @@ func TestOfTwoRealGatewaysOneFailsTheOtherDeliversAndTheReceiptSaysSo(t *testing
 // The gateway says yes every time, as one does that accepts and forgets.
 func TestAnUnansweredCallGoesToTheNextAlsoUnderANewLeader(t *testing.T) {
 	story(t, func(r *room) {
-		call := Message{Key: "a", Urgent: true, Confirm: true}
+		call := Message{Key: "a", Urgent: true, NeedsConfirmation: true}
 		r.send(call, Address{Post: duty.Officer})
 		r.within(time.Minute, "08:00:00 陈志远 【天河区】事")
 		r.stop()
@@ -201,7 +201,7 @@ func TestAnUnansweredCallGoesToTheNextAlsoUnderANewLeader(t *testing.T) {
 func TestOnlyWhatIsUrgentBreaksTheQuietHours(t *testing.T) {
 	story(t, func(r *room) {
 		r.within(14 * time.Hour)
-		r.send(Message{Key: "a", Confirm: true}, Address{Role: "member unit"}, Address{Account: "lin"})
+		r.send(Message{Key: "a", NeedsConfirmation: true}, Address{Role: "member unit"}, Address{Account: "lin"})
 		r.send(Message{Key: "b", Urgent: true, Drill: true}, Address{Role: "county government"})
 		r.send(Message{Key: "c"}, Address{Role: "county police"})
 		if sure(r.Inbox("wang")).Unread != 1 || sure(r.Inbox("chen")).Unread != 0 ||
@@ -265,7 +265,7 @@ func TestAStoredSMSChannelWithoutExpectSendsButIsNeverAccepted(t *testing.T) {
 		<-changed
 	}
 	if n, s := r.notice("a"),
-		sure(r.Channels())[0]; receipt(n) != "told; sms unchecked" || !n.Unchecked() || s.Accepted != 0 ||
+		sure(r.Channels())[0]; receipt(n) != "told; sms unchecked" || !n.HasUncheckedDelivery() || s.Accepted != 0 ||
 		s.Unchecked != 1 || len(web.Accepted) != 1 {
 		t.Errorf("%s; %+v", receipt(n), s)
 	}

@@ -32,8 +32,8 @@ var postLimitByPriority = [...]int{18, 14, 10}
 // pacer keeps the posts to one robot below its rate limit. It has no lock: it is used by the goroutine of Notifier.Run,
 // except while a batch is being sent to the robot, when only the sending goroutine uses it.
 type pacer struct {
-	posts  []time.Time // completion times, oldest first
-	resume time.Time   // end of the cooldown, the pause after the robot has reported its rate limit
+	posts       []time.Time // completion times, oldest first
+	cooldownEnd time.Time   // end of the cooldown, the pause after the robot has reported its rate limit
 }
 
 // queueKey identifies a queue, which sends one batch at a time. Each channel has its own, except that channels with the
@@ -70,9 +70,9 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 			// a change of the system clock does not move them.
 			offset := d.At.Sub(now)
 			// The deliveries of one summary share a timestamp and count as one post.
-			alreadyCounted := d.Summary && countedSummaries[d.At.UnixNano()]
+			alreadyCounted := d.Summarized && countedSummaries[d.At.UnixNano()]
 			if d.State == Accepted && !alreadyCounted {
-				if d.Summary {
+				if d.Summarized {
 					countedSummaries[d.At.UnixNano()] = true
 				}
 				p.posts = append(p.posts, now.Add(min(offset, 0))) // a post cannot lie in the future
@@ -82,8 +82,8 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 			// The cooldown is dropped if the channel was edited after the notice last changed.
 			rateLimited := d.State == Waiting && strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error())
 			channelEditedSince := n.Changed.Before(c.Changed)
-			if rateLimited && d.At.After(p.resume) && !channelEditedSince {
-				p.resume = now.Add(min(offset, c.Cooldown()+paceMargin))
+			if rateLimited && d.At.After(p.cooldownEnd) && !channelEditedSince {
+				p.cooldownEnd = now.Add(min(offset, c.Cooldown()+paceMargin))
 			}
 		}
 	}
@@ -96,8 +96,8 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 func (p *pacer) next(deliveries []dueDelivery) batch {
 	now := time.Now()
 	// During a cooldown, post sends nothing and marks the whole batch as throttled.
-	if now.Before(p.resume) {
-		return batch{deliveries: deliveries[:min(len(deliveries), batchMax)], robot: p}
+	if now.Before(p.cooldownEnd) {
+		return batch{deliveries: deliveries[:min(len(deliveries), noticesPerCommit)], robot: p}
 	}
 	p.posts = slices.DeleteFunc(p.posts, func(at time.Time) bool { return now.Sub(at) >= paceWindow })
 	first := deliveries[0].notice
@@ -115,7 +115,7 @@ func (p *pacer) next(deliveries []dueDelivery) batch {
 	runningOutOfPosts := len(deliveries) > postsLeft && postsLeft <= reservedPosts+1
 	largeRoutineBacklog := !urgent && len(deliveries) >= minSummaryBacklog
 	if runningOutOfPosts || largeRoutineBacklog {
-		return batch{deliveries: deliveries[:min(len(deliveries), batchMax)], robot: p}
+		return batch{deliveries: deliveries[:min(len(deliveries), noticesPerCommit)], robot: p}
 	}
 	return batch{deliveries: deliveries[:1], robot: p}
 }
@@ -123,12 +123,12 @@ func (p *pacer) next(deliveries []dueDelivery) batch {
 // post sends the deliveries in one message, unless the robot is cooling down, and stores the result in each.
 func (p *pacer) post(c *Channel, deliveries []dueDelivery, send func() error) {
 	err := fmt.Errorf("%w: the chat bot is temporarily not accepting messages", gateway.ErrRateLimited)
-	throttled := time.Now().Before(p.resume)
+	throttled := time.Now().Before(p.cooldownEnd)
 	if !throttled {
 		err = send()
 		p.posts = append(p.posts, time.Now())
 		if errors.Is(err, gateway.ErrRateLimited) {
-			p.resume = time.Now().Add(c.Cooldown() + paceMargin)
+			p.cooldownEnd = time.Now().Add(c.Cooldown() + paceMargin)
 		}
 	}
 	ended := time.Now()
@@ -139,7 +139,7 @@ func (p *pacer) post(c *Channel, deliveries []dueDelivery, send func() error) {
 		dd.throttled = throttled
 		dd.summarized = err == nil && len(deliveries) > 1
 		if errors.Is(err, gateway.ErrRateLimited) {
-			dd.resume = p.resume
+			dd.cooldownEnd = p.cooldownEnd
 		}
 	}
 }
@@ -161,12 +161,12 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 	// A party is used here only for its addRound method, which removes duplicates and limits the number of recipients.
 	// The empty argument means that the recipients are notified in no particular role.
 	var mentioned party
-	var everybody []Recipient
+	var recipients []Recipient
 	for _, dd := range deliveries {
-		everybody = append(everybody, dd.notice.Rounds[dd.round].People...)
-		summary.Confirm = summary.Confirm || dd.notice.Confirm
+		recipients = append(recipients, dd.notice.Rounds[dd.round].People...)
+		summary.NeedsConfirmation = summary.NeedsConfirmation || dd.notice.NeedsConfirmation
 	}
-	mentioned.addRound("", everybody...)
+	mentioned.addRound("", recipients...)
 	if mentioned.rounds != nil {
 		summary.Rounds[0].People = mentioned.rounds[0].People
 	}

@@ -93,7 +93,7 @@ func TestTheNightsBacklogIsOneSummaryAndAnAlertFollowsAtOnce(t *testing.T) {
 		if len(posted) != 1 || !strings.HasPrefix(posted[0], "07:00:00 【天河区】40 条通知汇总\n· 工单：门户") ||
 			!strings.HasSuffix(posted[0], "另有 19 条，请在平台查看") ||
 			utf8.RuneCountInString(posted[0]) > len("07:00:00 ")+gateway.MaxRobotRunes ||
-			!g.notice("40").Rounds[0].Deliveries[0].Summary {
+			!g.notice("40").Rounds[0].Deliveries[0].Summarized {
 			g.t.Errorf("%q", posted)
 		}
 		g.burst(alarm, "危急", 1)

@@ -25,8 +25,8 @@ type party struct {
 func (p *party) addRound(capacity string, people ...Recipient) {
 	r := Round{As: capacity}
 	for _, person := range people {
-		has := func(r Round) bool { return slices.Contains(r.People, person) }
-		if !has(r) && !slices.ContainsFunc(p.rounds, has) && len(r.People) < peopleMax {
+		containsPerson := func(r Round) bool { return slices.Contains(r.People, person) }
+		if !containsPerson(r) && !slices.ContainsFunc(p.rounds, containsPerson) && len(r.People) < peopleMax {
 			r.People = append(r.People, person)
 		}
 	}
@@ -38,9 +38,9 @@ func (p *party) addRound(capacity string, people ...Recipient) {
 // snapshot is the state that decides, at one point in time, who is notified and how.
 type snapshot struct {
 	now             time.Time
-	people          *directory.View
+	directory       *directory.View
 	shift           *duty.Watch
-	members         func() map[string][]string // returns the account names in each account group
+	groupMembers    func() map[string][]string // returns the account names in each account group
 	rules           *Rules
 	channels        []*Channel
 	escalationPosts []string // the posts to which the emergency plan escalates after the duty officer
@@ -49,12 +49,12 @@ type snapshot struct {
 // parties resolves an address to at least one party. A party may have no recipients.
 func (s *snapshot) parties(a Address) (list []party) {
 	p := party{address: a}
-	switch person := cmp.Or(s.people.Person(a.Person), s.people.ByAccount(a.Account)); {
+	switch person := cmp.Or(s.directory.Person(a.Person), s.directory.ByAccount(a.Account)); {
 	case a.Role != "":
-		for _, holder := range s.people.PersonsOf(a.Role) {
+		for _, holder := range s.directory.PersonsOf(a.Role) {
 			list = append(list, s.parties(Address{Person: holder.ID})...)
 		}
-		for _, u := range s.people.UnitsOf(a.Role) {
+		for _, u := range s.directory.UnitsOf(a.Role) {
 			list = append(list, s.parties(Address{Unit: u.ID})...)
 		}
 	case a.Post != "":
@@ -62,17 +62,17 @@ func (s *snapshot) parties(a Address) (list []party) {
 		// further posts of the emergency plan, the backup and the leader on duty.
 		for _, post := range slices.Concat([]string{a.Post, duty.Officer}, s.escalationPosts,
 			[]string{duty.Backup, duty.Leader}) {
-			p.addRound(post, s.actingRecipients(s.people.Person(s.shift.Holder(post)))...)
+			p.addRound(post, s.actingRecipients(s.directory.Person(s.shift.Holder(post)))...)
 		}
-	case s.people.Unit(a.Unit) != nil:
-		s.addUnitRounds(&p, s.people.Unit(a.Unit))
-	case a.Unit != "" && len(s.people.Units) == 0: // without units, account groups act as units
+	case s.directory.Unit(a.Unit) != nil:
+		s.addUnitRounds(&p, s.directory.Unit(a.Unit))
+	case a.Unit != "" && len(s.directory.Units) == 0: // without units, account groups act as units
 		s.addUnitRounds(&p, &directory.Unit{Name: a.Unit, Group: a.Unit})
 	case person != nil:
 		// Acting returns the person, or their deputy while they are away. If neither is available, the person is
 		// notified anyway.
-		p.addRound("", personRecipient(cmp.Or(s.people.Acting(person.ID, s.now), person)))
-		p.addRound("deputy", s.actingRecipients(s.people.Person(person.Deputy))...)
+		p.addRound("", personRecipient(cmp.Or(s.directory.Acting(person.ID, s.now), person)))
+		p.addRound("deputy", s.actingRecipients(s.directory.Person(person.Deputy))...)
 	case a.Account != "":
 		p.addRound("", s.accountRecipient(a.Account))
 	}
@@ -86,26 +86,26 @@ func (s *snapshot) parties(a Address) (list []party) {
 // staff if it has none; then their deputies; and then the unit's leaders.
 func (s *snapshot) addUnitRounds(p *party, u *directory.Unit) {
 	p.address.Unit = u.Name
-	firstContacts := s.people.FiledAs(u.ID, directory.FiledResponder)
+	firstContacts := s.directory.FiledAs(u.ID, directory.FiledResponder)
 	if len(firstContacts) == 0 {
-		firstContacts = s.people.Staff(u.ID)
+		firstContacts = s.directory.Staff(u.ID)
 	}
 	people := s.actingRecipients(firstContacts...)
 	var deputies []*directory.Person
 	for _, person := range firstContacts {
-		deputies = append(deputies, s.people.Person(person.Deputy))
+		deputies = append(deputies, s.directory.Person(person.Deputy))
 	}
 	// Add the members of the unit's account group whom the directory does not assign to a unit.
 	if u.Group != "" {
-		for _, name := range s.members()[u.Group] {
-			if person := s.people.ByAccount(name); person == nil || person.Unit == "" {
+		for _, name := range s.groupMembers()[u.Group] {
+			if person := s.directory.ByAccount(name); person == nil || person.Unit == "" {
 				people = append(people, s.accountRecipient(name))
 			}
 		}
 	}
 	p.addRound("", people...)
 	p.addRound("deputy", s.actingRecipients(deputies...)...)
-	p.addRound("head", s.actingRecipients(s.people.FiledAs(u.ID, directory.FiledLeader)...)...)
+	p.addRound("head", s.actingRecipients(s.directory.FiledAs(u.ID, directory.FiledLeader)...)...)
 }
 
 func personRecipient(p *directory.Person) Recipient {
@@ -113,7 +113,7 @@ func personRecipient(p *directory.Person) Recipient {
 }
 
 func (s *snapshot) accountRecipient(name string) Recipient {
-	if person := s.people.ByAccount(name); person != nil {
+	if person := s.directory.ByAccount(name); person != nil {
 		return personRecipient(person)
 	}
 	return Recipient{Account: name, Name: name}
@@ -126,7 +126,7 @@ func (s *snapshot) actingRecipients(people ...*directory.Person) (list []Recipie
 		if p == nil {
 			continue
 		}
-		p = s.people.Acting(p.ID, s.now)
+		p = s.directory.Acting(p.ID, s.now)
 		if p != nil {
 			list = append(list, personRecipient(p))
 		}
@@ -157,7 +157,7 @@ func (s *snapshot) startNextRound(n *Notice) {
 		case c.IsPerRecipient():
 			for _, person := range r.People {
 				d.Person = person.Person
-				if canReach(c, s.people.Person(person.Person)) || n.TestChannel != "" {
+				if canReach(c, s.directory.Person(person.Person)) || n.TestChannel != "" {
 					r.Deliveries = append(r.Deliveries, d)
 				}
 			}

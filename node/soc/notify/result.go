@@ -92,7 +92,7 @@ func (s *snapshot) canDeliverTo(d Delivery, who Recipient) bool {
 	if d.Kind != gateway.Webhook && d.Kind != gateway.File {
 		return d.Person != "" && d.Person == who.Person
 	}
-	p := s.people.Person(who.Person)
+	p := s.directory.Person(who.Person)
 	return p != nil && (p.Phone != "" || p.Mail != "")
 }
 

@@ -461,7 +461,7 @@ func notifyTestCommand() command.Command {
 				receipts.Total = cmp.Or(receipts.Total, len(receipts.Notices))
 				// The test also fails if a gateway's answer could not be checked for success.
 				failed := slices.ContainsFunc(receipts.Notices, (*notify.Notice).NeedsAttention) ||
-					slices.ContainsFunc(receipts.Notices, (*notify.Notice).Unchecked)
+					slices.ContainsFunc(receipts.Notices, (*notify.Notice).HasUncheckedDelivery)
 				if err = command.Present(f, receipts, err, dispatchtext.For(f.Env.Stdout).Receipts); err == nil && failed {
 					return command.Exit(command.ExitFailed)
 				}

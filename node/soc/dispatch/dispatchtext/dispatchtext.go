@@ -234,7 +234,7 @@ func (p Printer) Receipts(r dispatch.Receipts) string {
 				// with others.
 				if d.State == notify.Unchecked {
 					d.Error = gateway.ErrUnchecked.Error()
-				} else if d.Summary {
+				} else if d.Summarized {
 					d.Error = "in a summary"
 				}
 				deliveryLine(d.At, names[d.Person], d.Channel, d.State, d.Error)
