@@ -24,8 +24,12 @@ const (
 
 // dueDelivery is a delivery that is ready to be attempted.
 //
-// A notice is a message to one party. It escalates in rounds, each to a further set of people. A round has one delivery
-// for each channel or recipient. A channel may be a chat robot, which posts to a group chat and has a rate limit.
+// A notice is a message that must reach someone. Until a recipient confirms it, it escalates in rounds, each to a
+// further set of people. A round has one delivery for each channel or recipient. When the notice is confirmed, the
+// deliveries that are still waiting are dropped.
+//
+// A channel may be a chat robot, which posts to a group chat and has a rate limit. A pacer keeps the posts to one robot
+// below that limit.
 type dueDelivery struct {
 	notice *Notice
 	deliveryIndex
@@ -33,7 +37,7 @@ type dueDelivery struct {
 	// The remaining fields hold the result of the attempt.
 	ended       time.Time
 	err         error
-	summarized  bool      // sent as part of a summary
+	summarized  bool      // combined with other notices into one summary message
 	throttled   bool      // not attempted, because the chat robot is in the cooldown that follows a rate limit error
 	cooldownEnd time.Time // end of the cooldown
 }
@@ -56,8 +60,8 @@ type pendingWork struct {
 func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 	// Check again within a minute at most, because the wall clock may be changed.
 	work := pendingWork{deliveries: map[string][]dueDelivery{}, wakeAt: now.Add(time.Minute)}
-	// due reports whether the given time has passed. For a time in the future, it also lowers work.next to that time if
-	// it is sooner.
+	// checkDue reports whether the given time has passed. For a time in the future, it also lowers work.wakeAt to that
+	// time if it is sooner.
 	checkDue := func(dueAt time.Time) bool {
 		if dueAt.After(now) && dueAt.Before(work.wakeAt) {
 			work.wakeAt = dueAt
@@ -70,6 +74,8 @@ func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 			work.escalations = append(work.escalations, notice.ID)
 		}
 		for index, d := range notice.deliveries {
+			// At is the time of a waiting delivery's next attempt. Once the delivery has ended, it is the time of that
+			// end.
 			if d.State == Waiting && checkDue(d.At) {
 				work.deliveries[d.Channel] = append(work.deliveries[d.Channel],
 					dueDelivery{notice: notice, deliveryIndex: index})
@@ -110,6 +116,8 @@ func (n *Notifier) Run(ctx context.Context) error {
 		work := findPendingWork(notices, snap.now)
 		for channelName, deliveries := range work.deliveries {
 			c := snap.channel(channelName)
+			// A queue sends one batch at a time. Each channel has its own queue, except that channels with the same
+			// robot share one.
 			queue := queueKey(channelName, c)
 			if busyQueues[queue] {
 				continue
@@ -258,7 +266,8 @@ func (n *Notifier) recordOutcomes(ctx context.Context, channel string, deliverie
 		}
 	}
 	for _, dd := range deliveries {
-		// Count the deliveries that have ended. The counters ignore whether a delivery was dropped in the meantime.
+		// Count the deliveries that have ended. Passing Waiting makes the counters ignore whether a delivery was
+		// dropped in the meantime.
 		switch dd.outcome(Waiting).State {
 		case Accepted:
 			n.Accepted.Add(1)
@@ -269,8 +278,8 @@ func (n *Notifier) recordOutcomes(ctx context.Context, channel string, deliverie
 	}
 }
 
-// outcome returns the delivery as updated by the attempt. state is its current state, because it may have been dropped
-// in the meantime.
+// outcome returns the delivery as updated by the attempt. currentState is its state in the ledger now. That is Waiting,
+// unless the delivery was dropped during the attempt.
 func (dd dueDelivery) outcome(currentState string) Delivery {
 	d := *dd.deliveryIn(dd.notice)
 	if !dd.throttled {
@@ -337,13 +346,15 @@ func (s *snapshot) gatewayMessage(site string, dd dueDelivery) gateway.Message {
 			}
 		}
 	}
+	// Console is the base URL of the web console. A notice that needs a confirmation links to the inbox.
 	if s.rules.Console != "" {
 		msg.Link = s.rules.Console + notice.Link
 		if notice.NeedsConfirmation {
 			msg.Link = s.rules.Console + "/inbox"
 		}
 	}
-	// A drill's title begins with the drill mark. In the text, move that mark in front of the whole template.
+	// A drill's title begins with a prefix that marks it as a drill. In the text, move that prefix in front of the
+	// whole template.
 	drillPrefix := ""
 	msg.Title = notice.Title.In(language)
 	if notice.Drill {

@@ -24,9 +24,9 @@ func (t Text) In(language string) string {
 	return cmp.Or(t.ZH, t.EN)
 }
 
-// Address identifies the addressee of a message by one of its fields. Role is the English name of a role in the
-// emergency plan, and addresses every person and unit that holds it. Post is a position on the duty roster, and
-// addresses its current holder.
+// Address identifies the addressee of a message by one of its fields. A unit is an organization in the site's
+// directory. Role is the English name of a role in the emergency plan, and addresses every person and unit that holds
+// it. Post is a position on the duty roster, and addresses its current holder.
 type Address struct {
 	Role    string `json:"role,omitempty" maxLength:"128" doc:"of the plan, by its English name: each person and each unit that holds it"`
 	Unit    string `json:"unit,omitempty" maxLength:"64"`
@@ -35,12 +35,12 @@ type Address struct {
 	Post    string `json:"post,omitempty" enum:",leader,officer,analyst,backup" doc:"who has it now"`
 }
 
-// These are the kinds of messages that do not concern a case. The others, such as "incident" and "ticket", are named
-// after the kind of case.
+// These are the kinds of messages that are not updates to a case. The others, such as "incident" and "ticket", are
+// named after the kind of case. Each kind has a rule, which is the site's setting for how such messages are delivered.
 const (
 	KindAlert    = "alert"
 	KindDeadline = "clock"
-	KindDuty     = "duty" // gaps in the roster, test calls, and any kind without a rule
+	KindDuty     = "duty" // gaps in the roster and test calls; its rule also serves any kind that has none
 )
 
 // Kinds lists the kinds of messages that have a rule.
@@ -59,7 +59,7 @@ type Message struct {
 	Body        Text      `json:"body"`
 	Link        string    `json:"link,omitempty" doc:"a page of the console"`
 	Urgent      bool      `json:"urgent,omitempty" doc:"breaks the quiet hours"`
-	// NeedsConfirmation makes the notice escalate to the next round until someone confirms it.
+	// NeedsConfirmation makes the notice escalate to further people, round by round, until someone confirms it.
 	NeedsConfirmation bool `json:"confirm,omitempty" doc:"goes to the next while nobody confirms"`
 	Drill             bool `json:"drill,omitempty"`
 	// Via lists the delivery methods that the emergency plan prescribes for this message. It is ignored if the site has
@@ -99,8 +99,9 @@ type Answer struct {
 	Note string    `json:"note,omitempty"`
 }
 
-// Round is one step of a notice's escalation: the people who are notified at the same time. As is the capacity in which
-// they are notified. At is the time at which the round started, and is zero until then.
+// Round is one step of a notice's escalation: the people who are notified at the same time. As says why they are
+// notified: as the holder of a post, as a deputy, or as the head of the unit. At is the time at which the round
+// started, and is zero until then.
 type Round struct {
 	As         string      `json:"as,omitempty" doc:"a post, or deputy, or head of the unit"`
 	At         time.Time   `json:"at,omitzero" doc:"none: it has not come to them"`
@@ -108,7 +109,8 @@ type Round struct {
 	Deliveries []Delivery  `json:"deliveries,omitempty"`
 }
 
-// Recipient is a person in the directory, an account, or both.
+// Recipient is a person in the directory, an account, or both. Read is when the recipient read the notice in the
+// console.
 type Recipient struct {
 	Person  string    `json:"person,omitempty"`
 	Account string    `json:"account,omitempty"`
@@ -120,12 +122,14 @@ type Recipient struct {
 const (
 	Waiting   = "waiting"   // for its turn, the end of the quiet hours, or a retry
 	Accepted  = "accepted"  // by the gateway
-	Unchecked = "unchecked" // an SMS gateway responded, but the channel defines no success response
+	Unchecked = "unchecked" // an SMS gateway responded, but the channel has no setting by which to recognize success
 	Failed    = "failed"
 	Dropped   = "dropped" // the notice was confirmed first
 )
 
-// Delivery is a notice on one channel. Person is empty if a single message serves all the recipients of the round.
+// Delivery is a notice on one channel. Person is empty if a single message serves all the recipients of the round. At
+// is the time of the next attempt while the delivery is Waiting, and afterwards the time at which it ended. Error is
+// the error of the last attempt. Summarized means that a chat robot was sent one summary of this and other notices.
 type Delivery struct {
 	Channel    string    `json:"channel"`
 	Kind       string    `json:"kind"`
@@ -185,7 +189,8 @@ func (n *Notice) NeedsAttention() bool {
 	return n.State == Unanswered || n.State == NoRecipient
 }
 
-// Undelivered reports whether every channel has failed so far. Waiting for a robot's rate limit is not a failure.
+// Undelivered reports whether the notice has deliveries and all of them have failed so far. Waiting for a chat robot's
+// rate limit is not a failure.
 func (n *Notice) Undelivered() (failed bool) {
 	for _, d := range n.deliveries {
 		if d.Error == "" || strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error()) {

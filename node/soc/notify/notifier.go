@@ -37,14 +37,16 @@ type Config struct {
 	Members func() map[string][]string // the accounts of each group
 	Logger  *slog.Logger
 
-	Plan func() plan.Notify // from the emergency plan in force; nil means no settings
+	Plan func() plan.Notify // returns the notification settings of the emergency plan in force; nil means no settings
 
 	// delivers one message through a gateway; nil means Gateway.Send
 	Post func(*gateway.Gateway, context.Context, gateway.Message) error
 }
 
 // Notifier notifies the people of one site. It turns each message into notices, one for each party that the message
-// addresses. A notice that needs confirmation escalates in rounds, each to a further set of people.
+// addresses. A party is a responsible addressee: a person, an organisation, or a post on the duty roster.
+//
+// A notice that needs confirmation escalates in rounds. Each round notifies further people.
 type Notifier struct {
 	cfg      Config
 	rules    *docstore.Collection[*Rules]
@@ -52,8 +54,8 @@ type Notifier struct {
 	notices  *docstore.Collection[*Notice]
 	writeMu  sync.Mutex // avoids write conflicts between goroutines of this node
 
-	// These counters start at zero when the node starts: deliveries accepted, deliveries given up, and notices that
-	// went unanswered or had no recipient.
+	// Accepted counts the deliveries that were accepted, and Failed those that were given up. Unreached counts the
+	// notices that went unanswered or had no recipient. All three start at zero when the node starts.
 	Accepted, Failed, Unreached atomic.Uint64
 }
 
@@ -82,6 +84,7 @@ func (n *Notifier) sortedChannels() ([]*Channel, error) {
 	return slices.SortedFunc(maps.Values(all), func(a, b *Channel) int { return cmp.Compare(a.ID, b.ID) }), err
 }
 
+// loadSnapshot reads the current state that decides who is notified and how.
 func (n *Notifier) loadSnapshot() (*snapshot, error) {
 	s := &snapshot{now: time.Now().UTC(), groupMembers: sync.OnceValue(n.cfg.Members), escalationPosts: n.cfg.Plan().Then}
 	var errs [4]error
@@ -92,7 +95,8 @@ func (n *Notifier) loadSnapshot() (*snapshot, error) {
 	return s, errors.Join(errs[:]...)
 }
 
-// IsDutyRoomReachable reports whether a message to the duty room has any destination: a duty shift or a channel.
+// IsDutyRoomReachable reports whether a message to the site's staff on duty has any destination: a current duty shift,
+// or a notification channel.
 func (n *Notifier) IsDutyRoomReachable() bool {
 	// shift is nil if no duty shift covers the current time.
 	shift, err := n.cfg.Duty.At(time.Now().UTC())
@@ -100,14 +104,14 @@ func (n *Notifier) IsDutyRoomReachable() bool {
 	return err == nil && errChannels == nil && (shift != nil || len(channels) > 0)
 }
 
-// noticeID returns the ID of one of a message's notices. It hashes the key, because a key may name people and IDs are
-// not encrypted.
+// noticeID returns the ID of the notice with the given number, counted from 0, of the message with the given key. It
+// hashes the key, because a key may name people and IDs are not encrypted.
 func (n *Notifier) noticeID(key string, number int) string {
 	return fmt.Sprintf("%.10x-%d", n.cfg.Docs.Sealer.BlindIndex("notice", []byte(key)), number)
 }
 
-// Send accepts messages, deduplicated by key. When it returns, they are in the ledger and in the inboxes. Run delivers
-// them.
+// Send accepts messages, and ignores those whose key it has accepted before. When it returns, the notices are in the
+// site's replicated store and in the recipients' inboxes. Run later delivers them through the channels.
 func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
 	n.writeMu.Lock()
 	defer n.writeMu.Unlock()
@@ -149,6 +153,7 @@ func (n *Notifier) storeNotices(ctx context.Context, newNotices []*Notice) error
 	}
 	var changes []docstore.Change
 	if len(stored)+len(newNotices) > noticesMax {
+		// Keep only the newest notices, so that a full batch of new ones fits.
 		for _, old := range slices.SortedFunc(maps.Values(stored), newestFirst)[noticesMax-noticesPerCommit:] {
 			changes = append(changes, n.notices.Remove(old))
 			// Calling means that the notice was still waiting for a confirmation.
@@ -194,10 +199,12 @@ func (s *snapshot) buildNotices(m Message) (list []*Notice) {
 	for _, a := range m.To {
 		for _, p := range s.parties(a) {
 			// Copy marks every notice of the message but the first, so that shared channels get the message only once.
+			// Calling is the state of a notice that waits for a confirmation.
 			n := &Notice{Message: m, At: s.now, For: p.address, Copy: list != nil, State: Calling, Rounds: p.rounds}
 			switch {
 			case p.rounds == nil:
 				n.State = NoRecipient
+				// The code below needs a first round, even an empty one.
 				n.Rounds = []Round{{}}
 			// Skip a party if earlier notices already reach everyone in its first round.
 			case !slices.ContainsFunc(p.rounds[0].People, needsNotice):

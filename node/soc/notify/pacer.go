@@ -13,13 +13,15 @@ import (
 )
 
 const (
-	// paceWindow is the sliding window in which the posts to a robot are counted. A robot is the bot of a WeCom or
-	// DingTalk group chat, and a post is one message sent to it. Several notices can be combined into one post, called
-	// a summary.
+	// paceWindow is the sliding window in which the posts to a robot are counted.
+	//
+	// A robot is the bot of a WeCom or DingTalk group chat, and a post is one message sent to it. A notice is a
+	// notification for one addressee. A channel is a configured way to send notices, such as a robot, and a delivery is
+	// the sending of one notice over one channel. Several deliveries can be combined into one post, called a summary.
 	paceWindow        = time.Minute + paceMargin
 	paceMargin        = 2 * time.Second // allows for clock skew between this node and the robot
 	minSummaryBacklog = 6               // this many non-urgent messages due together become a summary
-	reservedPosts     = 2               // posts that remain free after a burst of urgent messages has been summarized
+	reservedPosts     = 2               // how many posts should still be free after a burst of messages has been combined into a summary
 	// After this many attempts, a summary omits a notice's title, because the robot may be rejecting that text.
 	maxAttemptsWithTitle = 3
 )
@@ -48,8 +50,9 @@ func queueKey(name string, c *Channel) string {
 // pacers maps queue keys to pacers.
 type pacers map[string]*pacer
 
-// forChannel returns the pacer of a channel, and creates it if necessary. An earlier leader may have posted to the
-// robot recently. A new pacer therefore restores the recent posts and any cooldown from the stored deliveries.
+// forChannel returns the pacer of a channel, and creates it if necessary. Another node may have posted to the robot
+// recently, while it was the cluster's leader. A new pacer therefore restores the recent posts and any cooldown from
+// the stored deliveries.
 func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice) *pacer {
 	if p := pa[c.Address]; p != nil {
 		return p
@@ -92,10 +95,12 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 	return p
 }
 
-// next selects the content of the next post from deliveries, which must be sorted by priority.
+// next selects the content of the next post from deliveries, which must be sorted by priority. A batch with several
+// deliveries is sent as a summary. If the rate limit allows no post, the batch has only the time at which to try again.
 func (p *pacer) next(deliveries []dueDelivery) batch {
 	now := time.Now()
-	// During a cooldown, post sends nothing and marks the whole batch as throttled.
+	// During a cooldown, return as many deliveries as a batch holds. The method post then sends nothing, and marks them
+	// all as throttled.
 	if now.Before(p.cooldownEnd) {
 		return batch{deliveries: deliveries[:min(len(deliveries), noticesPerCommit)], robot: p}
 	}
@@ -103,7 +108,7 @@ func (p *pacer) next(deliveries []dueDelivery) batch {
 	first := deliveries[0].notice
 	postsLeft := postLimitByPriority[priority(first)] - len(p.posts)
 	if postsLeft <= 0 {
-		// Wait until enough of the oldest posts have left the window to free one slot.
+		// The window holds -postsLeft posts more than the limit. Wait until those and one more have left it.
 		return batch{retryAt: p.posts[-postsLeft].Add(paceWindow)}
 	}
 	deliveries = slices.DeleteFunc(deliveries, func(delivery dueDelivery) bool {
@@ -111,7 +116,8 @@ func (p *pacer) next(deliveries []dueDelivery) batch {
 	})
 	const lowestPriority = len(postLimitByPriority) - 1
 	urgent := priority(first) < lowestPriority
-	// Send one summary if the backlog exceeds the few posts that are left, or if many non-urgent messages are due.
+	// Send a summary in two cases. In the first, the backlog does not fit into the remaining posts, and these are down
+	// to the reserve plus one for the summary itself. In the second, many non-urgent messages are due.
 	runningOutOfPosts := len(deliveries) > postsLeft && postsLeft <= reservedPosts+1
 	largeRoutineBacklog := !urgent && len(deliveries) >= minSummaryBacklog
 	if runningOutOfPosts || largeRoutineBacklog {
@@ -145,7 +151,7 @@ func (p *pacer) post(c *Channel, deliveries []dueDelivery, send func() error) {
 }
 
 // robotMessage returns the message for one delivery, or a summary of several with their count and the titles that fit.
-// A summary mentions the recipients of all of them.
+// A summary @-mentions the recipients of all its deliveries.
 func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.Message {
 	if len(deliveries) == 1 {
 		return s.gatewayMessage(site, deliveries[0])
@@ -158,12 +164,14 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 	summary.Urgent = first.Urgent
 	summary.Link = "/duty/notices"
 	summary.Title.ZH = fmt.Sprintf("%d 条通知汇总", len(deliveries))
-	// A party is used here only for its addRound method, which removes duplicates and limits the number of recipients.
-	// The empty argument means that the recipients are notified in no particular role.
+	// The type party normally describes a notice's addressee. Here it is used only for its addRound method, which
+	// removes duplicate recipients and limits their number. The empty argument of addRound means that the recipients
+	// are notified in no particular role.
 	var mentioned party
 	var recipients []Recipient
 	for _, dd := range deliveries {
 		recipients = append(recipients, dd.notice.Rounds[dd.round].People...)
+		// The summary asks for confirmation if any of its notices does.
 		summary.NeedsConfirmation = summary.NeedsConfirmation || dd.notice.NeedsConfirmation
 	}
 	mentioned.addRound("", recipients...)

@@ -20,8 +20,8 @@ type party struct {
 	rounds  []Round
 }
 
-// addRound appends a round with those of the given people who are not in any round yet. capacity is the role in which
-// they are notified, such as "deputy". It is "" for the addressees themselves.
+// addRound appends a round with those of the given people who are not in any round yet. If there are none, it adds no
+// round. capacity is the role in which they are notified, such as "deputy". It is "" for the addressees themselves.
 func (p *party) addRound(capacity string, people ...Recipient) {
 	r := Round{As: capacity}
 	for _, person := range people {
@@ -46,7 +46,8 @@ type snapshot struct {
 	escalationPosts []string // the posts to which the emergency plan escalates after the duty officer
 }
 
-// parties resolves an address to at least one party. A party may have no recipients.
+// parties resolves an address to at least one party. A role of the emergency plan gives one party for each person and
+// each unit (organization) that has the role. Any other address gives a single party. A party may have no recipients.
 func (s *snapshot) parties(a Address) (list []party) {
 	p := party{address: a}
 	switch person := cmp.Or(s.directory.Person(a.Person), s.directory.ByAccount(a.Account)); {
@@ -66,7 +67,7 @@ func (s *snapshot) parties(a Address) (list []party) {
 		}
 	case s.directory.Unit(a.Unit) != nil:
 		s.addUnitRounds(&p, s.directory.Unit(a.Unit))
-	case a.Unit != "" && len(s.directory.Units) == 0: // without units, account groups act as units
+	case a.Unit != "" && len(s.directory.Units) == 0: // if the directory has no units, account groups act as units
 		s.addUnitRounds(&p, &directory.Unit{Name: a.Unit, Group: a.Unit})
 	case person != nil:
 		// Acting returns the person, or their deputy while they are away. If neither is available, the person is
@@ -136,6 +137,7 @@ func (s *snapshot) actingRecipients(people ...*directory.Person) (list []Recipie
 
 // startNextRound starts the next round of a notice, or marks the notice unanswered if no round is left.
 func (s *snapshot) startNextRound(n *Notice) {
+	// A round that has not started has no start time.
 	i := slices.IndexFunc(n.Rounds, func(r Round) bool { return r.At.IsZero() })
 	if i < 0 {
 		n.State = Unanswered
@@ -157,15 +159,17 @@ func (s *snapshot) startNextRound(n *Notice) {
 		case c.IsPerRecipient():
 			for _, person := range r.People {
 				d.Person = person.Person
+				// A test of a channel is attempted even for a person who has no phone number or mail address.
 				if canReach(c, s.directory.Person(person.Person)) || n.TestChannel != "" {
 					r.Deliveries = append(r.Deliveries, d)
 				}
 			}
-		case !n.Copy && !n.Drill: // a shared channel gets no drills, and no copies (further notices of a message)
+		case !n.Copy && !n.Drill: // a shared channel gets no drills, and only the first notice of each message
 			r.Deliveries = append(r.Deliveries, d)
 		}
 	}
-	// A notice that waits for a confirmation escalates to its next round after the configured number of minutes.
+	// In the state Calling, the notice waits for a confirmation. Without one, it escalates to its next round after the
+	// configured number of minutes.
 	if n.State == Calling {
 		wait := s.rules.NonUrgentWait
 		if n.Urgent {

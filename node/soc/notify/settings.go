@@ -19,6 +19,9 @@ import (
 // Rules holds the notification settings of a site.
 type Rules struct {
 	docstore.Head
+	// ChannelKinds lists, for each kind of message, the kinds of channels (SMS, mail and so on) that deliver it. The
+	// inbox always receives the message too. Messages that are not urgent are held back from QuietFrom to QuietUntil,
+	// which are times of day in Beijing time. If the two are equal, there are no quiet hours.
 	ChannelKinds map[string][]string `json:"ways" doc:"for each kind of message, the kinds of channels besides the inbox: at least one"`
 	QuietFrom    string              `json:"quiet_from" doc:"22:00, Beijing time; the same as quiet_until: no quiet hours"`
 	QuietUntil   string              `json:"quiet_until"`
@@ -31,9 +34,10 @@ type Rules struct {
 	EscalateMinutes int `json:"climb_minutes" minimum:"1" maximum:"1440" doc:"that each tier below has to take a critical alert, before this one is called"`
 	// IndividualAlertsMax is the number of alerts of one level that are sent individually in ten minutes. The rest are
 	// combined into one message.
-	IndividualAlertsMax int    `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"`
-	Console             string `json:"console,omitempty" maxLength:"256" doc:"the address that links begin with; none: no links"`
-	Template            Text   `json:"template" doc:"with {site}, {title}, {body}, {time} and {link}"`
+	IndividualAlertsMax int `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"`
+	// Console is the URL with which links in messages begin. If it is empty, messages have no links.
+	Console  string `json:"console,omitempty" maxLength:"256" doc:"the address that links begin with; none: no links"`
+	Template Text   `json:"template" doc:"with {site}, {title}, {body}, {time} and {link}"`
 }
 
 const rulesID = "rules"
@@ -55,7 +59,8 @@ func defaultRules() *Rules {
 	return r
 }
 
-// Rules returns the site's saved rules, or else the rules derived from its emergency plan.
+// Rules returns the site's saved rules. If none were saved, it derives rules from the site's emergency plan, the
+// document that prescribes how incidents are handled. The result is never nil, even if there is an error.
 func (n *Notifier) Rules() (*Rules, error) {
 	all, err := n.rules.All()
 	if r := all[rulesID]; r != nil {
@@ -114,8 +119,9 @@ func (r *Rules) earliestSendTime(m *Message, now time.Time) time.Time {
 	timeOfDay := sinceMidnight(now.In(duty.Zone).Format("15:04"))
 	quietLength := (end - start + day) % day
 	untilEnd := (end - timeOfDay + day) % day
-	// Both durations wrap around midnight. It is quiet now only if the end of the quiet hours is nearer than their
-	// length.
+	// quietLength is the length of the quiet hours, and untilEnd is the time from now until they next end. Both wrap
+	// around midnight. If untilEnd is 0, the quiet hours have just ended. If it exceeds quietLength, they have not
+	// begun.
 	if m.Urgent || untilEnd == 0 || untilEnd > quietLength {
 		return now
 	}
@@ -173,10 +179,12 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, isOperator bool) e
 		return err
 	case !channelNamePattern().MatchString(c.ID):
 		return docstore.Invalidf("the name of a channel has up to 24 letters, digits and hyphens")
+	// The caller sent back the redacted gateway unchanged, so keep the stored secret and address.
 	case old != nil && old.redacted().Gateway == c.Gateway:
 		c.Gateway = old.Gateway
 	case strings.Contains(c.Secret+c.Address, "•"):
 		return docstore.Invalidf("to change a channel, enter its secret and its whole address again")
+	// Local allows the gateway's address to be on the node's own machine.
 	case c.Local && !isOperator:
 		return docstore.Invalidf("a channel on the node's own machine is set up at the node's command line")
 	}
@@ -230,6 +238,8 @@ func (n *Notifier) Channels() ([]ChannelStatus, error) {
 	list := []ChannelStatus{}
 	for _, c := range channels {
 		counts, lastError := map[string]int{}, ""
+		// recent is sorted newest first. Go through it from the oldest notice, so that lastError ends up as the result
+		// of the newest delivery that was attempted.
 		for _, notice := range slices.Backward(recent) {
 			for _, d := range notice.deliveries {
 				if d.Channel != c.ID {
