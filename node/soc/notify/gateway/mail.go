@@ -36,24 +36,24 @@ func isMailbox(text string) bool {
 // limitedConn is a connection with a limit on the bytes read, because net/smtp accepts a response of any length.
 type limitedConn struct {
 	net.Conn
-	rest io.Reader
+	limited io.Reader
 }
 
-func (c limitedConn) Read(b []byte) (int, error) { return c.rest.Read(b) }
+func (c limitedConn) Read(b []byte) (int, error) { return c.limited.Read(b) }
 
 func (g *Gateway) sendMail(ctx context.Context, msg Message) error {
 	if len(msg.To) != 1 || !isMailbox(msg.To[0].Mail) {
 		return fmt.Errorf("%w: the directory has no mail address", ErrRefused)
 	}
 	step, err := g.submit(ctx, msg.To[0].Mail, g.compose(msg))
-	answer, answered := errors.AsType[*textproto.Error](err)
+	reply, isServerReply := errors.AsType[*textproto.Error](err)
 	switch {
 	case err == nil:
 		return nil
-	case answered && answer.Code >= 500:
-		return fmt.Errorf("%w: the server answers %s with %d", ErrRefused, step, answer.Code)
-	case answered:
-		return fmt.Errorf("the server answers %s with %d", step, answer.Code)
+	case isServerReply && reply.Code >= 500:
+		return fmt.Errorf("%w: the server answers %s with %d", ErrRefused, step, reply.Code)
+	case isServerReply:
+		return fmt.Errorf("the server answers %s with %d", step, reply.Code)
 	}
 	return sanitizeError(err)
 }

@@ -112,24 +112,24 @@ func (g *Gateway) sendSMS(ctx context.Context, msg Message) error {
 	if baseURL, query, ok := strings.Cut(address, "?"); ok {
 		address = baseURL + "?" + fill(query, url.QueryEscape)
 	}
-	switch answer, err := g.call(ctx, address, header, []byte(fill(body, escape))); {
+	switch response, err := g.call(ctx, address, header, []byte(fill(body, escape))); {
 	case err != nil:
 		return err
 	case strings.TrimSpace(g.Expect) == "":
 		return ErrUnchecked
-	case g.Expect != ExpectStatus && !responseContains(answer, g.Expect):
+	case g.Expect != ExpectStatus && !responseContains(response, g.Expect):
 		return fmt.Errorf("the gateway's response does not contain %q", g.Expect)
 	}
 	return nil
 }
 
 // responseContains reports whether a response contains the expected text, ignoring JSON whitespace.
-func responseContains(answer []byte, expect string) bool {
-	if containsWhole(string(answer), expect) {
+func responseContains(response []byte, expect string) bool {
+	if containsWhole(string(response), expect) {
 		return true
 	}
 	var compact bytes.Buffer
-	if json.Compact(&compact, answer) != nil {
+	if json.Compact(&compact, response) != nil {
 		return false
 	}
 	// expect may be only a fragment of JSON, so remove the usual spaces after its colons and commas by hand.
@@ -186,18 +186,18 @@ func (g *Gateway) sendMAS(ctx context.Context, number, text string) error {
 	}
 	body, err := g.call(ctx, g.Address, http.Header{"Content-Type": {jsonType + "; charset=utf-8"}},
 		base64.StdEncoding.AppendEncode(nil, request))
-	var answer struct {
+	var response struct {
 		Rspcod  string
 		Success bool
 	}
 	switch {
 	case err != nil:
 		return err
-	case json.Unmarshal(body, &answer) != nil || answer.Rspcod == "":
+	case json.Unmarshal(body, &response) != nil || response.Rspcod == "":
 		return errors.New("the answer is not that of a MAS gateway")
-	case masRefusals[answer.Rspcod] != "":
-		return fmt.Errorf("%w: MAS answers %s: %s", ErrRefused, answer.Rspcod, masRefusals[answer.Rspcod])
-	case answer.Rspcod != "success" || !answer.Success:
+	case masRefusals[response.Rspcod] != "":
+		return fmt.Errorf("%w: MAS answers %s: %s", ErrRefused, response.Rspcod, masRefusals[response.Rspcod])
+	case response.Rspcod != "success" || !response.Success:
 		return errors.New("MAS has not accepted the message, with an undocumented rspcod")
 	}
 	return nil
