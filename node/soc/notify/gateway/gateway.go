@@ -34,11 +34,12 @@ func Kinds() []string { return []string{SMS, Mail, WeCom, DingTalk, Webhook, Fil
 
 const timeout = 10 * time.Second
 
-// ErrRefused is wrapped by permanent errors, for which a retry is pointless. These include rejections by the address
-// guard.
+// ErrRefused is wrapped by permanent errors, for which a retry is pointless. These include the errors of package egress
+// when it forbids a connection to the gateway's address.
 var ErrRefused = egress.ErrRefused
 
-// Gateway holds the address and settings of an external system that accepts messages.
+// Gateway holds the address and settings of an external system that accepts messages. In the doc tags, a prefix such as
+// "mail:" or "sms:" names the kinds of gateway that a setting applies to.
 type Gateway struct {
 	Kind    string `json:"kind" enum:"sms,mail,wecom,dingtalk,webhook,file"`
 	Address string `json:"address" maxLength:"1024" doc:"a URL; for mail smtp:// (STARTTLS), smtps:// or smtp+plain://host:port; for file a directory"`
@@ -47,11 +48,17 @@ type Gateway struct {
 	Secret  string `json:"secret,omitempty" maxLength:"512" doc:"password, token or signing key; never shown again"`
 	// Body is the request template of an SMS gateway. If it is empty, the request is a GET and the placeholders are in
 	// the query of Address.
-	Body   string `json:"body,omitempty" maxLength:"2048" doc:"sms: JSON, XML or a form, with {phone}, {text}, {id} and {secret}; none: a GET, with these in the query"`
+	Body string `json:"body,omitempty" maxLength:"2048" doc:"sms: JSON, XML or a form, with {phone}, {text}, {id} and {secret}; none: a GET, with these in the query"`
+	// Expect is text that only a successful response of an SMS gateway contains. The value ExpectStatus means that only
+	// the HTTP status is checked.
 	Expect string `json:"expect,omitempty" maxLength:"128" doc:"sms: text that only a successful answer contains, or HTTP 2xx if the status alone tells"`
-	Roots  string `json:"roots,omitempty" maxLength:"16384" doc:"PEM: who signs the gateway's certificate, instead of the system's roots"`
-	Local  bool   `json:"local,omitempty" doc:"may be on the node's own machine; only the node's operator says so"`
+	// Roots holds PEM root certificates that verify the gateway's certificate, instead of the system's roots.
+	Roots string `json:"roots,omitempty" maxLength:"16384" doc:"PEM: who signs the gateway's certificate, instead of the system's roots"`
+	// Local allows Address to be on the node's own machine. Only the node's operator may set it.
+	Local bool `json:"local,omitempty" doc:"may be on the node's own machine; only the node's operator says so"`
 
+	// Protocol is MAS for China Mobile's cloud MAS service, or empty for an SMS gateway that uses the template in Body.
+	// For MAS, the fields User, Secret, Company and Sign hold the parameters apId, secretKey, ecName and sign.
 	Protocol string `json:"protocol,omitempty" enum:",mas" doc:"sms: mas is China Mobile's cloud MAS, with user as apId and secret as secretKey; none: the template in body"`
 	Company  string `json:"company,omitempty" maxLength:"128" doc:"mas: ecName"`
 	Sign     string `json:"sign,omitempty" maxLength:"64" doc:"mas: the code of the SMS signature"`
@@ -118,7 +125,7 @@ func (g *Gateway) Send(ctx context.Context, msg Message) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	msg.Title = document.EscapeControls(msg.Title)
-	// Convert a lone CR to LF, and leave CRLF as it is.
+	// Convert a lone CR to LF. The first pair replaces CRLF with itself, so that the second pair does not match its CR.
 	msg.Text = document.EscapeControls(strings.NewReplacer("\r\n", "\r\n", "\r", "\n").Replace(msg.Text))
 	switch g.Kind {
 	case Mail:
@@ -147,8 +154,9 @@ func (g *Gateway) tlsConfig(host string) *tls.Config {
 	return c
 }
 
-// sanitizeError keeps only the part of an error that helps to fix a channel. Other errors may quote the URL, or the
-// response of a server that is not a gateway.
+// sanitizeError returns an error that is safe to show and helps to fix the gateway's settings. It keeps network and
+// certificate errors. It replaces all other errors, because they may quote the URL or the response of a server that is
+// not a gateway.
 func sanitizeError(err error) error {
 	if opErr, ok := errors.AsType[*net.OpError](err); ok {
 		return opErr

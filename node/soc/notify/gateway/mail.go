@@ -50,6 +50,7 @@ func (g *Gateway) sendMail(ctx context.Context, msg Message) error {
 	switch {
 	case err == nil:
 		return nil
+	// A 5xx reply is a permanent failure.
 	case isServerReply && reply.Code >= 500:
 		return fmt.Errorf("%w: the server answers %s with %d", ErrRefused, step, reply.Code)
 	case isServerReply:
@@ -64,7 +65,8 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 	if err != nil {
 		return "", err
 	}
-	// The guard refuses addresses of this machine and of its link, unless the operator has allowed them with g.Local.
+	// The guard refuses loopback, link-local and other addresses of this machine, unless the operator has allowed them
+	// with g.Local.
 	raw, err := egress.Dialer{Guard: egress.Remote(g.Local)}.DialContext(ctx, "tcp", u.Host)
 	if err != nil {
 		return "", err
@@ -86,6 +88,7 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 	if err := c.Hello(ehloName(host, g.From, raw.LocalAddr())); err != nil {
 		return "the greeting", err
 	}
+	// The scheme smtp requires STARTTLS. Only schemePlain sends without TLS.
 	if u.Scheme == "smtp" {
 		if err := c.StartTLS(g.tlsConfig(u.Hostname())); err != nil {
 			return "STARTTLS", err
@@ -134,7 +137,8 @@ func ehloName(host, from string, local net.Addr) string {
 	return "[" + at.Addr().Unmap().String() + "]"
 }
 
-// smtpAuth implements AUTH PLAIN, or LOGIN for the many servers that support only that.
+// smtpAuth implements AUTH PLAIN, or AUTH LOGIN for the many servers that support only that. credentials holds the user
+// and then the password. With LOGIN, each prompt of the server consumes one of them.
 type smtpAuth struct{ credentials []string }
 
 func (a *smtpAuth) Start(server *smtp.ServerInfo) (string, []byte, error) {
@@ -156,13 +160,14 @@ func (a *smtpAuth) Next(_ []byte, more bool) (answer []byte, err error) {
 	return answer, nil
 }
 
-// encodeSubject encodes a title as a header value. mime.WordEncoder would exceed the 76 characters per line that RFC
-// 2047 §2 allows, and would not encode an ASCII title that looks like an encoded word, which the mail client would then
-// decode.
+// encodeSubject encodes a title as a header value. It does not use mime.WordEncoder, for two reasons. That encoder
+// would exceed the 76 characters per line that RFC 2047 §2 allows. It would also leave unencoded an ASCII title that
+// looks like an encoded word, and the mail client would then decode that title.
 func encodeSubject(title string) string {
 	// These lengths fit on the line after "Subject: ". plainBytes is the longest title that is sent unencoded, and
 	// wordBytes is the number of title bytes in one base64 encoded word.
 	const plainBytes, wordBytes = 69, 39
+	// Repair invalid UTF-8, collapse white space, and keep at most 200 characters.
 	title = fmt.Sprintf("%.200s", strings.Join(strings.Fields(strings.ToValidUTF8(title, "\uFFFD")), " "))
 	if len(title) <= plainBytes && !strings.Contains(title, "=?") &&
 		!strings.ContainsFunc(title, func(r rune) bool { return r < ' ' || r > '~' }) {
@@ -181,7 +186,7 @@ func encodeSubject(title string) string {
 }
 
 func (g *Gateway) compose(msg Message) []byte {
-	const lineBytes = 57 // 76 in base64
+	const lineBytes = 57 // 57 bytes make a line of 76 characters in base64
 	_, domain, _ := strings.Cut(g.From, "@")
 	var b bytes.Buffer
 	for _, header := range [][2]string{

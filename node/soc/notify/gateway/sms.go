@@ -16,11 +16,15 @@ import (
 )
 
 const (
-	// MAS is the protocol of China Mobile's cloud MAS, an SMS gateway service.
+	// MAS is the value of Gateway.Protocol for China Mobile's cloud MAS, an SMS gateway service. A gateway without a
+	// Protocol is a template gateway: its requests are built by filling in the placeholders in Gateway.Body and in the
+	// query of its address.
 	MAS = "mas"
-	// ExpectMAS is stored as Gateway.Expect of every MAS gateway. Expect is the text that only a successful response
-	// contains. The MAS code here does not read it, but an older release without MAS support does, and would otherwise
-	// mistake a rejection for a success.
+	// ExpectMAS is stored as Gateway.Expect of every MAS gateway. Gateway.Expect is the text that only a successful
+	// response contains.
+	//
+	// sendMAS does not read Gateway.Expect. The value is stored for older releases without MAS support, which need it
+	// to distinguish a rejection from a success.
 	ExpectMAS = `"rspcod":"success"`
 	// ExpectStatus is the value of Gateway.Expect for a gateway that reports every rejection by its HTTP status. The
 	// response body is then not checked.
@@ -30,7 +34,8 @@ const (
 )
 
 // ErrUnchecked means that an SMS gateway responded, but the response could not be checked because Gateway.Expect is
-// empty. Check rejects new settings without Expect, so this happens only with settings that were stored earlier.
+// empty. Gateway.Check rejects new settings without Expect, so this happens only with settings that were stored
+// earlier.
 var ErrUnchecked = errors.New("sent, but the gateway's answer is not checked: set expect for this channel")
 
 // checkSMS validates the settings of an SMS gateway. query is the query string of its address.
@@ -103,6 +108,7 @@ func (g *Gateway) sendSMS(ctx context.Context, msg Message) error {
 		mediaType, escape = jsonType, escapeJSON
 	}
 	header := http.Header{"Content-Type": {mediaType + "; charset=utf-8"}}
+	// Without a user, the secret is sent as a bearer token, unless the template already has a placeholder for it.
 	if g.User != "" {
 		header.Set("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(g.User+":"+g.Secret)))
 	} else if g.Secret != "" && !strings.Contains(g.Address+body, "{secret}") {
