@@ -51,11 +51,11 @@ func (l *Limit) Admit() int {
 	return 130101
 }
 
-var mobile = regexp.MustCompile(`^1\d{10}$`)
+var mobileNumberPattern = regexp.MustCompile(`^1\d{10}$`)
 
 // masMAC returns the authentication code that a MAS request with the fields m must carry.
-func masMAC(m map[string]string, secret string) string {
-	text := m["ecName"] + m["apId"] + secret + m["mobiles"] + m["content"] + m["sign"] + m["addSerial"]
+func masMAC(fields map[string]string, secret string) string {
+	text := fields["ecName"] + fields["apId"] + secret + fields["mobiles"] + fields["content"] + fields["sign"] + fields["addSerial"]
 	return fmt.Sprintf("%x", md5.Sum([]byte(text))) //nolint:gosec // MAS prescribes it
 }
 
@@ -76,7 +76,7 @@ func Robot(t testing.TB, kind string) *Server {
 	limit := &Limit{Kind: kind}
 	secret := s.Secret
 	return s.serve(t, "/send?key=robotkey", func(r *http.Request, body []byte) string {
-		var m struct {
+		var message struct {
 			At   struct{ AtMobiles []string }
 			Text struct {
 				Content string
@@ -87,14 +87,14 @@ func Robot(t testing.TB, kind string) *Server {
 		mac := hmac.New(sha256.New, []byte(secret))
 		code := 0
 		mac.Write([]byte(q.Get("timestamp") + "\n" + secret))
-		at, _ := strconv.ParseInt(q.Get("timestamp"), 10, 64) // on error it is 0, which is rejected as too old
+		timestampMillis, _ := strconv.ParseInt(q.Get("timestamp"), 10, 64) // on error it is 0, which is rejected as too old
 		// DingTalk requires a recent timestamp, signed with the robot's secret.
-		outdated := time.Since(time.UnixMilli(at)).Abs() > time.Hour
+		outdated := time.Since(time.UnixMilli(timestampMillis)).Abs() > time.Hour
 		validSignature := q.Get("sign") == base64.StdEncoding.EncodeToString(mac.Sum(nil))
 		switch {
-		case json.Unmarshal(body, &m) != nil || m.Text.Content == "":
+		case json.Unmarshal(body, &message) != nil || message.Text.Content == "":
 			code = 40035 // invalid parameters
-		case kind == gateway.WeCom && len(m.Text.Content) > 2048:
+		case kind == gateway.WeCom && len(message.Text.Content) > 2048:
 			code = 40058 // the text is too long
 		case kind == gateway.DingTalk && (outdated || !validSignature):
 			code = 310000 // the signature is outdated or invalid
@@ -103,13 +103,13 @@ func Robot(t testing.TB, kind string) *Server {
 		}
 		if kind == gateway.DingTalk {
 			// DingTalk mentions only those numbers that also appear in the text.
-			m.Text.Mobiles = slices.DeleteFunc(m.At.AtMobiles, func(number string) bool {
-				return !strings.Contains(m.Text.Content, "@"+number)
+			message.Text.Mobiles = slices.DeleteFunc(message.At.AtMobiles, func(number string) bool {
+				return !strings.Contains(message.Text.Content, "@"+number)
 			})
 		}
 		if code == 0 {
-			known := slices.DeleteFunc(m.Text.Mobiles, func(number string) bool { return !mobile.MatchString(number) })
-			s.Accepted <- Request{Target: strings.Join(known, ","), Body: m.Text.Content}
+			validNumbers := slices.DeleteFunc(message.Text.Mobiles, func(number string) bool { return !mobileNumberPattern.MatchString(number) })
+			s.Accepted <- Request{Target: strings.Join(validNumbers, ","), Body: message.Text.Content}
 		}
 		return fmt.Sprintf(`{"errcode":%d}`, code)
 	})
@@ -127,20 +127,20 @@ func MAS(t testing.TB) *Server {
 	})
 	account := s.Gateway
 	return s.serve(t, "/sms/norsubmit", func(_ *http.Request, body []byte) string {
-		var m map[string]string
+		var fields map[string]string
 		plain, err := base64.StdEncoding.DecodeString(string(body))
 		code := "success"
 		switch {
-		case err != nil || json.Unmarshal(plain, &m) != nil || !mobile.MatchString(m["mobiles"]):
+		case err != nil || json.Unmarshal(plain, &fields) != nil || !mobileNumberPattern.MatchString(fields["mobiles"]):
 			code = "InvalidMessage"
-		case m["ecName"] != account.Company || m["apId"] != account.User:
+		case fields["ecName"] != account.Company || fields["apId"] != account.User:
 			code = "InvalidUsrOrPwd"
-		case m["mac"] != masMAC(m, account.Secret):
+		case fields["mac"] != masMAC(fields, account.Secret):
 			code = "IllegalMac"
-		case m["sign"] != account.Sign:
+		case fields["sign"] != account.Sign:
 			code = "IllegalSignId"
 		default:
-			s.Accepted <- Request{Target: m["mobiles"], Body: m["content"]}
+			s.Accepted <- Request{Target: fields["mobiles"], Body: fields["content"]}
 		}
 		return fmt.Sprintf(`{"msgGroup":"","rspcod":%q,"success":%t}`, code, code == "success")
 	})
