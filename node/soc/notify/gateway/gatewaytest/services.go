@@ -53,12 +53,14 @@ func (l *Limit) Admit() int {
 
 var mobileNumberPattern = regexp.MustCompile(`^1\d{10}$`)
 
-// masMAC returns the authentication code that a MAS request with the fields m must carry.
+// masMAC returns the authentication code that a request to China Mobile's SMS gateway (MAS) must carry.
 func masMAC(fields map[string]string, secret string) string {
 	text := fields["ecName"] + fields["apId"] + secret + fields["mobiles"] + fields["content"] + fields["sign"] + fields["addSerial"]
 	return fmt.Sprintf("%x", md5.Sum([]byte(text))) //nolint:gosec // MAS prescribes it
 }
 
+// serve starts an HTTP server that responds to each request with the result of answer, and sets s.Address to its URL
+// with path appended.
 func (s *Server) serve(t testing.TB, path string, answer func(*http.Request, []byte) string) *Server {
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body) // a short read shows up in the test
@@ -102,7 +104,8 @@ func Robot(t testing.TB, kind string) *Server {
 			code = limit.Admit()
 		}
 		if kind == gateway.DingTalk {
-			// DingTalk mentions only those numbers that also appear in the text.
+			// DingTalk lists the numbers to mention in At, and mentions only those that also appear in the text. Move
+			// these to WeCom's field, so that the code below serves both.
 			message.Text.Mobiles = slices.DeleteFunc(message.At.AtMobiles, func(number string) bool {
 				return !strings.Contains(message.Text.Content, "@"+number)
 			})
