@@ -51,7 +51,7 @@ func TestAnAlertFromLogsWaitsForConfirmation(t *testing.T) {
 				whom := map[string]string{plan.Block: plan.Attacker, plan.Isolate: plan.Target}[c.do]
 				s.withRules(plan.Act{
 					ID:    "r",
-					Alert: &plan.Alerts{Level: 2},
+					Alert: &plan.AlertSelector{Level: 2},
 					Do:    c.do,
 					Whom:  whom,
 					For:   time.Hour,
@@ -78,7 +78,7 @@ func TestAnUnconfirmedOrderProtectsNoAttacker(t *testing.T) {
 	withFirewall(t, func(_ *testing.T, s *site) {
 		s.withRules(plan.Act{
 			ID:    "r",
-			Alert: &plan.Alerts{Level: 2},
+			Alert: &plan.AlertSelector{Level: 2},
 			Do:    plan.Block,
 			Whom:  plan.Attacker,
 			For:   time.Hour,

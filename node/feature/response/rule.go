@@ -61,7 +61,7 @@ func rulesOf(p *plan.Plan) []Rule {
 }
 
 // describeTrigger describes the alerts that trigger a rule. If a is nil, the rule is triggered manually.
-func describeTrigger(a *plan.Alerts) cases.Word {
+func describeTrigger(a *plan.AlertSelector) cases.Word {
 	if a == nil {
 		return cases.Word{ZH: "手动下达", EN: "by hand"}
 	}

@@ -97,7 +97,7 @@ func (n *simNode) intelMeets(address string) (blocks bool) {
 	sure(n.node.sensor.Service.Wait(n.s.t.Context(),
 		sure(n.node.sensor.Service.Start(n.s.t.Context(), api.ReplayRequest{Path: path})).ID))
 	g := n.intelGroup(alert.Intel, address)
-	return (&plan.Alerts{Level: 4}).Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category)
+	return (&plan.AlertSelector{Level: 4}).Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category)
 }
 
 func (s *sim) intelWithin(limit time.Duration, what string, began time.Time) {

@@ -25,22 +25,22 @@ func (c Change) String() string {
 
 // Diff returns the differences between two plans, regardless of formatting. Rules are matched by their ids.
 func Diff(old, changed *Plan) []Change {
-	a := old.flattened()
-	b := changed.flattened()
-	oldValues := a.values()
-	newValues := b.values()
-	var all []Change
-	for _, leaf := range a {
+	oldLeaves := old.flattened()
+	newLeaves := changed.flattened()
+	oldValues := oldLeaves.values()
+	newValues := newLeaves.values()
+	var changes []Change
+	for _, leaf := range oldLeaves {
 		if newValue := newValues[leaf.path]; newValue != leaf.value {
-			all = append(all, Change{Where: leaf.path, Old: leaf.value, New: newValue})
+			changes = append(changes, Change{Where: leaf.path, Old: leaf.value, New: newValue})
 		}
 	}
-	for _, leaf := range b {
+	for _, leaf := range newLeaves {
 		if oldValues[leaf.path] == "" {
-			all = append(all, Change{Where: leaf.path, New: leaf.value})
+			changes = append(changes, Change{Where: leaf.path, New: leaf.value})
 		}
 	}
-	return all
+	return changes
 }
 
 type pathValue struct{ path, value string }
@@ -60,9 +60,9 @@ func (v pathValues) values() map[string]string {
 // how the plan inherits from its base plan.
 func (p *Plan) flattened() pathValues {
 	var all pathValues
-	for _, m := range p.root.keys {
-		if !slices.Contains([]string{"take", "drop", "based_on"}, m.key.text) {
-			all = flatten(all, stripEnglishName(m.key.text), m.value)
+	for _, member := range p.root.members {
+		if !slices.Contains([]string{"take", "drop", "based_on"}, member.key.text) {
+			all = flatten(all, stripEnglishName(member.key.text), member.value)
 		}
 	}
 	return all
@@ -77,12 +77,12 @@ func stripEnglishName(text string) string {
 
 // flatten appends the leaves of n, whose path is where, to all. A rule in a list is named by its id, or else by its
 // position. A list of scalars is one leaf.
-func flatten(all pathValues, where string, n *node) pathValues {
+func flatten(all pathValues, path string, n *node) pathValues {
 	switch {
 	case n.isMap:
-		for _, m := range n.keys {
-			if m.key.text != "id" {
-				all = flatten(all, where+"/"+stripEnglishName(m.key.text), m.value)
+		for _, member := range n.members {
+			if member.key.text != "id" {
+				all = flatten(all, path+"/"+stripEnglishName(member.key.text), member.value)
 			}
 		}
 	case n.isList && slices.ContainsFunc(n.list, func(n *node) bool { return n.isMap }):
@@ -91,7 +91,7 @@ func flatten(all pathValues, where string, n *node) pathValues {
 			if id := rule.get("id"); id != nil {
 				name = id.text
 			}
-			all = flatten(all, where+"/"+name, rule)
+			all = flatten(all, path+"/"+name, rule)
 		}
 	default:
 		var values []string
@@ -99,7 +99,7 @@ func flatten(all pathValues, where string, n *node) pathValues {
 			values = append(values, stripEnglishName(i.text))
 		}
 		if len(values) > 0 {
-			all = append(all, pathValue{where, strings.Join(values, ", ")})
+			all = append(all, pathValue{path, strings.Join(values, ", ")})
 		}
 	}
 	return all
@@ -112,9 +112,9 @@ func flatten(all pathValues, where string, n *node) pathValues {
 // condition on the kind of data (受害数据) if it keeps the condition on the threat (数据威胁). Such a row is stricter, because
 // it reaches its level sooner. Earlier versions of the default plan, and the copies that sites made of them, have such
 // rows.
-func omitsDataKindCondition(ownValues map[string]string, where string) bool {
-	row, condition, _ := strings.Cut(where, "/if/")
-	return strings.HasPrefix(row, "levels/tables/") && condition == "受害数据" && ownValues[where] == "" &&
+func omitsDataKindCondition(ownValues map[string]string, path string) bool {
+	row, condition, _ := strings.Cut(path, "/if/")
+	return strings.HasPrefix(row, "levels/tables/") && condition == "受害数据" && ownValues[path] == "" &&
 		ownValues[row+"/if/数据威胁"] != ""
 }
 
@@ -124,11 +124,11 @@ func omitsDataKindCondition(ownValues map[string]string, where string) bool {
 func (p *Plan) CheckAgainst(parent *Plan) error {
 	var problems Problems
 	ownValues := p.flattened().values()
-	parentValues := parent.flattened()
+	parentLeaves := parent.flattened()
 	for _, chapter := range parent.fixed {
-		where := strings.ReplaceAll(chapter, ".", "/")
-		for _, leaf := range parentValues {
-			inChapter := leaf.path == where || strings.HasPrefix(leaf.path, where+"/")
+		path := strings.ReplaceAll(chapter, ".", "/")
+		for _, leaf := range parentLeaves {
+			inChapter := leaf.path == path || strings.HasPrefix(leaf.path, path+"/")
 			differs := ownValues[leaf.path] != leaf.value
 			if inChapter && differs && !omitsDataKindCondition(ownValues, leaf.path) {
 				problems = append(problems, p.root.get("id").problem("%s is fixed by %s: it must be %q, not %q",

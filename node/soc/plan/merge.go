@@ -16,15 +16,15 @@ func expandRows(n *node) []*node {
 		}
 		for _, row := range rows.items() {
 			expanded := &node{
-				file:   row.file,
-				line:   row.line,
-				column: row.column,
-				isMap:  true,
-				keys:   slices.Clone(row.keys),
+				file:    row.file,
+				line:    row.line,
+				column:  row.column,
+				isMap:   true,
+				members: slices.Clone(row.members),
 			}
-			for _, m := range rule.keys {
+			for _, m := range rule.members {
 				if m.key.text != "rows" && row.get(m.key.text) == nil {
-					expanded.keys = append(expanded.keys, m)
+					expanded.members = append(expanded.members, m)
 				}
 			}
 			all = append(all, expanded)
@@ -56,8 +56,8 @@ func mergeNodes(base, own *node, section string) *node {
 	merged := *own
 	switch {
 	case base.isMap && own.isMap:
-		merged.keys = nil
-		for _, m := range base.keys {
+		merged.members = nil
+		for _, m := range base.members {
 			// In the section "notify", every setting except the rules replaces the inherited one. If the settings were
 			// merged, a plan could add notification channels and duty posts, but never remove any.
 			if o := own.get(m.key.text); o != nil && section == "notify" && m.key.text != "rules" {
@@ -65,11 +65,11 @@ func mergeNodes(base, own *node, section string) *node {
 			} else if o != nil {
 				m.value = mergeNodes(m.value, o, section)
 			}
-			merged.keys = append(merged.keys, m)
+			merged.members = append(merged.members, m)
 		}
-		for _, m := range own.keys {
+		for _, m := range own.members {
 			if base.get(m.key.text) == nil {
-				merged.keys = append(merged.keys, m)
+				merged.members = append(merged.members, m)
 			}
 		}
 	case base.isList && own.isList && section != "facts":

@@ -95,7 +95,7 @@ func (r *reader) notify(n *node) {
 		{"unanswered", func(n *node) {
 			// source adds the keys that cite the basis of a rule, such as a clause of a regulation. Their values are
 			// discarded here.
-			chapterReader.readMap(n, "unanswered", append(chapterReader.source(n, &Source{}), []handler{
+			chapterReader.readMap(n, "unanswered", append(chapterReader.sourceHandlers(n, &Source{}), []handler{
 				{"ring", func(n *node) { out.Ring = chapterReader.duration(n) }},
 				{"then", func(n *node) { out.Then = dutyPosts(chapterReader.choices(n, notifyPosts)) }},
 			}...))
@@ -113,8 +113,8 @@ func (r *reader) notify(n *node) {
 			})
 			chapterReader.requireKeys(n, "quiet", "from", "until")
 		}},
-		{"standing", func(n *node) { out.Standing = uniqueNonEmpty(chapterReader.roleList(n)) }},
-		{"emergency", func(n *node) { out.Emergency = uniqueNonEmpty(chapterReader.roleList(n)) }},
+		{"standing", func(n *node) { out.Standing = uniqueNonEmpty(chapterReader.readRoleList(n)) }},
+		{"emergency", func(n *node) { out.Emergency = uniqueNonEmpty(chapterReader.readRoleList(n)) }},
 	})
 	// A plan may inherit this chapter without the roles that it names, so problems in inherited text are dropped.
 	out.Problems = slices.DeleteFunc(sortProblems(chapterReader.problems), func(p Problem) bool {
@@ -123,8 +123,8 @@ func (r *reader) notify(n *node) {
 }
 
 func (r *reader) notifyRule(n *node) (rule NotifyRule) {
-	before := len(r.problems)
-	r.readMap(n, "a rule of notify", append(r.source(n, &rule.Source), []handler{
+	problemsBefore := len(r.problems)
+	r.readMap(n, "a rule of notify", append(r.sourceHandlers(n, &rule.Source), []handler{
 		{"id", func(*node) {}}, // allowed, but not stored
 		{"for", func(n *node) { rule.For = r.choice(n, notifyKinds...) }},
 		{"severity", func(n *node) {
@@ -135,14 +135,14 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 		}},
 		{"left", func(n *node) { rule.Left = r.choice(n, Word{"一半", HalfLeft}, Word{"0分钟", NoneLeft}) }},
 		{"to", func(n *node) {
-			for _, i := range n.items() {
+			for _, item := range n.items() {
 				// A name that is both a role and a post means the post.
-				role, isRole := r.plan.Role(i.text)
+				role, isRole := r.plan.Role(item.text)
 				isPost := slices.ContainsFunc(notifyPosts, func(w Word) bool { return w.ZH == role.ZH })
 				if isRole && !isPost {
 					rule.Roles = append(rule.Roles, role.EN)
 				} else {
-					rule.Posts = append(rule.Posts, dutyPosts(r.choices(i, notifyPosts))...)
+					rule.Posts = append(rule.Posts, dutyPosts(r.choices(item, notifyPosts))...)
 				}
 			}
 		}},
@@ -157,7 +157,7 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 	if misplacedAlertKey || misplacedDeadlineKey || ticketLacksSeverity {
 		r.addProblem(n, "severity belongs to a rule for 告警, ticket to one with severity, and left to one for 时限")
 	}
-	if len(r.problems) > before { // a partly read rule would match more than intended
+	if len(r.problems) > problemsBefore { // a partly read rule would match more than intended
 		return NotifyRule{}
 	}
 	return rule
@@ -165,8 +165,8 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 
 // choices reads a list of terms, and drops those that are not among words.
 func (r *reader) choices(n *node, words []Word) (all []string) {
-	for _, i := range n.items() {
-		all = append(all, r.choice(i, words...))
+	for _, item := range n.items() {
+		all = append(all, r.choice(item, words...))
 	}
 	return uniqueNonEmpty(all)
 }

@@ -62,9 +62,9 @@ func (r *reader) chapters() []handler {
 					languageVersion)
 			}
 		}},
-		{"plan", func(n *node) { p.Name = r.word("plan", n) }},
+		{"plan", func(n *node) { p.Name = r.readTerm("plan", n) }},
 		{"version", func(n *node) { p.Version = r.number(n) }},
-		{"timezone", r.zone},
+		{"timezone", r.readTimezone},
 		// calendar and review are accepted but not interpreted here. inherit has already read based_on, take and drop.
 		{"calendar", ignore},
 		{"review", ignore},
@@ -75,16 +75,16 @@ func (r *reader) chapters() []handler {
 		// tighten the deadlines that may only be shortened.
 		{"fixed", func(n *node) { p.fixed = r.texts(n) }},
 		{"tighten", func(n *node) { p.tighten = r.texts(n) }},
-		{"roles", r.roles},
-		{"events", r.events},
-		{"words", r.vocabulary},
+		{"roles", r.readRoles},
+		{"events", r.readEvents},
+		{"words", r.readVocabulary},
 		// at_once sets when a deadline that has no number, such as "at once", is shown as overdue.
 		{"at_once", func(n *node) {
 			r.readMap(n, "at_once", []handler{
-				{"alarm_after", func(n *node) { p.Alarm = r.span(n) }}, {"product", ignore},
+				{"alarm_after", func(n *node) { p.Alarm = r.readTimeLimit(n) }}, {"product", ignore},
 			})
 		}},
-		{"sign_within", func(n *node) { p.SignWithin = r.span(n) }},
+		{"sign_within", func(n *node) { p.SignWithin = r.readTimeLimit(n) }},
 		{"facts", r.facts},
 		{"classes", r.classes},
 		{"levels", r.levels},
@@ -101,7 +101,7 @@ func (r *reader) chapters() []handler {
 		{"registers", r.readRegisters},
 		{"notify", r.notify},
 		{"texts", func(n *node) {
-			for _, m := range n.keys {
+			for _, m := range n.members {
 				p.Texts = append(p.Texts, Text{m.key.text, r.text(m.value)})
 			}
 		}},
@@ -121,7 +121,7 @@ func (r *reader) readMap(n *node, what string, known []handler) {
 		r.addProblem(n, "%s wants members: %s", what, keysOf(known))
 		return
 	}
-	for _, m := range n.keys {
+	for _, m := range n.members {
 		if !slices.ContainsFunc(known, func(h handler) bool { return h.key == m.key.text }) {
 			r.addProblem(m.key, "%s knows no %q; it has %s", what, m.key.text, keysOf(known))
 		}
@@ -180,7 +180,7 @@ func (r *reader) boolean(n *node) bool {
 	return n.text == "true"
 }
 
-func (r *reader) zone(n *node) {
+func (r *reader) readTimezone(n *node) {
 	at, err := time.Parse("-07:00", r.text(n))
 	_, offset := at.Zone()
 	if err != nil || max(offset, -offset) >= 24*60*60 { // times with such an offset cannot be serialized
@@ -192,36 +192,36 @@ func (r *reader) zone(n *node) {
 	r.plan.Zone = time.FixedZone(n.text, offset)
 }
 
-// word reads a term in the given namespace, and records it. A term is written "中文 | English" where it is defined, and
+// readTerm reads a term in the given namespace, and records it. A term is written "中文 | English" where it is defined, and
 // may be written as just 中文 after that.
-func (r *reader) word(namespace string, n *node) Word {
-	zh, en, defines := strings.Cut(r.text(n), "|")
+func (r *reader) readTerm(namespace string, n *node) Word {
+	zh, en, hasEnglish := strings.Cut(r.text(n), "|")
 	w := Word{strings.TrimSpace(zh), strings.TrimSpace(en)}
-	known := r.plan.words[namespace]
+	englishNames := r.plan.words[namespace]
 	switch {
 	case !n.isScalar:
 		return w
-	case w.ZH == "", defines && w.EN == "":
+	case w.ZH == "", hasEnglish && w.EN == "":
 		r.addProblem(n, "a word and its English name are wanted: 核实 | verified")
-	case !defines && known[w.ZH] != "":
-		w.EN = known[w.ZH]
-	case !defines && isASCII(w.ZH):
+	case !hasEnglish && englishNames[w.ZH] != "":
+		w.EN = englishNames[w.ZH]
+	case !hasEnglish && isASCII(w.ZH):
 		w.EN = w.ZH
-	case !defines:
+	case !hasEnglish:
 		r.addProblem(n, "%s has no English name yet; write \"%s | …\" where it stands first", w.ZH, w.ZH)
 	default:
 		// This is a definition. Check that no other term has the same English name.
-		for otherZH, otherEN := range known {
+		for otherZH, otherEN := range englishNames {
 			if otherEN == w.EN && otherZH != w.ZH && slices.Contains(uniqueNameNamespaces, namespace) {
 				r.addProblem(n, "%q already stands for %s", otherEN, otherZH)
 			}
 		}
 	}
-	if known == nil {
-		known = map[string]string{}
-		r.plan.words[namespace] = known
+	if englishNames == nil {
+		englishNames = map[string]string{}
+		r.plan.words[namespace] = englishNames
 	}
-	known[w.ZH] = w.EN
+	englishNames[w.ZH] = w.EN
 	return w
 }
 
@@ -250,30 +250,30 @@ func isASCII(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool { return r > 126 })
 }
 
-func (r *reader) words(namespace string, n *node) []Word {
+func (r *reader) readTerms(namespace string, n *node) []Word {
 	var all []Word
 	for _, i := range n.items() {
-		all = append(all, r.word(namespace, i))
+		all = append(all, r.readTerm(namespace, i))
 	}
 	return all
 }
 
-// roles reads the roles chapter. Its keys say where a role is held: at this site (here), one to three tiers above it
+// readRoles reads the roles chapter. Its keys say where a role is held: at this site (here), one to three tiers above it
 // (up1 to up3), at each of the organisations that the site oversees (units), or elsewhere (outside).
-func (r *reader) roles(n *node) {
-	for _, m := range n.keys {
+func (r *reader) readRoles(n *node) {
+	for _, m := range n.members {
 		if !slices.Contains([]string{"here", "up1", "up2", "up3", tierUnits, "outside"}, m.key.text) {
 			r.addProblem(m.key, "%q is no place of a role; there are here, up1, up2, up3, units and outside",
 				m.key.text)
 		}
-		for _, w := range r.words(namespaceRole, m.value) {
+		for _, w := range r.readTerms(namespaceRole, m.value) {
 			r.plan.Roles = append(r.plan.Roles, Role{w, m.key.text})
 		}
 	}
 }
 
-// roleList reads a list of roles that the plan defines, and returns their English names.
-func (r *reader) roleList(n *node) []string {
+// readRoleList reads a list of roles that the plan defines, and returns their English names.
+func (r *reader) readRoleList(n *node) []string {
 	var all []string
 	for _, i := range n.items() {
 		role, ok := r.plan.Role(r.text(i))
@@ -285,22 +285,22 @@ func (r *reader) roleList(n *node) []string {
 	return all
 }
 
-func (r *reader) events(n *node) {
-	for _, m := range n.keys {
-		r.word("group", m.key)
-		r.plan.Events = append(r.plan.Events, r.words(namespaceEvent, m.value)...)
+func (r *reader) readEvents(n *node) {
+	for _, m := range n.members {
+		r.readTerm("group", m.key)
+		r.plan.Events = append(r.plan.Events, r.readTerms(namespaceEvent, m.value)...)
 	}
 }
 
-// vocabulary reads the words chapter, which defines further terms by namespace.
-func (r *reader) vocabulary(n *node) {
-	for _, m := range n.keys {
-		r.words(m.key.text, m.value)
+// readVocabulary reads the words chapter, which defines further terms by namespace.
+func (r *reader) readVocabulary(n *node) {
+	for _, m := range n.members {
+		r.readTerms(m.key.text, m.value)
 	}
 }
 
-// span reads a time limit: a number with a unit, or a term such as "at once" that the plan has defined.
-func (r *reader) span(n *node) Span {
+// readTimeLimit reads a time limit: a number with a unit, or a term such as "at once" that the plan has defined.
+func (r *reader) readTimeLimit(n *node) Span {
 	if s, ok := readSpan(r.text(n)); ok {
 		return s
 	}
@@ -311,10 +311,10 @@ func (r *reader) span(n *node) Span {
 	return Span{}
 }
 
-// source records the position of rule in s, and returns the handlers for the keys that give the rule's basis. The basis
+// sourceHandlers records the position of rule in s, and returns the handlers for the keys that give the rule's basis. The basis
 // is a clause of a regulation, a reading (interpretation) of an unclear clause, or a product decision that rests on no
 // text.
-func (r *reader) source(rule *node, s *Source) []handler {
+func (r *reader) sourceHandlers(rule *node, s *Source) []handler {
 	s.at = rule
 	return []handler{
 		{"clause", func(n *node) { s.Clause = r.text(n) }},
@@ -344,9 +344,9 @@ func (r *reader) inherit(resolve Resolver) error {
 	}
 	take := r.texts(root.get("take").orEmpty())
 	drop := r.texts(root.get("drop").orEmpty())
-	merged := &node{file: root.file, line: root.line, column: root.column, isMap: true, keys: slices.Clone(root.keys)}
+	merged := &node{file: root.file, line: root.line, column: root.column, isMap: true, members: slices.Clone(root.members)}
 	var errs []error
-	for _, m := range base.root.keys {
+	for _, m := range base.root.members {
 		// A chapter is inherited if take names it, or if take says "all" and the chapter is inheritable.
 		takenByName := slices.Contains(take, m.key.text)
 		takenWithAll := slices.Contains(take, "all") && !slices.Contains(nonInheritedChapters, m.key.text)
@@ -355,10 +355,10 @@ func (r *reader) inherit(resolve Resolver) error {
 		}
 		inherited := withoutRules(m.value, drop)
 		if own := root.get(m.key.text); own != nil {
-			i := slices.IndexFunc(merged.keys, func(o member) bool { return o.key.text == m.key.text })
-			merged.keys[i].value = mergeNodes(inherited, own, m.key.text)
+			i := slices.IndexFunc(merged.members, func(o member) bool { return o.key.text == m.key.text })
+			merged.members[i].value = mergeNodes(inherited, own, m.key.text)
 		} else {
-			merged.keys = append(merged.keys, member{m.key, inherited})
+			merged.members = append(merged.members, member{m.key, inherited})
 		}
 	}
 	for _, name := range take {

@@ -167,12 +167,12 @@ func (r *rulesReader) pairs(n *node, each func(field string, value *node)) {
 	if !n.isMap {
 		r.addProblem(n, "fields with their values are wanted here: {结论: [通过]}")
 	}
-	for _, m := range n.keys {
+	for _, m := range n.members {
 		each(r.field(m.key), m.value)
 	}
 }
 
-func (r *rulesReader) match(n *node) (m Match) {
+func (r *rulesReader) conditions(n *node) (m Match) {
 	r.pairs(n, func(field string, n *node) { m = append(m, Cond{Key: field, In: r.texts(n)}) })
 	return m
 }
@@ -183,10 +183,10 @@ func (r *rulesReader) column(field string, n *node) {
 	if n.isList {
 		c.Kind = ColumnChoice
 		c.Values = r.texts(n)
-	} else if register, other, ok := strings.Cut(n.text, "/"); ok {
+	} else if register, referencedField, ok := strings.Cut(n.text, "/"); ok {
 		c.Kind = ColumnReference
 		c.Register = register
-		c.Other = other
+		c.Other = referencedField
 	} else {
 		c.Kind = r.choice(n, Word{"数", ColumnNumber}, Word{"日期", ColumnDate}, Word{"地址", ColumnAddress},
 			Word{"单位", ColumnUnit})
@@ -225,8 +225,8 @@ func (r *rulesReader) approve(n *node) {
 	for _, rule := range n.items() {
 		var requirement Requirement
 		r.readMap(rule, "approve", []handler{
-			{"if", func(n *node) { requirement.If = r.match(n) }},
-			{"is", func(n *node) { requirement.Is = r.match(n) }},
+			{"if", func(n *node) { requirement.If = r.conditions(n) }},
+			{"is", func(n *node) { requirement.Is = r.conditions(n) }},
 			{"filled", func(n *node) { requirement.Filled = r.fields(n) }},
 		})
 		r.rules.Needs = append(r.rules.Needs, requirement)
@@ -283,7 +283,7 @@ func (r *rulesReader) attach(n *node) {
 					a.To = append(a.To, r.choice(i, reports...))
 				}
 			}},
-			{"if", func(n *node) { a.If = r.match(n) }},
+			{"if", func(n *node) { a.If = r.conditions(n) }},
 		})
 		r.requireKeys(rule, "attach", "to")
 		r.rules.Attach = append(r.rules.Attach, a)
@@ -314,7 +314,7 @@ var builtinRules = sync.OnceValues(func() (map[string]*rulesReader, error) {
 	}
 	r := &reader{}
 	all := map[string]*rulesReader{}
-	for _, m := range root.keys {
+	for _, m := range root.members {
 		all[m.key.text] = r.readRules(m.value)
 	}
 	if len(r.problems) > 0 {
@@ -325,8 +325,8 @@ var builtinRules = sync.OnceValues(func() (map[string]*rulesReader, error) {
 
 // assignRecordRules sets a register's rules to those that its definition in the plan gives. If the definition gives
 // none, the built-in rules for the register's ID apply, provided that the register has every field that they use.
-func (r *reader) assignRecordRules(rule *node, register *RecordList) {
-	if own := rule.get("rules"); own != nil {
+func (r *reader) assignRecordRules(definition *node, register *RecordList) {
+	if own := definition.get("rules"); own != nil {
 		rr := r.readRules(own)
 		for _, n := range rr.unknownFields(register) {
 			r.addProblem(n, "%s is none of the register's fields", n.text)
@@ -336,7 +336,7 @@ func (r *reader) assignRecordRules(rule *node, register *RecordList) {
 	}
 	all, err := builtinRules()
 	if err != nil {
-		r.addProblem(rule, "%v", err)
+		r.addProblem(definition, "%v", err)
 	}
 	if rr := all[register.ID]; rr != nil && len(rr.unknownFields(register)) == 0 {
 		register.RecordRules = rr.rules

@@ -31,7 +31,7 @@ const (
 // Act is a response action that devices carry out. It is triggered by an alert, by a completed step, or manually.
 type Act struct {
 	ID     string
-	Alert  *Alerts
+	Alert  *AlertSelector
 	ByHand bool // ByHand means that no alert triggers the action. The rule instead sets the limits for manual requests.
 	// Do is Block or Isolate.
 	Do string
@@ -52,8 +52,8 @@ type Act struct {
 // AppliesTo reports whether the action applies to the named device.
 func (a *Act) AppliesTo(device string) bool { return emptyOrContains(a.On, device) }
 
-// Alerts selects the alerts that trigger an action.
-type Alerts struct {
+// AlertSelector selects the alerts that trigger an action.
+type AlertSelector struct {
 	Level                        int // this level or a more severe one
 	Count                        int // minimum number of alerts in the group
 	Detectors, Rules, Categories []string
@@ -64,7 +64,7 @@ type Alerts struct {
 const RuleAlertOnly = "intel-unconfirmed"
 
 // Matches reports whether an alert group with these properties triggers the action.
-func (a *Alerts) Matches(level int, count uint64, detector, rule, category string) bool {
+func (a *AlertSelector) Matches(level int, count uint64, detector, rule, category string) bool {
 	return rule != RuleAlertOnly && level <= a.Level && count >= uint64(a.Count) &&
 		emptyOrContains(a.Detectors, detector) && emptyOrContains(a.Rules, rule) &&
 		emptyOrContains(a.Categories, category)
@@ -79,9 +79,9 @@ func (r *reader) readResponseRules(n *node) {
 	for _, rule := range expandRows(n) {
 		var a Act
 		// r.source returns the handlers for the keys that cite the rule's basis, such as a clause of a regulation.
-		r.readActKeys(rule, &a, append(r.source(rule, &a.Source), []handler{
+		r.readActKeys(rule, &a, append(r.sourceHandlers(rule, &a.Source), []handler{
 			{"id", func(n *node) { a.ID = r.text(n) }},
-			{"alert", func(n *node) { a.Alert = r.alerts(n) }},
+			{"alert", func(n *node) { a.Alert = r.readAlertSelector(n) }},
 			{"by_hand", func(n *node) { a.ByHand = r.boolean(n) }},
 			{"logs", func(n *node) { a.Logs = r.choice(n, Word{"信任", TrustLogs}, Word{"确认", ConfirmLogs}) }},
 		}...))
@@ -117,14 +117,14 @@ func (r *reader) readActKeys(rule *node, a *Act, more []handler) {
 	r.readMap(rule, "an act", append(more, []handler{
 		{"do", func(n *node) {
 			a.Do = r.choice(n, Word{"封禁", Block}, Word{"隔离", Isolate})
-			defaultWhom := map[string]string{Block: Attacker, Isolate: Target}
-			a.Whom = defaultWhom[a.Do]
+			defaultParty := map[string]string{Block: Attacker, Isolate: Target}
+			a.Whom = defaultParty[a.Do]
 		}},
 		{"whom", func(n *node) { a.Whom = r.choice(n, Word{"来源", Attacker}, Word{"目标", Target}) }},
 		{"for", func(n *node) { a.For = r.duration(n) }},
 		{"on", func(n *node) { a.On = r.texts(n) }},
 		{"approve", func(n *node) {
-			for _, name := range r.roleList(n) {
+			for _, name := range r.readRoleList(n) {
 				a.Approve = append(a.Approve, Word{r.plan.ChineseName(namespaceRole, name), name})
 			}
 		}},
@@ -135,8 +135,8 @@ func (r *reader) readActKeys(rule *node, a *Act, more []handler) {
 	r.requireKeys(rule, "an act", "do", "for")
 }
 
-func (r *reader) alerts(n *node) *Alerts {
-	a := &Alerts{}
+func (r *reader) readAlertSelector(n *node) *AlertSelector {
+	a := &AlertSelector{}
 	r.readMap(n, "alert", []handler{
 		{"level", func(n *node) { a.Level = r.intBetween(n, 1, 4) }},
 		{"count", func(n *node) { a.Count = r.intBetween(n, 1, 1_000_000) }},

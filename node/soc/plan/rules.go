@@ -15,12 +15,12 @@ var eventKeys = []string{
 // patterns reads event patterns, such as 核实, [核实, 重新定级] or {报告: {to: 市网安办}}.
 func (r *reader) patterns(n *node) []Pattern {
 	var all []Pattern
-	for _, i := range n.items() {
-		if !i.isMap {
-			all = append(all, Pattern{Event: r.event(i)})
+	for _, item := range n.items() {
+		if !item.isMap {
+			all = append(all, Pattern{Event: r.event(item)})
 			continue
 		}
-		for _, m := range i.keys {
+		for _, m := range item.members {
 			all = append(all, Pattern{r.event(m.key), r.conds(m.value)})
 		}
 	}
@@ -44,7 +44,7 @@ func (r *reader) conds(n *node) []Cond {
 	if !n.isMap {
 		r.addProblem(n, "conditions are wanted here: {影响对象: 其他}")
 	}
-	for _, m := range n.keys {
+	for _, m := range n.members {
 		c := Cond{Key: m.key.text}
 		if f, ok := r.plan.Fact(m.key.text); ok {
 			c.Key = f.EN
@@ -59,28 +59,28 @@ func (r *reader) conds(n *node) []Cond {
 
 // factValues reads into c the values that a condition accepts for the fact f.
 func (r *reader) factValues(c *Cond, f Fact, n *node) {
-	for _, i := range n.items() {
-		text := r.text(i)
+	for _, item := range n.items() {
+		text := r.text(item)
 		switch {
 		case f.Kind == FactNumber:
 			// ">=2" sets the minimum (Least), and a plain number must match exactly.
-			bound, ok := strings.CutPrefix(text, ">=")
+			bound, isMinimum := strings.CutPrefix(text, ">=")
 			v, err := strconv.Atoi(strings.TrimSpace(bound))
 			if err != nil {
-				r.addProblem(i, "%s is a number; write \">=2\" or 2", f.ZH)
+				r.addProblem(item, "%s is a number; write \">=2\" or 2", f.ZH)
 			}
-			if ok {
+			if isMinimum {
 				c.Least = v
 			} else {
 				c.In = append(c.In, text)
 			}
 		case f.Kind == FactBool:
-			r.boolean(i) // called only to report a value that is not a boolean
+			r.boolean(item) // called only to report a value that is not a boolean
 			c.In = append(c.In, text)
 		default:
 			j := slices.IndexFunc(f.Values, func(w Word) bool { return w.ZH == text || w.EN == text })
 			if j < 0 {
-				r.addProblem(i, "%s is no answer to %s; there are %s", text, f.ZH, joinWords(f.Values))
+				r.addProblem(item, "%s is no answer to %s; there are %s", text, f.ZH, joinWords(f.Values))
 				continue
 			}
 			c.In = append(c.In, f.Values[j].EN)
@@ -93,12 +93,12 @@ func (r *reader) builtinKeyValues(c *Cond, m member) {
 	values := m.value.items()
 	switch c.Key {
 	case "by", "to":
-		c.In = r.roleList(m.value)
+		c.In = r.readRoleList(m.value)
 	case "class":
-		for _, i := range values {
-			class, ok := r.plan.Class(r.text(i))
+		for _, item := range values {
+			class, ok := r.plan.Class(r.text(item))
 			if !ok {
-				r.addProblem(i, "%s is no class of incidents; they stand under classes", i.text)
+				r.addProblem(item, "%s is no class of incidents; they stand under classes", item.text)
 			}
 			c.In = append(c.In, class.EN)
 		}
@@ -107,10 +107,10 @@ func (r *reader) builtinKeyValues(c *Cond, m member) {
 			c.In = append(c.In, r.plan.LevelKey(l))
 		}
 	case "change":
-		for _, i := range values {
-			change, ok := map[string]string{"升": Up, "降": Down}[r.text(i)]
+		for _, item := range values {
+			change, ok := map[string]string{"升": Up, "降": Down}[r.text(item)]
 			if !ok {
-				r.addProblem(i, "a level changes by 升 or 降")
+				r.addProblem(item, "a level changes by 升 or 降")
 			}
 			c.In = append(c.In, change)
 		}
@@ -121,11 +121,11 @@ func (r *reader) builtinKeyValues(c *Cond, m member) {
 			r.addProblem(m.key, "%s is no question of this plan (facts), and events do not say it", c.Key)
 			return
 		}
-		for _, i := range values {
-			text := r.text(i)
+		for _, item := range values {
+			text := r.text(item)
 			en := r.plan.words[c.Key][text]
 			if en == "" {
-				r.addProblem(i, "%s is no %s of this plan; name it under words", text, c.Key)
+				r.addProblem(item, "%s is no %s of this plan; name it under words", text, c.Key)
 			}
 			c.In = append(c.In, en)
 		}
@@ -149,8 +149,8 @@ func joinWords(words []Word) string {
 // facts reads the definitions of the facts. The first argument of r.word and r.words, here and below, names the section
 // (chapter) of the plan's vocabulary in which a term is defined.
 func (r *reader) facts(n *node) {
-	for _, m := range n.keys {
-		f := Fact{Word: r.word(namespaceFact, m.key), Kind: FactChoice}
+	for _, m := range n.members {
+		f := Fact{Word: r.readTerm(namespaceFact, m.key), Kind: FactChoice}
 		switch {
 		// 是否 declares a yes-or-no fact, 数 a number, and a list gives the choices.
 		case m.value.isScalar && m.value.text == "是否":
@@ -158,7 +158,7 @@ func (r *reader) facts(n *node) {
 		case m.value.isScalar && m.value.text == "数":
 			f.Kind = FactNumber
 		case m.value.isList:
-			f.Values = r.words(namespaceValue, m.value)
+			f.Values = r.readTerms(namespaceValue, m.value)
 		default:
 			r.addProblem(m.value, "%s wants its answers: a list, 是否 or 数", f.ZH)
 		}
@@ -169,21 +169,21 @@ func (r *reader) facts(n *node) {
 // classes reads the incident classes. An entry holds either two letter codes from the standard LD/T 04-2022, such as
 // "MI CV" for the class and the subclass, or a map from the names of subclasses to such codes.
 func (r *reader) classes(n *node) {
-	class := func(w, group Word, codes *node) {
-		code, sub, _ := strings.Cut(r.text(codes), " ")
+	addClass := func(w, group Word, codes *node) {
+		code, subclassCode, _ := strings.Cut(r.text(codes), " ")
 		if code == "" {
 			r.addProblem(codes, "%s wants its letters in LD/T 04-2022, such as MI CV", w.ZH)
 		}
-		r.plan.Classes = append(r.plan.Classes, Class{w, group, code, sub})
+		r.plan.Classes = append(r.plan.Classes, Class{w, group, code, subclassCode})
 	}
-	for _, m := range n.keys {
-		group := r.word(namespaceClass, m.key)
+	for _, m := range n.members {
+		group := r.readTerm(namespaceClass, m.key)
 		if m.value.isScalar {
-			class(group, group, m.value)
+			addClass(group, group, m.value)
 			continue
 		}
-		for _, s := range m.value.keys {
-			class(r.word(namespaceClass, s.key), group, s.value)
+		for _, s := range m.value.members {
+			addClass(r.readTerm(namespaceClass, s.key), group, s.value)
 		}
 	}
 }
@@ -192,8 +192,8 @@ func (r *reader) levels(n *node) {
 	l := &r.plan.Levels
 	r.readMap(n, "levels", []handler{
 		{"names", func(n *node) {
-			for _, m := range n.keys {
-				l.Names = append(l.Names, LevelName{m.key.text, r.word("level", m.value)})
+			for _, m := range n.members {
+				l.Names = append(l.Names, LevelName{m.key.text, r.readTerm("level", m.value)})
 			}
 		}},
 		{"decided_by", func(n *node) { l.DecidedBy = r.patterns(n) }},
@@ -215,22 +215,22 @@ func (r *reader) level(n *node) Level {
 
 func (r *reader) levelList(n *node) []Level {
 	var all []Level
-	for _, i := range n.items() {
-		all = append(all, r.level(i))
+	for _, item := range n.items() {
+		all = append(all, r.level(item))
 	}
 	return all
 }
 
 // tables reads decision tables, in which each row gives a level and the conditions under which it applies. r.source
 // adds the handlers for the keys that cite the basis of a rule, such as its clause.
-func (r *reader) tables(n *node, level func(*node) Level) []Table {
+func (r *reader) tables(n *node, readLevel func(*node) Level) []Table {
 	var all []Table
 	for _, t := range n.items() {
 		var table Table
 		for _, row := range t.get("rows").items() {
 			var out Row
-			r.readMap(row, "a row", append(r.source(row, &out.Source), []handler{
-				{"level", func(n *node) { out.Level = level(n) }},
+			r.readMap(row, "a row", append(r.sourceHandlers(row, &out.Source), []handler{
+				{"level", func(n *node) { out.Level = readLevel(n) }},
 				{"if", func(n *node) { out.If = r.conds(n) }},
 				{"else", func(n *node) { out.Else = r.boolean(n) }},
 			}...))
@@ -254,32 +254,32 @@ func (r *reader) clocks(n *node) []Clock {
 	var all []Clock
 	for _, rule := range expandRows(n) {
 		var c Clock
-		r.readMap(rule, "a clock", append(r.source(rule, &c.Source), []handler{
+		r.readMap(rule, "a clock", append(r.sourceHandlers(rule, &c.Source), []handler{
 			{"id", func(n *node) { c.ID = r.text(n) }},
-			{"what", func(n *node) { c.What = r.word(namespaceClock, n) }},
+			{"what", func(n *node) { c.What = r.readTerm(namespaceClock, n) }},
 			{"after", func(n *node) { c.After = r.patterns(n) }},
 			{"done", func(n *node) { c.Done = r.patterns(n) }},
 			{"until", func(n *node) { c.Until = r.patterns(n) }},
-			{"from", func(n *node) { c.From = r.roleList(n) }},
-			{"to", func(n *node) { c.To = r.roleList(n) }},
+			{"from", func(n *node) { c.From = r.readRoleList(n) }},
+			{"to", func(n *node) { c.To = r.readRoleList(n) }},
 			{"to_any", func(n *node) {
-				c.To = r.roleList(n)
+				c.To = r.readRoleList(n)
 				c.Any = true
 			}},
-			{"via", func(n *node) { c.Via = r.word("via", n).EN }},
-			{"within", func(n *node) { c.Within = r.span(n) }},
+			{"via", func(n *node) { c.Via = r.readTerm("via", n).EN }},
+			{"within", func(n *node) { c.Within = r.readTimeLimit(n) }},
 			{"levels", func(n *node) { c.Levels = r.levelList(n) }},
 			{"if", func(n *node) { c.If = r.conds(n) }},
 			{"may", func(n *node) { c.May = r.boolean(n) }},
-			{"remind", func(n *node) { c.Remind = r.span(n) }},
-			{"again", func(n *node) { c.Again = r.span(n) }},
-			{"tell", func(n *node) { c.Tell = r.roleList(n) }},
+			{"remind", func(n *node) { c.Remind = r.readTimeLimit(n) }},
+			{"again", func(n *node) { c.Again = r.readTimeLimit(n) }},
+			{"tell", func(n *node) { c.Tell = r.readRoleList(n) }},
 			{"set_by", func(n *node) { c.SetBy = r.patterns(n) }},
 			{"extend", func(n *node) {
 				c.Extend = &Extend{}
 				r.readMap(n, "extend", []handler{
 					{"reason", func(n *node) { c.Extend.Reason = r.boolean(n) }},
-					{"by", func(n *node) { c.Extend.By = r.roleList(n) }},
+					{"by", func(n *node) { c.Extend.By = r.readRoleList(n) }},
 				})
 			}},
 			{"pause", func(n *node) {

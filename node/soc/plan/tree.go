@@ -49,7 +49,7 @@ type node struct {
 	isScalar     bool
 	list         []*node
 	isList       bool
-	keys         []member
+	members      []member
 	isMap        bool
 }
 
@@ -61,7 +61,7 @@ type member struct {
 
 func (n *node) get(key string) *node {
 	if n != nil {
-		for _, m := range n.keys {
+		for _, m := range n.members {
 			if m.key.text == key {
 				return m.value
 			}
@@ -87,8 +87,8 @@ func (n *node) problem(format string, args ...any) Problem {
 
 // builder turns the library's syntax tree into nodes.
 type builder struct {
-	file   string
-	budget int
+	file      string
+	nodesLeft int
 }
 
 // parse reads one YAML document.
@@ -102,15 +102,15 @@ func parse(file string, text []byte) (*node, error) {
 	if !utf8.Valid(text) {
 		return nil, errorAt(1, 1, "the file is not UTF-8; save it as UTF-8 and try again")
 	}
-	f, bad := yamltext.Parse(text)
-	if bad != nil {
-		return nil, errorAt(bad.Line, bad.Column, "%s", bad.Reason)
+	f, syntaxErr := yamltext.Parse(text)
+	if syntaxErr != nil {
+		return nil, errorAt(syntaxErr.Line, syntaxErr.Column, "%s", syntaxErr.Reason)
 	}
 	docs := slices.DeleteFunc(f.Docs, func(d *ast.DocumentNode) bool { return d.Body == nil })
 	if len(docs) != 1 {
 		return nil, errorAt(1, 1, "there are %d documents in the file; a plan is one", len(docs))
 	}
-	b := builder{file: file, budget: maxNodes}
+	b := builder{file: file, nodesLeft: maxNodes}
 	n, err := b.node(docs[0].Body, 0)
 	if err == nil && !n.isMap {
 		err = errorAt(n.line, n.column, "a plan is chapters with their names: id, plan, roles, …")
@@ -124,15 +124,15 @@ func (b *builder) node(from ast.Node, depth int) (*node, error) {
 		n.line = t.Position.Line
 		n.column = t.Position.Column
 	}
-	b.budget--
-	if b.budget < 0 || depth > maxDepth {
+	b.nodesLeft--
+	if b.nodesLeft < 0 || depth > maxDepth {
 		return nil, Problems{n.problem("too much YAML: %d levels and %d values are allowed", maxDepth, maxNodes)}
 	}
 	switch v := from.(type) {
 	case *ast.MappingNode:
-		return n, b.members(n, v.Values, depth)
+		return n, b.addMembers(n, v.Values, depth)
 	case *ast.MappingValueNode:
-		return n, b.members(n, []*ast.MappingValueNode{v}, depth)
+		return n, b.addMembers(n, []*ast.MappingValueNode{v}, depth)
 	case *ast.SequenceNode:
 		n.isList = true
 		for _, item := range v.Values {
@@ -160,7 +160,7 @@ func (b *builder) node(from ast.Node, depth int) (*node, error) {
 	return n, nil
 }
 
-func (b *builder) members(n *node, values []*ast.MappingValueNode, depth int) error {
+func (b *builder) addMembers(n *node, values []*ast.MappingValueNode, depth int) error {
 	n.isMap = true
 	for _, m := range values {
 		key, err := b.node(m.Key, depth+1)
@@ -181,7 +181,7 @@ func (b *builder) members(n *node, values []*ast.MappingValueNode, depth int) er
 			value.line = key.line
 			value.column = key.column
 		}
-		n.keys = append(n.keys, member{key, value})
+		n.members = append(n.members, member{key, value})
 	}
 	return nil
 }

@@ -17,7 +17,7 @@ func (r *reader) readGates(n *node) {
 		var g Gate
 		// expandRows has turned each row of a table into a rule. r.source adds the handlers for the keys that cite the
 		// rule's basis. An "id" is accepted but not stored.
-		r.readMap(rule, "a gate", append(r.source(rule, &g.Source), []handler{
+		r.readMap(rule, "a gate", append(r.sourceHandlers(rule, &g.Source), []handler{
 			{"id", func(*node) {}},
 			{"for", func(n *node) { g.For = r.patterns(n) }},
 			{"after", func(n *node) { g.After = r.patterns(n) }},
@@ -29,9 +29,9 @@ func (r *reader) readGates(n *node) {
 					g.NeedsAny = append(g.NeedsAny, r.needs(i))
 				}
 			}},
-			{"by", func(n *node) { g.By = r.roleList(n) }},
+			{"by", func(n *node) { g.By = r.readRoleList(n) }},
 			{"reason", func(n *node) { g.Reason = r.boolean(n) }},
-			{"say", func(n *node) { g.Say = r.word("say", n) }},
+			{"say", func(n *node) { g.Say = r.readTerm("say", n) }},
 		}...))
 		// A gate needs the events that it applies to, and at least one requirement.
 		hasRequirement := g.Needs != nil || g.NeedsAny != nil || g.By != nil || g.Reason
@@ -68,8 +68,8 @@ func (r *reader) readFlow(n *node) {
 		var s State
 		r.readMap(i, "a state", []handler{
 			{"after", func(n *node) { s.After = r.patterns(n) }},
-			{"state", func(n *node) { s.State = r.word("state", n) }},
-			{"next", func(n *node) { s.Next = r.word("next", n) }},
+			{"state", func(n *node) { s.State = r.readTerm("state", n) }},
+			{"next", func(n *node) { s.Next = r.readTerm("next", n) }},
 		})
 		r.plan.Flow = append(r.plan.Flow, s)
 	}
@@ -79,9 +79,9 @@ func (r *reader) readFlow(n *node) {
 func (r *reader) chainSteps(n *node) []ApprovalStep {
 	var all []ApprovalStep
 	for _, i := range n.items() {
-		for _, m := range i.keys {
+		for _, m := range i.members {
 			event := r.event(m.key)
-			for _, who := range r.roleList(m.value) {
+			for _, who := range r.readRoleList(m.value) {
 				name := Word{ZH: r.plan.ChineseName(namespaceEvent, event), EN: event}
 				all = append(all, ApprovalStep{Event: name, Who: who})
 			}
@@ -94,9 +94,9 @@ func (r *reader) chainSteps(n *node) []ApprovalStep {
 func (r *reader) readChains(n *node) {
 	for _, rule := range expandRows(n) {
 		var c Chain
-		r.readMap(rule, "a chain", append(r.source(rule, &c.Source), []handler{
+		r.readMap(rule, "a chain", append(r.sourceHandlers(rule, &c.Source), []handler{
 			{"id", func(*node) {}},
-			{"subject", func(n *node) { c.Subject = r.word("subject", n) }},
+			{"subject", func(n *node) { c.Subject = r.readTerm("subject", n) }},
 			{"levels", func(n *node) { c.Levels = r.levelList(n) }},
 			{"if", func(n *node) { c.If = r.conds(n) }},
 			{"steps", func(n *node) { c.Steps = r.chainSteps(n) }},
@@ -126,20 +126,20 @@ func (r *reader) readWarning(n *node) {
 	}
 	r.readMap(n, "warning", []handler{
 		{"colours", func(n *node) {
-			for _, m := range n.keys {
-				w.Colours = append(w.Colours, Colour{r.word("colour", m.key), r.level(m.value)})
+			for _, m := range n.members {
+				w.Colours = append(w.Colours, Colour{r.readTerm("colour", m.key), r.level(m.value)})
 			}
 		}},
 		{"tables", func(n *node) { w.Tables = r.tables(n, r.level) }},
 		{"confirm", func(n *node) {
 			if t := n.get("remind"); t != nil {
-				w.Remind = r.span(t)
+				w.Remind = r.readTimeLimit(t)
 			}
 		}},
 		{"chains", func(n *node) {
 			for _, rule := range expandRows(n) {
 				var c Chain
-				r.readMap(rule, "a chain of warnings", append(r.source(rule, &c.Source), []handler{
+				r.readMap(rule, "a chain of warnings", append(r.sourceHandlers(rule, &c.Source), []handler{
 					{"colours", func(n *node) { c.Levels = colours(n) }},
 					{"if", func(n *node) { c.If = r.conds(n) }},
 					{"steps", func(n *node) { c.Steps = r.chainSteps(n) }},
@@ -165,13 +165,13 @@ func (p *Plan) Colour(name string) (Colour, bool) {
 func (r *reader) readTasks(n *node) {
 	for _, rule := range expandRows(n) {
 		var t Task
-		r.readMap(rule, "a task", append(r.source(rule, &t.Source), []handler{
+		r.readMap(rule, "a task", append(r.sourceHandlers(rule, &t.Source), []handler{
 			{"id", func(*node) {}},
 			{"after", func(n *node) { t.After = r.patterns(n) }},
 			{"until", func(n *node) { t.Until = r.patterns(n) }},
-			{"during", func(n *node) { t.During = r.word(namespaceMode, n).EN }},
+			{"during", func(n *node) { t.During = r.readTerm(namespaceMode, n).EN }},
 			{"levels", func(n *node) { t.Levels = r.levelList(n) }},
-			{"do", func(n *node) { t.Do = r.words("task", n) }},
+			{"do", func(n *node) { t.Do = r.readTerms("task", n) }},
 		}...))
 		hasTrigger := t.After != nil || t.During != ""
 		if !hasTrigger || t.Do == nil {
@@ -185,9 +185,9 @@ func (r *reader) readTasks(n *node) {
 func (r *reader) readProcedures(n *node) {
 	for _, rule := range n.items() {
 		var p Procedure
-		r.readMap(rule, "a procedure", append(r.source(rule, &p.Source), []handler{
+		r.readMap(rule, "a procedure", append(r.sourceHandlers(rule, &p.Source), []handler{
 			{"id", func(n *node) { p.ID = r.text(n) }},
-			{"name", func(n *node) { p.Name = r.word("procedure", n) }},
+			{"name", func(n *node) { p.Name = r.readTerm("procedure", n) }},
 			{"if", func(n *node) { p.If = r.conds(n) }},
 			{"order", func(n *node) {
 				p.Numbered = n.text == "numbered"
@@ -216,7 +216,7 @@ func (r *reader) readProcedures(n *node) {
 func (r *reader) step(n *node, p *Procedure, number int) Step {
 	var s Step
 	if n.isScalar {
-		s.Do = r.word("step", n)
+		s.Do = r.readTerm("step", n)
 		return s
 	}
 	isThisStep := Cond{Key: "step", In: []string{strconv.Itoa(number)}}
@@ -227,13 +227,13 @@ func (r *reader) step(n *node, p *Procedure, number int) Step {
 	}
 	g.Clause = StepClause(p.Clause, number)
 	r.readMap(n, "a step", []handler{
-		{"do", func(n *node) { s.Do = r.word("step", n) }},
+		{"do", func(n *node) { s.Do = r.readTerm("step", n) }},
 		{"for", func(n *node) { g.For = append(g.For, r.patterns(n)...) }},
 		{"act", func(n *node) { s.Act = r.readStepAct(n, p, number) }},
 		{"may", func(n *node) { s.May = r.boolean(n) }},
-		{"by", func(n *node) { s.By = r.roleList(n) }},
+		{"by", func(n *node) { s.By = r.readRoleList(n) }},
 		{"needs", func(n *node) { g.Needs = r.needs(n) }},
-		{"say", func(n *node) { g.Say = r.word("say", n) }},
+		{"say", func(n *node) { g.Say = r.readTerm("say", n) }},
 	})
 	if g.Needs != nil {
 		r.plan.Gates = append(r.plan.Gates, g)
@@ -251,12 +251,12 @@ const StepDone = "step done"
 
 // readForms reads the forms, each of which lists the fields that an event must include.
 func (r *reader) readForms(n *node) {
-	for _, m := range n.keys {
-		f := Form{Word: r.word(namespaceForm, m.key)}
-		r.readMap(m.value, "a form", append(r.source(m.value, &f.Source), []handler{
+	for _, m := range n.members {
+		f := Form{Word: r.readTerm(namespaceForm, m.key)}
+		r.readMap(m.value, "a form", append(r.sourceHandlers(m.value, &f.Source), []handler{
 			{"for", func(n *node) { f.For = r.patterns(n) }},
 			{"fields", func(n *node) {
-				for _, field := range n.keys {
+				for _, field := range n.members {
 					f.Fields = append(f.Fields, FormItem{field.key.text, r.text(field.value)})
 				}
 			}},
@@ -272,12 +272,12 @@ func (r *reader) readForms(n *node) {
 func (r *reader) approvals(n *node) []ApprovalStep {
 	var all []ApprovalStep
 	for i, item := range n.items() {
-		for _, m := range item.keys {
+		for _, m := range item.members {
 			if _, ok := r.plan.Role(m.value.text); !ok && i == 0 {
 				continue
 			}
-			for _, who := range r.roleList(m.value) {
-				all = append(all, ApprovalStep{r.word("approval", m.key), who})
+			for _, who := range r.readRoleList(m.value) {
+				all = append(all, ApprovalStep{r.readTerm("approval", m.key), who})
 			}
 		}
 	}
@@ -288,13 +288,13 @@ func (r *reader) approvals(n *node) []ApprovalStep {
 func (r *reader) readRegisters(n *node) {
 	for _, rule := range expandRows(n) {
 		var register RecordList
-		r.readMap(rule, "a register", append(r.source(rule, &register.Source), []handler{
+		r.readMap(rule, "a register", append(r.sourceHandlers(rule, &register.Source), []handler{
 			{"id", func(n *node) { register.ID = r.text(n) }},
-			{"what", func(n *node) { register.What = r.word(namespaceClock, n) }},
+			{"what", func(n *node) { register.What = r.readTerm(namespaceClock, n) }},
 			{"done", func(n *node) { register.Done = r.patterns(n) }},
-			{"from", func(n *node) { register.From = r.roleList(n) }},
-			{"to", func(n *node) { register.To = r.roleList(n) }},
-			{"every", func(n *node) { register.Every = r.span(n) }},
+			{"from", func(n *node) { register.From = r.readRoleList(n) }},
+			{"to", func(n *node) { register.To = r.readRoleList(n) }},
+			{"every", func(n *node) { register.Every = r.readTimeLimit(n) }},
 			{"each", func(n *node) {
 				register.Each = map[string]Period{"日": EachDay, "月": EachMonth, "年": EachYear}[r.text(n)]
 				if register.Each == "" {
@@ -302,10 +302,10 @@ func (r *reader) readRegisters(n *node) {
 				}
 			}},
 			{"before", func(n *node) { register.Before = r.text(n) }},
-			{"during", func(n *node) { register.During = r.word(namespaceMode, n).EN }},
+			{"during", func(n *node) { register.During = r.readTerm(namespaceMode, n).EN }},
 			{"fields", func(n *node) { register.Fields = r.texts(n) }},
 			{"expires", func(n *node) { register.Expires = r.text(n) }},
-			{"lasts", func(n *node) { register.Lasts = r.span(n) }},
+			{"lasts", func(n *node) { register.Lasts = r.readTimeLimit(n) }},
 			{"settled", func(n *node) { register.Settled = r.text(n) }},
 			{"rules", func(*node) {}}, // read below, also when absent
 		}...))
