@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// Calendar defines the working days: Monday to Friday, except for the dates that it lists.
+// Calendar defines the working days: Monday to Friday, except for the dates that it lists. For IsWorkday, Covers and
+// After, a nil Calendar lists no dates.
 type Calendar struct {
 	days map[string]bool // by date; true for a working day
 	last string          // last date whose holidays are known
@@ -88,7 +89,7 @@ func (c *Calendar) Covers(day time.Time) bool { return c != nil && day.Format(da
 type Due struct {
 	At       time.Time // the exact time, or the start of the day
 	WholeDay bool      // due at the end of that day
-	Word     string    // a term such as "at once", if the plan gives no number
+	Word     string    // instead of At, a term such as "at once", if the emergency plan gives no number
 }
 
 // LastInstant returns the last instant before the deadline is missed, or zero if there is no fixed time.
@@ -108,8 +109,8 @@ func Midnight(t time.Time) time.Time {
 	return time.Date(y, m, d, 0, 0, 0, 0, t.Location())
 }
 
-// After returns the deadline that lies s after start. Hours run through nights and holidays. In a span of days, the
-// first day does not count, and the last counts to its end.
+// After returns the deadline that is the span s later than start. Minutes and hours include nights and holidays. For a
+// span of days or longer, the day of start does not count, and the deadline is the end of the last day.
 func (c *Calendar) After(start time.Time, s Span) Due {
 	day := Midnight(start)
 	switch s.Unit {
@@ -137,6 +138,7 @@ func (c *Calendar) After(start time.Time, s Span) Due {
 
 // addMonths adds n months to day, clamping to the end of the month: 31 January plus a month is 28 February.
 func addMonths(day time.Time, n int) time.Time {
+	// first is the first day of the target month, and last is the number of that month's last day.
 	first := time.Date(day.Year(), day.Month(), 1, 0, 0, 0, 0, day.Location()).AddDate(0, n, 0)
 	last := first.AddDate(0, 1, -1).Day()
 	return first.AddDate(0, 0, min(day.Day(), last)-1)

@@ -9,7 +9,8 @@ import (
 // maxCombinations bounds how many sets of answers are tried to find a gap in a decision table.
 const maxCombinations = 200_000
 
-// check runs the validations that need the complete emergency plan.
+// check runs the validations that need the complete emergency plan. Each problem is reported at a node of the plan's
+// syntax tree, which the plan's elements keep in their at field.
 func (r *reader) check() {
 	p := r.plan
 	ids := map[string]bool{}
@@ -24,9 +25,9 @@ func (r *reader) check() {
 			r.addProblem(s.at, "%s rests on no text: give its clause, or say product: and why it is there", what)
 		}
 	}
-	// Every rule must cite a clause of a regulation or a product decision. Clocks are deadline rules, and Registers are
-	// lists of records that a site must keep. Linkage holds device actions, Gates are preconditions on events, and
-	// Chains are approval chains.
+	// Every rule must cite a clause of a regulation or a product decision. The plan has these kinds of rules: Clocks
+	// set deadlines, and Registers are lists of records that a site must keep. Linkage holds device actions. Gates are
+	// preconditions on events, and Chains say who must approve an event.
 	for _, c := range p.Clocks {
 		requireUniqueID(c.Source, c.ID)
 		requireSource(c.Source, "the clock "+c.ID)
@@ -112,6 +113,7 @@ func (r *reader) checkTables() {
 	}
 }
 
+// answerLabel returns the Chinese label (ZH) of an answer to f. Answers are identified by their English word (EN).
 func (r *reader) answerLabel(f Fact, value string) string {
 	for _, w := range f.Values {
 		if w.EN == value {
@@ -121,7 +123,8 @@ func (r *reader) answerLabel(f Fact, value string) string {
 	return value
 }
 
-// possibleAnswers returns the values to try for a fact. A number is tried only from 0 to 3.
+// possibleAnswers returns the values to try for a fact. A number is tried only from 0 to 3, so a row that needs a
+// larger number counts as never deciding.
 func (r *reader) possibleAnswers(key string) []string {
 	f, _ := r.plan.Fact(key)
 	switch f.Kind {
@@ -130,6 +133,7 @@ func (r *reader) possibleAnswers(key string) []string {
 	case FactNumber:
 		return []string{"0", "1", "2", "3"}
 	}
+	// A fact that lists no values is tried with the empty answer.
 	values := make([]string, max(1, len(f.Values)))
 	for i, w := range f.Values {
 		values[i] = w.EN

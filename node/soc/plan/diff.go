@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// Change is a difference between two emergency plans at one path.
+// Change is a difference between two emergency plans at one path. Old is empty for an added value, and New is empty for
+// a removed one.
 type Change struct {
 	Where    string `json:"where"` // such as clocks/report.first/within
 	Old, New string
@@ -75,8 +76,10 @@ func stripEnglishName(text string) string {
 	return strings.TrimSpace(zh)
 }
 
-// flatten appends the leaves of n, whose path is where, to all. A rule in a list is named by its id, or else by its
-// position. A list of scalars is one leaf.
+// flatten appends the leaves of the YAML node n to all. path is the path of n. A list of scalars is one leaf.
+//
+// A list of maps holds rules. Each rule is named in the path by its id, or else by its position. A rule with a "rows"
+// key counts as one rule for each row (see expandRows).
 func flatten(all pathValues, path string, n *node) pathValues {
 	switch {
 	case n.isMap:
@@ -105,13 +108,13 @@ func flatten(all pathValues, path string, n *node) pathValues {
 	return all
 }
 
-// omitsDataKindCondition reports whether the value at where is one that a plan may leave out although the parent has
-// fixed it.
+// omitsDataKindCondition reports whether the value at path is missing from ownValues, and may be missing although the
+// parent has fixed it.
 //
-// A level table assigns an incident its level, and each row lists the conditions for one level. A row may omit the
-// condition on the kind of data (受害数据) if it keeps the condition on the threat (数据威胁). Such a row is stricter, because
-// it reaches its level sooner. Earlier versions of the default plan, and the copies that sites made of them, have such
-// rows.
+// A level table assigns an incident its severity level. Each of its rows lists the conditions for one level under "if".
+// A row may omit the condition on the kind of data (受害数据) if it keeps the condition on the threat (数据威胁). Such a row is
+// stricter, because it reaches its level sooner. Earlier versions of the default plan, and the copies that sites made
+// of them, have such rows.
 func omitsDataKindCondition(ownValues map[string]string, path string) bool {
 	row, condition, _ := strings.Cut(path, "/if/")
 	return strings.HasPrefix(row, "levels/tables/") && condition == "受害数据" && ownValues[path] == "" &&
@@ -131,6 +134,7 @@ func (p *Plan) CheckAgainst(parent *Plan) error {
 			inChapter := leaf.path == path || strings.HasPrefix(leaf.path, path+"/")
 			differs := ownValues[leaf.path] != leaf.value
 			if inChapter && differs && !omitsDataKindCondition(ownValues, leaf.path) {
+				// The value may be absent from p, so report the problem at the position of the plan's id.
 				problems = append(problems, p.root.get("id").problem("%s is fixed by %s: it must be %q, not %q",
 					leaf.path, parent.ID, leaf.value, ownValues[leaf.path]))
 			}

@@ -26,7 +26,8 @@ type Notify struct {
 }
 
 // NotifyRule routes the notifications for alerts of some severities, for a stage of a deadline, or for updates to a
-// kind of case.
+// kind of case. For is the kind of message, and Via lists the channels. Source cites the basis of the rule, such as a
+// clause of a regulation.
 type NotifyRule struct {
 	For        string
 	Severities []int  // 1 critical to 4 low
@@ -105,8 +106,8 @@ func (r *reader) notify(n *node) {
 				{"from", func(n *node) { out.QuietFrom = chapterReader.timeOfDay(n) }},
 				{"until", func(n *node) { out.QuietUntil = chapterReader.timeOfDay(n) }},
 				{"except", func(n *node) {
-					// The plan may also list the two highest severities as exceptions. They are accepted, but only the
-					// exception for deadlines is recorded.
+					// The plan may also list the two highest severities as exceptions. Such alerts are urgent and
+					// always pass the quiet hours, so only the exception for deadlines is recorded.
 					allowed := []Word{severities[0], severities[1], {"时限", ForDeadline}}
 					out.ClocksBreakQuiet = slices.Contains(chapterReader.choices(n, allowed), ForDeadline)
 				}},
@@ -128,6 +129,7 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 		{"id", func(*node) {}}, // allowed, but not stored
 		{"for", func(n *node) { rule.For = r.choice(n, notifyKinds...) }},
 		{"severity", func(n *node) {
+			// A severity's number is its position in the list severities, counted from 1.
 			for _, name := range r.choices(n, severities) {
 				rule.Severities = append(rule.Severities,
 					1+slices.IndexFunc(severities, func(w Word) bool { return w.EN == name }))
@@ -157,7 +159,7 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 	if misplacedAlertKey || misplacedDeadlineKey || ticketLacksSeverity {
 		r.addProblem(n, "severity belongs to a rule for 告警, ticket to one with severity, and left to one for 时限")
 	}
-	if len(r.problems) > problemsBefore { // a partly read rule would match more than intended
+	if len(r.problems) > problemsBefore { // a partly read rule would match more than intended, whereas the zero rule matches nothing
 		return NotifyRule{}
 	}
 	return rule

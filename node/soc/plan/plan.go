@@ -15,8 +15,12 @@ type Word struct {
 type Level int
 
 // Plan is an emergency plan: the rules by which a site grades, reports and handles incidents. Its source document is
-// divided into chapters, which are its top-level sections. The rules refer to events, which are the entries in the
-// history of a case, such as a report or an approval.
+// divided into chapters, which are its top-level sections. BasedOn is the ID of the plan from which it inherits
+// chapters.
+//
+// The rules refer to events, which are the entries in the history of a case, such as a report or an approval. Events
+// lists the kinds of events. Clocks are the deadlines, Gates the preconditions of events, Flow the states of a case,
+// and Chains the approval chains.
 type Plan struct {
 	ID      string
 	Name    Word
@@ -54,7 +58,7 @@ type Plan struct {
 	words          map[string]map[string]string // English names, by chapter and Chinese term
 }
 
-// Role is an office or a kind of unit.
+// Role is an office or a kind of unit. A unit is an organization that the site looks after.
 type Role struct {
 	Word
 	Tier string // "here" (this site), "up1", "up2" … (that many tiers above), "units" or "outside"
@@ -68,10 +72,10 @@ const tierUnits = "units"
 
 // Roles to which the program gives a meaning.
 const (
-	// NoticeApprover is the role that approves the notice of a ticket. The approval is required only if somebody holds
-	// the role, so the role is never reported as vacant.
+	// NoticeApprover is the role that approves the notice that is sent for a ticket. The approval is required only if
+	// somebody holds the role, so the role is never reported as vacant.
 	NoticeApprover = "notice approver"
-	AllUnits       = "units concerned" // every unit of the directory
+	AllUnits       = "units concerned" // every unit in the site's directory of organizations
 )
 
 // Fact is a property of a case that the user enters, and from which the case's level is decided.
@@ -108,7 +112,7 @@ type Levels struct {
 	Tables       []Table
 }
 
-// LevelName is a level as printed: I, 特别重大.
+// LevelName is the name of a level. Key is its Roman numeral, such as I, and Word is its name, such as 特别重大.
 type LevelName struct {
 	Key string
 	Word
@@ -149,7 +153,7 @@ type Pattern struct {
 
 // Clock is a deadline rule. It starts with an event in After. The roles in From then have the time Within to fulfil the
 // duty What, such as a report to the roles in To. Via is the required channel, such as telephone. Levels and If
-// restrict the cases to which the rule applies.
+// restrict the cases to which the rule applies. Remind is the time from the start until a reminder.
 type Clock struct {
 	ID       string
 	What     Word
@@ -183,8 +187,10 @@ type Extend struct {
 	By     []string
 }
 
-// Gate is a precondition on the events in For. It may require earlier events or facts (Needs and NeedsAny), one of the
-// roles in By, or a stated Reason.
+// Gate is a precondition on the events in For. It may require earlier events or facts (Needs and NeedsAny), that the
+// actor has one of the roles in By, or that a reason is stated (Reason). Levels restricts the cases to which it
+// applies. If the gate is the precondition of a procedure's step, Procedure is the ID of that procedure and Step is the
+// number of the step.
 type Gate struct {
 	For      []Pattern
 	After    []Pattern // the gate applies only after one of these
@@ -201,7 +207,7 @@ type Gate struct {
 	Source
 }
 
-// Need is an event that must have happened, or a fact that must be true.
+// Need is an event that must have happened, or a fact that must be true. Word is the name of that event or fact.
 type Need struct {
 	Event *Pattern
 	Fact  string
@@ -216,7 +222,8 @@ type State struct {
 	Next  Word
 }
 
-// Chain is an approval chain. Its steps are signed in order.
+// Chain is an approval chain. Its steps are signed in order. Event is the kind of event that the chain allows, if
+// Subject names one. Levels and If restrict the cases to which it applies.
 type Chain struct {
 	Subject Word // the action to approve; "" for warnings
 	Event   string
@@ -238,7 +245,7 @@ type Warning struct {
 	Colours []Colour // most severe first
 	Tables  []Table
 	Chains  []Chain // their Levels refer to the levels of Colours
-	Remind  Span    // when to remind of recipients that have not confirmed
+	Remind  Span    // time after which a reminder is due if recipients have not confirmed a warning
 }
 
 // Colour is the colour of a warning, with its level.
@@ -247,7 +254,8 @@ type Colour struct {
 	Level Level
 }
 
-// Task is a list of duties that become active in every descendant site, after an event or during a mode.
+// Task is a list of duties (Do) that become active in every descendant site. They are active from an event in After
+// until one in Until, or while the mode During is in effect.
 type Task struct {
 	After, Until []Pattern
 	During       string // a mode, such as a period of heightened protection
@@ -274,7 +282,7 @@ type Step struct {
 	Act *Act // response action triggered when the step is completed
 }
 
-// Form lists the fields that an event must include.
+// Form lists the fields that the events in For must include.
 type Form struct {
 	Word
 	For     []Pattern
@@ -289,7 +297,8 @@ type FormItem struct {
 }
 
 // RecordList is a register: a list of records that a site must keep. It also defines the recurring deadline by which
-// the list must be updated. From and To are roles, as in Clock.
+// the list must be updated. What, From and To are as in Clock, and During is as in Task. Fields names the fields of a
+// record.
 type RecordList struct {
 	ID       string
 	What     Word
@@ -297,11 +306,11 @@ type RecordList struct {
 	From, To []string
 	Every    Span   // the time allowed since the deadline was last fulfilled
 	Each     Period // if set, it is due once in each calendar period
-	Before   string // due day: MM-DD for a year, or a day of the next month
+	Before   string // with Each, the due day: MM-DD for a yearly deadline, or a day of the next month for a monthly one
 	During   string
 	Fields   []string
 	Expires  string // the field that holds a record's expiry date
-	Lasts    Span   // without an expiry date, validity since the last change
+	Lasts    Span   // how long a record without an expiry date stays valid after its last change
 	Settled  string // the field that ends a record's deadline once it is filled
 	RecordRules
 	Source
@@ -389,6 +398,7 @@ func (p *Plan) StoredName(chapter, word string) string {
 	if en, ok := p.words[chapter][word]; ok {
 		return en
 	}
+	// An alias is a second English name of a Chinese term. Find that term, and return its main English name.
 	for zh, alias := range p.words[namespaceAlias] {
 		if en := p.words[chapter][zh]; alias == word && en != "" {
 			return en
@@ -397,7 +407,8 @@ func (p *Plan) StoredName(chapter, word string) string {
 	return word
 }
 
-// ChineseName returns the Chinese term for a stored name in a chapter, or name itself if there is none.
+// ChineseName returns the Chinese term for a stored name in a chapter, or name itself if there is none. If several
+// terms have that name, it returns the one that sorts first, so that the result is deterministic.
 func (p *Plan) ChineseName(chapter, name string) string {
 	found := ""
 	for zh, en := range p.words[chapter] {

@@ -16,7 +16,8 @@ const languageVersion = 1
 // Resolver looks up a base plan by its id.
 type Resolver func(id string) (*Plan, error)
 
-// reader converts a document into a plan, and collects all its problems.
+// reader converts a YAML document into an emergency plan, and collects all its problems. A node is a YAML value with
+// its position.
 type reader struct {
 	plan     *Plan
 	problems Problems
@@ -84,12 +85,15 @@ func (r *reader) chapters() []handler {
 				{"alarm_after", func(n *node) { p.Alarm = r.readTimeLimit(n) }}, {"product", ignore},
 			})
 		}},
+		// sign_within is the time allowed for signing an approval that was given by telephone.
 		{"sign_within", func(n *node) { p.SignWithin = r.readTimeLimit(n) }},
 		{"facts", r.facts},
 		{"classes", r.classes},
 		{"levels", r.levels},
 		{"forms", r.readForms},
-		// A clock is a rule that sets a deadline.
+		// The remaining chapters mostly hold rules. clocks set deadlines. linkage lists response actions on devices.
+		// gates are preconditions for events. flow lists the states of a case. chains are sequences of approvals.
+		// registers are lists of records that a site must keep.
 		{"clocks", func(n *node) { p.Clocks = append(p.Clocks, r.clocks(n)...) }},
 		{"procedures", r.readProcedures},
 		{"linkage", r.readResponseRules},
@@ -192,8 +196,9 @@ func (r *reader) readTimezone(n *node) {
 	r.plan.Zone = time.FixedZone(n.text, offset)
 }
 
-// readTerm reads a term in the given namespace, and records it. A term is written "中文 | English" where it is defined, and
-// may be written as just 中文 after that.
+// readTerm reads a term, which is a name in Chinese and English that the plan defines, such as that of a role or an
+// event. It records the term in the given namespace. A term is written "中文 | English" where it is defined, and may be
+// written as just 中文 after that.
 func (r *reader) readTerm(namespace string, n *node) Word {
 	zh, en, hasEnglish := strings.Cut(r.text(n), "|")
 	w := Word{strings.TrimSpace(zh), strings.TrimSpace(en)}
@@ -258,8 +263,8 @@ func (r *reader) readTerms(namespace string, n *node) []Word {
 	return all
 }
 
-// readRoles reads the roles chapter. Its keys say where a role is held: at this site (here), one to three tiers above it
-// (up1 to up3), at each of the organisations that the site oversees (units), or elsewhere (outside).
+// readRoles reads the roles chapter. Its keys say where a role is held: at this site (here), one to three tiers above
+// it (up1 to up3), at each of the organisations that the site oversees (units), or elsewhere (outside).
 func (r *reader) readRoles(n *node) {
 	for _, m := range n.members {
 		if !slices.Contains([]string{"here", "up1", "up2", "up3", tierUnits, "outside"}, m.key.text) {
@@ -285,6 +290,7 @@ func (r *reader) readRoleList(n *node) []string {
 	return all
 }
 
+// readEvents reads the events chapter, which maps the name of each group of events to the events in it.
 func (r *reader) readEvents(n *node) {
 	for _, m := range n.members {
 		r.readTerm("group", m.key)
@@ -311,9 +317,9 @@ func (r *reader) readTimeLimit(n *node) Span {
 	return Span{}
 }
 
-// sourceHandlers records the position of rule in s, and returns the handlers for the keys that give the rule's basis. The basis
-// is a clause of a regulation, a reading (interpretation) of an unclear clause, or a product decision that rests on no
-// text.
+// sourceHandlers records the position of rule in s, and returns the handlers for the keys that say where the rule comes
+// from. The key clause cites a clause of a regulation. The key reading gives an interpretation of an unclear clause.
+// The key product marks a decision of this product that rests on no regulation.
 func (r *reader) sourceHandlers(rule *node, s *Source) []handler {
 	s.at = rule
 	return []handler{
@@ -354,6 +360,7 @@ func (r *reader) inherit(resolve Resolver) error {
 			continue
 		}
 		inherited := withoutRules(m.value, drop)
+		// If the plan has this chapter too, merge the two. Otherwise add the inherited chapter.
 		if own := root.get(m.key.text); own != nil {
 			i := slices.IndexFunc(merged.members, func(o member) bool { return o.key.text == m.key.text })
 			merged.members[i].value = mergeNodes(inherited, own, m.key.text)

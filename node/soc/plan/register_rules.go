@@ -20,8 +20,8 @@ type RecordRules struct {
 	Sums      []Sum
 	Escalate  []Escalation
 	Attach    []Attachment
-	Units     []string // the fields that a user from a unit may write, in that unit's records
-	FilesPlan bool     // each record submits the current emergency plan to the sites above
+	Units     []string // the fields that a unit's user may write in that unit's records
+	FilesPlan bool     // adding a record also files (submits) the current emergency plan with the sites above
 }
 
 // Kinds of columns.
@@ -39,7 +39,7 @@ const (
 type Column struct {
 	Field, Kind     string
 	Values          []string
-	Register, Other string // for ColumnReference: the referenced register, and the field in it
+	Register, Other string // for ColumnReference: the referenced register; Other is the field in it
 }
 
 // Deadline is a time limit for a record. After and Fill are names of the record's fields. The limit begins at the date
@@ -70,7 +70,7 @@ type Requirement struct {
 // and each group is counted. The summary also gives each group's mean and maximum of the Of field.
 type Sum struct {
 	By, Of string
-	Above  int // a group is flagged unless its maximum exceeds this value; 0 for no threshold
+	Above  int // a group is flagged as falling short if its maximum is at most Above; 0 flags none
 }
 
 // Escalation notifies the recipients in To, one after another, of an overdue record. The first is notified when the
@@ -103,8 +103,8 @@ func (r *RecordRules) UnitField() string {
 	return ""
 }
 
-// rulesReader reads the rules of one register. It collects the field names that they use, so that unknownFields can
-// check them.
+// rulesReader reads the rules of one register from nodes of the plan's YAML. It collects the field names that the rules
+// use, so that unknownFields can check them.
 type rulesReader struct {
 	*reader
 	rules     RecordRules
@@ -131,6 +131,7 @@ func (r *reader) readRules(n *node) *rulesReader {
 		{"attach", rr.attach},
 		{"units", func(n *node) {
 			rules.Units = rr.fields(n)
+			// A register that units write to needs a column of the kind 单位 ("unit"), and must not have a key.
 			if rules.UnitField() == "" || len(rules.Key) > 0 {
 				r.addProblem(n, "a register that units write into wants a column of the kind 单位, and no key")
 			}
@@ -216,6 +217,7 @@ func (r *rulesReader) deadlines(n *node) {
 	}
 }
 
+// approve reads either a boolean that turns approval on or off, or a list of requirements, which turns it on.
 func (r *rulesReader) approve(n *node) {
 	if n.isScalar {
 		r.rules.Approval = r.boolean(n)
@@ -323,8 +325,9 @@ var builtinRules = sync.OnceValues(func() (map[string]*rulesReader, error) {
 	return all, nil
 })
 
-// assignRecordRules sets a register's rules to those that its definition in the plan gives. If the definition gives
-// none, the built-in rules for the register's ID apply, provided that the register has every field that they use.
+// assignRecordRules sets the rules of a register. definition is the register's entry in the plan. If that entry has no
+// rules of its own, the built-in rules for the register's ID apply, provided that the register has every field that
+// they use.
 func (r *reader) assignRecordRules(definition *node, register *RecordList) {
 	if own := definition.get("rules"); own != nil {
 		rr := r.readRules(own)

@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// Device actions, and the addresses to which they apply.
+// Block and Isolate are the actions that a device can take. Attacker and Target are the parties to whose address an
+// action can apply.
 const (
 	Block   = "block"
 	Isolate = "isolate"
@@ -28,39 +29,40 @@ const (
 	ConfirmLogs = "confirm"
 )
 
-// Act is a response action that devices carry out. It is triggered by an alert, by a completed step, or manually.
+// Act is a rule of the plan for a response action that devices carry out. The action is triggered by an alert, by a
+// completed procedure step, or manually. The embedded Source cites the rule's basis, such as a clause of a regulation.
 type Act struct {
 	ID     string
 	Alert  *AlertSelector
-	ByHand bool // ByHand means that no alert triggers the action. The rule instead sets the limits for manual requests.
+	ByHand bool // no alert triggers the action; the rule sets the limits for manual requests
 	// Do is Block or Isolate.
 	Do string
-	// Whom selects the address: Attacker or Target.
+	// Whom selects the party whose address is acted on: Attacker or Target.
 	Whom string
 	// For is how long the action lasts.
 	For     time.Duration
-	Until   int      // Until is the number of the later procedure step that ends the action.
-	On      []string // devices; empty means all capable ones
-	Approve []Word   // Approve lists the roles that must approve the action, in order.
+	Until   int      // number of the later procedure step that ends the action
+	On      []string // names of the devices to use; empty means all that are capable of the action
+	Approve []Word   // roles that must approve the action, in order
 	Most    int      // maximum number of addresses acted on per hour
 	Inside  bool     // also block the site's own addresses
-	Logs    string   // Logs is TrustLogs, ConfirmLogs or empty. It applies only if Approve is empty.
-	Dry     bool     // the action is only a dry run
+	Logs    string   // TrustLogs, ConfirmLogs or empty; applies only if Approve is empty
+	Dry     bool     // dry run: nothing is changed on the device
 	Source
 }
 
 // AppliesTo reports whether the action applies to the named device.
 func (a *Act) AppliesTo(device string) bool { return emptyOrContains(a.On, device) }
 
-// AlertSelector selects the alerts that trigger an action.
+// AlertSelector selects the alerts that trigger an action. An empty list accepts any value.
 type AlertSelector struct {
-	Level                        int // this level or a more severe one
+	Level                        int // this level or a more severe one; 1 is the most severe
 	Count                        int // minimum number of alerts in the group
 	Detectors, Rules, Categories []string
 }
 
-// RuleAlertOnly is the rule of alerts on an indicator that only one other site has reported. They never trigger an
-// automatic action.
+// RuleAlertOnly is the rule name of the alerts about an indicator that only one other site has reported. Such alerts
+// never trigger an automatic action.
 const RuleAlertOnly = "intel-unconfirmed"
 
 // Matches reports whether an alert group with these properties triggers the action.
@@ -103,6 +105,7 @@ func (r *reader) readStepAct(n *node, p *Procedure, number int) *Act {
 	a := &Act{ID: p.ID + "/" + strconv.Itoa(number), Source: Source{Clause: StepClause(p.Clause, number), at: n}}
 	// The key until must name a later step of the same procedure.
 	readUntil := func(n *node) {
+		// p.at is the procedure's node in the syntax tree of the plan file.
 		lastStep := len(p.at.get("steps").items())
 		a.Until = r.intBetween(n, number+1, lastStep)
 	}
@@ -114,6 +117,7 @@ func (r *reader) readStepAct(n *node, p *Procedure, number int) *Act {
 func (r *reader) readActKeys(rule *node, a *Act, more []handler) {
 	// By default, an action applies to at most 30 addresses per hour.
 	a.Most = 30
+	// readMap calls the handlers in this order, so the key "whom" overrides the default that "do" sets.
 	r.readMap(rule, "an act", append(more, []handler{
 		{"do", func(n *node) {
 			a.Do = r.choice(n, Word{"封禁", Block}, Word{"隔离", Isolate})

@@ -6,8 +6,9 @@ import (
 	"strings"
 )
 
-// eventKeys are the built-in attributes of an event that a condition may test. A condition may also test the emergency
-// plan's facts, which are the properties of an incident that the plan defines and a user fills in for each case.
+// eventKeys are the built-in attributes of an event that a condition may test. A condition may also test the incident's
+// "class" and "code", and the emergency plan's facts. Facts are the properties of an incident that the plan defines and
+// a user fills in for each case.
 var eventKeys = []string{
 	"by", "to", "via", "subject", "level", "result", "outcome", "change", "step", "form", "colour", "reason",
 }
@@ -63,7 +64,8 @@ func (r *reader) factValues(c *Cond, f Fact, n *node) {
 		text := r.text(item)
 		switch {
 		case f.Kind == FactNumber:
-			// ">=2" sets the minimum (Least), and a plain number must match exactly.
+			// ">=2" sets the minimum, c.Least. A plain number is added to the accepted values, c.In, and must match
+			// exactly.
 			bound, isMinimum := strings.CutPrefix(text, ">=")
 			v, err := strconv.Atoi(strings.TrimSpace(bound))
 			if err != nil {
@@ -123,6 +125,7 @@ func (r *reader) builtinKeyValues(c *Cond, m member) {
 		}
 		for _, item := range values {
 			text := r.text(item)
+			// The plan's vocabulary maps each term that is defined for this key to its English name.
 			en := r.plan.words[c.Key][text]
 			if en == "" {
 				r.addProblem(item, "%s is no %s of this plan; name it under words", text, c.Key)
@@ -146,8 +149,8 @@ func joinWords(words []Word) string {
 	return strings.Join(all, ", ")
 }
 
-// facts reads the definitions of the facts. The first argument of r.word and r.words, here and below, names the section
-// (chapter) of the plan's vocabulary in which a term is defined.
+// facts reads the definitions of the facts. A Word is a term of the plan in Chinese and English. The first argument of
+// r.word and r.words, here and below, is the namespace of the plan's vocabulary in which the term is defined.
 func (r *reader) facts(n *node) {
 	for _, m := range n.members {
 		f := Fact{Word: r.readTerm(namespaceFact, m.key), Kind: FactChoice}

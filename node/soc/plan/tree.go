@@ -19,7 +19,8 @@ const (
 	maxNodes    = 1 << 17
 )
 
-// Problem is an error in a plan, with its position.
+// Problem is an error in a plan, with its position. A plan is an emergency plan: a YAML document that defines incident
+// levels, reporting deadlines and approvals.
 type Problem struct {
 	File         string
 	Line, Column int
@@ -70,7 +71,8 @@ func (n *node) get(key string) *node {
 	return nil
 }
 
-// items returns the elements of a list. A single value counts as a list of one.
+// items returns the elements of a list. A single value counts as a list of one, and a missing or empty value as an
+// empty list.
 func (n *node) items() []*node {
 	switch {
 	case n == nil || n.isScalar && n.text == "":
@@ -118,6 +120,7 @@ func parse(file string, text []byte) (*node, error) {
 	return n, err
 }
 
+// node converts from and its children. It refuses anything but maps, lists and scalars, such as anchors and tags.
 func (b *builder) node(from ast.Node, depth int) (*node, error) {
 	n := &node{file: b.file, line: 1, column: 1}
 	if t := from.GetToken(); t != nil && t.Position != nil {

@@ -9,9 +9,13 @@ import (
 // readGates reads the gates of an emergency plan. A gate is a precondition for recording an event in a case. Its keys
 // are:
 //
-// "for" names the events that it guards, and "after" and "levels" restrict when it applies. "needs" and "needs_any"
-// name the required events and facts, and an event in "since" invalidates those that came earlier. "by" names the
-// permitted roles, "reason" demands a reason, and "say" is the message with which an event is refused.
+// "for" names the events that the gate guards, and "after" and "levels" restrict when it applies. "needs" and
+// "needs_any" name the required events and facts. A required event no longer counts once an event in "since" has
+// followed it. "by" names the permitted roles, "reason" demands a reason, and "say" is the message with which an event
+// is refused.
+//
+// Here and below, r.word reads a term in Chinese and English, and its first argument is the term's namespace.
+// r.patterns reads event patterns, r.conds reads conditions, and r.span reads a time limit.
 func (r *reader) readGates(n *node) {
 	for _, rule := range expandRows(n) {
 		var g Gate
@@ -55,14 +59,15 @@ func (r *reader) needs(n *node) []Need {
 			continue
 		}
 		for _, p := range r.patterns(i) {
-			// A Word is a term in Chinese and English. A chapter is a namespace of such terms.
+			// A Word is a term in Chinese and English. The pattern holds the event's English name, so look up the
+			// Chinese one.
 			all = append(all, Need{Event: &p, Word: Word{r.plan.ChineseName(namespaceEvent, p.Event), p.Event}})
 		}
 	}
 	return all
 }
 
-// readFlow reads the states of the case workflow.
+// readFlow reads the states of the case workflow. Each state names the events that lead to it ("after").
 func (r *reader) readFlow(n *node) {
 	for _, i := range n.items() {
 		var s State
@@ -90,7 +95,8 @@ func (r *reader) chainSteps(n *node) []ApprovalStep {
 	return all
 }
 
-// readChains reads the approval chains.
+// readChains reads the approval chains. A chain lists the approvals ("steps") that its subject requires. "then" lists
+// the events that are allowed once all steps are signed.
 func (r *reader) readChains(n *node) {
 	for _, rule := range expandRows(n) {
 		var c Chain
@@ -212,7 +218,11 @@ func (r *reader) readProcedures(n *node) {
 	}
 }
 
-// step reads one step of a procedure. Its preconditions become an ordinary gate.
+// step reads one step of a procedure. "do" describes the step, "by" lists the roles that perform it, and "may" marks it
+// as optional. "act" is a response action that is triggered when the step is completed.
+//
+// The preconditions in "needs" become an ordinary gate. That gate guards the completion of this step, and any further
+// events in "for".
 func (r *reader) step(n *node, p *Procedure, number int) Step {
 	var s Step
 	if n.isScalar {
@@ -273,6 +283,7 @@ func (r *reader) approvals(n *node) []ApprovalStep {
 	var all []ApprovalStep
 	for i, item := range n.items() {
 		for _, m := range item.members {
+			// A first step that names no known role is the drafter, and is skipped.
 			if _, ok := r.plan.Role(m.value.text); !ok && i == 0 {
 				continue
 			}
@@ -284,7 +295,15 @@ func (r *reader) approvals(n *node) []ApprovalStep {
 	return all
 }
 
-// readRegisters reads the registers: the lists of records that a site must keep, with their deadlines.
+// readRegisters reads the registers. A register is a list of records that a site must keep, with a recurring deadline
+// for updating it.
+//
+// "what" names the duty, and "done" lists the events that fulfil it. "every" is the time allowed since it was last
+// fulfilled. "each" makes it due once in each day (日), month (月) or year (年), and "before" gives the due day.
+//
+// A record can also have a deadline of its own. "expires" names the field that holds the record's expiry date, and
+// "lasts" is the validity of a record without such a date. "settled" names the field that ends the deadline once it is
+// filled in.
 func (r *reader) readRegisters(n *node) {
 	for _, rule := range expandRows(n) {
 		var register RecordList
@@ -307,7 +326,7 @@ func (r *reader) readRegisters(n *node) {
 			{"expires", func(n *node) { register.Expires = r.text(n) }},
 			{"lasts", func(n *node) { register.Lasts = r.readTimeLimit(n) }},
 			{"settled", func(n *node) { register.Settled = r.text(n) }},
-			{"rules", func(*node) {}}, // read below, also when absent
+			{"rules", func(*node) {}}, // read by assignRecordRules below, which also runs if the key is absent
 		}...))
 		r.requireKeys(rule, "a register", "id", "what")
 		for _, name := range []string{register.Expires, register.Settled} {
