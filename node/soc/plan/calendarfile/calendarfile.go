@@ -80,7 +80,7 @@ func Format() listfile.Format {
 }
 
 // day is one calendar entry. kind is kindOff or kindWork, and position locates it in the input, for error messages.
-type day struct{ kind, occasion, position string }
+type day struct{ kind, occasion, place string }
 
 type calendar struct {
 	*listfile.Reading
@@ -92,17 +92,17 @@ type calendar struct {
 // is kindOff for a day off, and kindWork for a working day, such as a weekend day that makes up for a holiday.
 func convert(r *listfile.Reading) []byte {
 	c := &calendar{Reading: r, days: map[time.Time]day{}}
-	for s := range r.Files {
-		if bytes.Count(s.Text, []byte("\n")) > 2*maxRows { // blank lines may be between the rows
+	for file := range r.Files {
+		if bytes.Count(file.Text, []byte("\n")) > 2*maxRows { // blank lines may be between the rows
 			r.AddError("", "a calendar has at most %d rows", maxRows)
 			break
 		}
 		c.year = 0
 		// Text whose first row begins with a date has no header, even if that row contains a heading word such as 节假日.
-		start := document.Fold(string(s.Text[:min(len(s.Text), 64)]))
+		start := document.Fold(string(file.Text[:min(len(file.Text), 64)]))
 		if beginsWithDate.MatchString(start) {
-			c.readLines(s.Text)
-		} else if t, text := r.Table(s); t != nil {
+			c.readLines(file.Text)
+		} else if t, text := r.Table(file); t != nil {
 			c.readTable(t)
 		} else {
 			c.readLines(text)
@@ -247,8 +247,8 @@ func (c *calendar) readLines(text []byte) {
 			c.Skip(place, "%.40q has no date", line)
 			continue
 		}
-		var dates, words []string
-		d, weekday := day{position: place}, ""
+		var dates, occasionWords []string
+		d, weekday := day{place: place}, ""
 		for word := range strings.FieldsFuncSeq(line, func(r rune) bool { return strings.ContainsRune(`,;" `, r) }) {
 			_, isWeekday := parseWeekday(word)
 			kind := kindOf(word)
@@ -267,10 +267,10 @@ func (c *calendar) readLines(text []byte) {
 			case hasDate.MatchString(word):
 				c.AddError(place, "%.20q stands behind off or work: write the dates first", word)
 			default:
-				words = append(words, word)
+				occasionWords = append(occasionWords, word)
 			}
 		}
-		d.occasion = strings.Join(words, " ")
+		d.occasion = strings.Join(occasionWords, " ")
 		if d.kind == "" || dates == nil {
 			c.AddError(place, "%.60q is no day of the calendar; write date,weekday,off or work,occasion", line)
 			continue
@@ -281,13 +281,13 @@ func (c *calendar) readLines(text []byte) {
 
 // add records d for each date in text. If text is a single date, it must fall on weekday. year is the default for dates
 // without one.
-func (c *calendar) add(d day, text, weekday string, year int) {
-	dates, err := parseDates(text, year)
+func (c *calendar) add(d day, datesText, weekday string, year int) {
+	dates, err := parseDates(datesText, year)
 	if err == nil && len(dates) == 1 && !listfile.Blank(weekday) {
 		err = checkWeekday(dates[0], weekday)
 	}
 	if err != nil {
-		c.AddError(d.position, "%v", err)
+		c.AddError(d.place, "%v", err)
 		return
 	}
 	d.occasion = strings.ReplaceAll(listfile.Remark(d.occasion), ",", " ")
@@ -295,12 +295,12 @@ func (c *calendar) add(d day, text, weekday string, year int) {
 		other, known := c.days[date]
 		switch {
 		case known && other.kind != d.kind:
-			c.AddError(d.position, "%s is %s here, and %s in %s", date.Format(time.DateOnly), d.kind, other.kind,
-				other.position)
+			c.AddError(d.place, "%s is %s here, and %s in %s", date.Format(time.DateOnly), d.kind, other.kind,
+				other.place)
 		case known:
-			c.Skip(d.position, "%s stands in %s already", date.Format(time.DateOnly), other.position)
+			c.Skip(d.place, "%s stands in %s already", date.Format(time.DateOnly), other.place)
 		case c.CountEntry() > maxRows:
-			c.AddError(d.position, "a calendar has at most %d days", maxRows)
+			c.AddError(d.place, "a calendar has at most %d days", maxRows)
 		default:
 			c.days[date] = d
 		}

@@ -46,8 +46,8 @@ func parseDates(text string, year int) (list []time.Time, err error) {
 			text)
 	}
 	var previous time.Time
-	plain := rangeSeparator.ReplaceAllString(dateAnnotation.ReplaceAllString(text, ""), "~")
-	for item := range strings.FieldsFuncSeq(plain, func(r rune) bool { return strings.ContainsRune("、,; \n和及", r) }) {
+	normalized := rangeSeparator.ReplaceAllString(dateAnnotation.ReplaceAllString(text, ""), "~")
+	for item := range strings.FieldsFuncSeq(normalized, func(r rune) bool { return strings.ContainsRune("、,; \n和及", r) }) {
 		first, last, err := parseRange(item, previous, year)
 		if err != nil {
 			return nil, err
@@ -65,7 +65,7 @@ func parseDates(text string, year int) (list []time.Time, err error) {
 	}
 	// If a single date is followed by a weekday in brackets, check that the two agree.
 	if m := inBrackets.FindStringSubmatch(text); m != nil && len(list) == 1 {
-		if _, is := parseWeekday(m[1]); is {
+		if _, isWeekday := parseWeekday(m[1]); isWeekday {
 			err = checkWeekday(list[0], m[1])
 		}
 	}
@@ -75,8 +75,8 @@ func parseDates(text string, year int) (list []time.Time, err error) {
 // parseRange parses one date, or a range joined by "~" or "-". For a single date, first and last are equal. previous is
 // the preceding date in the cell, or zero. It supplies a missing month or year, as in parseDate.
 func parseRange(item string, previous time.Time, year int) (first, last time.Time, err error) {
-	from, to, isRange := strings.Cut(item, "~")
-	first, err = parseDate(from, previous, year)
+	firstText, lastText, isRange := strings.Cut(item, "~")
+	first, err = parseDate(firstText, previous, year)
 	if !isRange && err == nil {
 		return first, first, nil
 	}
@@ -89,13 +89,13 @@ func parseRange(item string, previous time.Time, year int) (first, last time.Tim
 		date, parseErr := parseDate(item[:i], previous, year)
 		if parseErr == nil && !dayAlone.MatchString(item[:i]) {
 			first = date
-			to = item[i+1:]
+			lastText = item[i+1:]
 			isRange = true
 			err = nil
 		}
 	}
 	if err == nil {
-		last, err = parseDate(to, first, year)
+		last, err = parseDate(lastText, first, year)
 	}
 	return first, last, err
 }
@@ -157,7 +157,7 @@ func checkWeekday(date time.Time, word string) error {
 		return nil
 	}
 	// a workbook cell may hold the date itself, formatted as a weekday
-	if same, err := parseDate(word, time.Time{}, 0); err == nil && same.Equal(date) {
+	if cellDate, err := parseDate(word, time.Time{}, 0); err == nil && cellDate.Equal(date) {
 		return nil
 	}
 	return fmt.Errorf("%s is a %s, not %.20q", date.Format(time.DateOnly), date.Format("Mon"), word)
