@@ -79,9 +79,10 @@ func Format() listfile.Format {
 	}
 }
 
-// day is one calendar entry. kind is kindOff or kindWork, and position locates it in the input, for error messages.
+// day is one calendar entry. kind is kindOff or kindWork. place is its line or row in the input, for error messages.
 type day struct{ kind, occasion, place string }
 
+// calendar collects the days of one conversion. The embedded Reading collects its errors and skipped rows.
 type calendar struct {
 	*listfile.Reading
 	days map[time.Time]day
@@ -98,7 +99,9 @@ func convert(r *listfile.Reading) []byte {
 			break
 		}
 		c.year = 0
-		// Text whose first row begins with a date has no header, even if that row contains a heading word such as 节假日.
+		// Text whose first row begins with a date has no header, even if that row contains a heading word such as 节假日
+		// (holiday). Other files are read as a table. If r.Table finds no known heading, it returns the file's text
+		// instead.
 		start := document.Fold(string(file.Text[:min(len(file.Text), 64)]))
 		if beginsWithDate.MatchString(start) {
 			c.readLines(file.Text)
@@ -184,6 +187,7 @@ func titleYear(t *table.Table, sheet string) (year int) {
 	return year
 }
 
+// kindOf returns kindOff or kindWork for a Chinese or English word that means either, and "" for any other word.
 func kindOf(word string) string {
 	word = strings.ToLower(strings.ReplaceAll(word, " ", ""))
 	switch word {
@@ -228,6 +232,8 @@ func kindOfRow(row table.Row) (string, error) {
 }
 
 var (
+	// hasDate matches text that contains part of a date, such as 1-2 or 1月2, or begins with a date written as digits
+	// only.
 	hasDate        = regexp.MustCompile(`\d[-/.月]\d|^\d{5,8}\b`)
 	beginsWithDate = regexp.MustCompile(`^"?20\d\d[-/.年]\d\d?[-/.月]\d`)
 )
@@ -279,8 +285,8 @@ func (c *calendar) readLines(text []byte) {
 	}
 }
 
-// add records d for each date in text. If text is a single date, it must fall on weekday. year is the default for dates
-// without one.
+// add records d for each date in datesText. If that is a single date and weekday is given, the two must agree. year is
+// the default for dates without a year.
 func (c *calendar) add(d day, datesText, weekday string, year int) {
 	dates, err := parseDates(datesText, year)
 	if err == nil && len(dates) == 1 && !listfile.Blank(weekday) {

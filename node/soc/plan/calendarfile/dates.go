@@ -20,7 +20,8 @@ var (
 	// yearInTitle matches a year such as 2027, unless it is the start of a full date such as 2027-05-08 or 2027年5月8日.
 	yearInTitle    = regexp.MustCompile(`(?:^|\D)(20\d\d)(?:$|年(?:$|[^\d ])|[^\d年/.-])`)
 	rangeSeparator = regexp.MustCompile(` *(?:~|〜|至|到|—+|–|--|\bto\b) *| +- +|^-$`)
-	// dateAnnotation matches the remarks that holiday notices write next to dates.
+	// dateAnnotation matches the remarks that holiday notices write next to dates: text in brackets, a number of days,
+	// the words for a day off or a working day, a full stop, and the time 00:00.
 	dateAnnotation = regexp.MustCompile(`\([^()]*\)|共? ?\d+ ?天|放假|调休|上班|补班|。| 0?0:00(?::00)?`)
 	monthDay       = regexp.MustCompile(`^(\d\d?)[月/.-](\d\d?)[日号]?$`)
 	dayAlone       = regexp.MustCompile(`^(\d\d?)[日号]?$`)
@@ -41,11 +42,14 @@ func parseDates(text string, year int) (list []time.Time, err error) {
 	if len(text) > maxCellBytes {
 		return nil, fmt.Errorf("%.40q is too long for dates", text)
 	}
+	// 放假 marks days off. 上班 and 补班 mark working days.
 	if strings.Contains(text, "放假") && (strings.Contains(text, "上班") || strings.Contains(text, "补班")) {
 		return nil, fmt.Errorf("%.40q names days off and working days together: give each their own row or column",
 			text)
 	}
 	var previous time.Time
+	// Remove the remarks, and write every range with "~". Then split the list at punctuation and at the words for
+	// "and".
 	normalized := rangeSeparator.ReplaceAllString(dateAnnotation.ReplaceAllString(text, ""), "~")
 	for item := range strings.FieldsFuncSeq(normalized, func(r rune) bool { return strings.ContainsRune("、,; \n和及", r) }) {
 		first, last, err := parseRange(item, previous, year)
@@ -80,8 +84,9 @@ func parseRange(item string, previous time.Time, year int) (first, last time.Tim
 	if !isRange && err == nil {
 		return first, first, nil
 	}
-	// A hyphen may join the ends of a range, but also the parts of a date. Split at the first hyphen before which the
-	// text is a valid date with a month.
+	// The item is not a single date. If it has no "~", it may be a range joined by a hyphen. Hyphens also join the
+	// parts of a date, so split at the first hyphen before which the text is a valid date with a month. If there is no
+	// such hyphen, the error from above is returned.
 	for i := 0; i < len(item) && !isRange; i++ {
 		if item[i] != '-' {
 			continue
@@ -100,8 +105,10 @@ func parseRange(item string, previous time.Time, year int) (first, last time.Tim
 	return first, last, err
 }
 
-// parseDate parses one date. A missing month or year is taken from previous, or else from year.
+// parseDate parses one date. A missing month or year is taken from previous, the preceding date in the cell. If
+// previous is zero, a missing year is taken from year. The returned time is meaningless on an error.
 func parseDate(text string, previous time.Time, year int) (time.Time, error) {
+	// Complete an abbreviated date. Its parse error would describe the completed form, so it gets a simpler message.
 	abbreviated := true
 	if m := dayAlone.FindStringSubmatch(text); m != nil {
 		if previous.IsZero() {
@@ -115,7 +122,7 @@ func parseDate(text string, previous time.Time, year int) (time.Time, error) {
 			year = previous.Year() + 1
 		case !previous.IsZero():
 			year = previous.Year()
-		case year == 0 || month == 12: // a December date may belong to the year before the default year
+		case year == 0 || month == 12: // a December date could belong to year or to the year before, so do not guess
 			return previous, fmt.Errorf("%q has no year; write 2027-05-08, or save the workbook as XLSX", text)
 		}
 		text = fmt.Sprintf("%d-%d-%s", year, month, m[2])
@@ -134,6 +141,7 @@ func parseDate(text string, previous time.Time, year int) (time.Time, error) {
 	return time.Date(d.Year(), d.Month(), d.Day(), 0, 0, 0, 0, time.UTC), nil
 }
 
+// parseWeekday parses a weekday written in Chinese, as a number, or in English with at least three letters.
 func parseWeekday(word string) (time.Weekday, bool) {
 	word = strings.ToLower(strings.TrimSuffix(word, "."))
 	for _, prefix := range []string{"星期", "礼拜", "周"} {
@@ -156,7 +164,7 @@ func checkWeekday(date time.Time, word string) error {
 	if w, ok := parseWeekday(word); ok && w == date.Weekday() {
 		return nil
 	}
-	// a workbook cell may hold the date itself, formatted as a weekday
+	// A workbook cell may hold the date itself, formatted as a weekday. word is then that date.
 	if cellDate, err := parseDate(word, time.Time{}, 0); err == nil && cellDate.Equal(date) {
 		return nil
 	}
