@@ -63,7 +63,7 @@ type evaluator struct {
 	calendar     *plan.Calendar
 	initialFacts map[string]string
 	units        []string
-	since        time.Time
+	waivedBefore time.Time
 	modes        map[string]Span
 	events       []Event
 	facts        []map[string]string // facts known after each event
@@ -75,14 +75,14 @@ func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
 		calendar:     calendar,
 		initialFacts: kase.Facts,
 		units:        kase.Units,
-		since:        kase.Since,
+		waivedBefore: kase.Since,
 		modes:        kase.Modes,
 		events:       applyCorrections(kase.Events),
 	}
 	slices.SortStableFunc(ev.events, func(a, b Event) int {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Origin, b.Origin), cmp.Compare(a.Number, b.Number))
 	})
-	known := kase.Facts
+	currentFacts := kase.Facts
 	for _, e := range ev.events {
 		// Events share one map of facts, which is copied when an event sets a fact.
 		isSetByEvent := func(f plan.Fact) bool {
@@ -91,7 +91,7 @@ func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
 		}
 		if slices.ContainsFunc(p.Facts, isSetByEvent) {
 			next := map[string]string{}
-			for name, v := range known {
+			for name, v := range currentFacts {
 				next[name] = v
 			}
 			for _, f := range p.Facts {
@@ -99,9 +99,9 @@ func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
 					next[f.EN] = v
 				}
 			}
-			known = next
+			currentFacts = next
 		}
-		ev.facts = append(ev.facts, known)
+		ev.facts = append(ev.facts, currentFacts)
 	}
 	return ev
 }
@@ -109,17 +109,17 @@ func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
 // applyCorrections returns a copy of events with each correction applied to the event that it names. Both stay in the
 // timeline, and only the derived results change.
 func applyCorrections(events []Event) []Event {
-	all := slices.Clone(events)
+	result := slices.Clone(events)
 	for _, correction := range events {
 		if correction.Kind != corrected {
 			continue
 		}
-		i := slices.IndexFunc(all, func(e Event) bool { return e.ID != "" && e.ID == correction.Attrs["event"] })
+		i := slices.IndexFunc(result, func(e Event) bool { return e.ID != "" && e.ID == correction.Attrs["event"] })
 		if i < 0 {
 			continue
 		}
 		attrs := map[string]string{}
-		for k, v := range all[i].Attrs {
+		for k, v := range result[i].Attrs {
 			attrs[k] = v
 		}
 		for k, v := range correction.Attrs {
@@ -127,20 +127,20 @@ func applyCorrections(events []Event) []Event {
 			// Any other key corrects the attribute of that name.
 			switch at, err := parseTime(v, correction.At.Location()); {
 			case k == "at" && err == nil:
-				all[i].At = at
+				result[i].At = at
 			case k == "by":
-				all[i].By = v
+				result[i].By = v
 			case k != "event" && k != "reason" && k != "at":
 				attrs[k] = v
 			}
 		}
-		all[i].Attrs = attrs
+		result[i].Attrs = attrs
 	}
-	return all
+	return result
 }
 
-// last returns the index of the newest event.
-func (ev *evaluator) last() int { return len(ev.events) - 1 }
+// lastEventIndex returns the index of the newest event.
+func (ev *evaluator) lastEventIndex() int { return len(ev.events) - 1 }
 
 // factsAt returns the facts known after event i.
 func (ev *evaluator) factsAt(i int) map[string]string {
@@ -150,18 +150,18 @@ func (ev *evaluator) factsAt(i int) map[string]string {
 	return ev.facts[min(i, len(ev.facts)-1)]
 }
 
-// holds reports whether the case's facts meet conds after event i.
-func (ev *evaluator) holds(conds []plan.Cond, i int) bool {
+// conditionsHold reports whether the case's facts meet conds after event i.
+func (ev *evaluator) conditionsHold(conds []plan.Cond, i int) bool {
 	facts := ev.factsAt(i)
 	for _, c := range conds {
 		given := facts[c.Key]
 		// The fact "class" is the class of incident. It may be given in either language, and is compared by its English
 		// name. Each class has a letter code, which is the default for the fact "code".
-		class, ok := ev.Class(facts["class"])
+		class, hasClass := ev.Class(facts["class"])
 		switch {
-		case c.Key == "class" && ok:
+		case c.Key == "class" && hasClass:
 			given = class.EN
-		case c.Key == "code" && given == "" && ok:
+		case c.Key == "code" && given == "" && hasClass:
 			given = class.Code
 		}
 		if given == "" && slices.Contains(c.In, "false") { // a fact without a value counts as false, which c accepts
@@ -223,19 +223,19 @@ func (ev *evaluator) satisfies(e *Event, c plan.Cond, i int) bool {
 	}
 	// The event has no such attribute, so test the case's fact of that name.
 	if _, ok := ev.Fact(c.Key); ok {
-		return ev.holds([]plan.Cond{c}, i)
+		return ev.conditionsHold([]plan.Cond{c}, i)
 	}
 	return false
 }
 
-func (ev *evaluator) matchesAny(all []plan.Pattern, i int) bool {
-	return slices.ContainsFunc(all, func(p plan.Pattern) bool { return ev.matches(p, i) })
+func (ev *evaluator) matchesAny(patterns []plan.Pattern, i int) bool {
+	return slices.ContainsFunc(patterns, func(p plan.Pattern) bool { return ev.matches(p, i) })
 }
 
 // latestMatch returns the index of the newest event up to i that matches one of the patterns, or -1.
-func (ev *evaluator) latestMatch(all []plan.Pattern, i int) int {
+func (ev *evaluator) latestMatch(patterns []plan.Pattern, i int) int {
 	for ; i >= 0; i-- {
-		if ev.matchesAny(all, i) {
+		if ev.matchesAny(patterns, i) {
 			return i
 		}
 	}

@@ -44,7 +44,7 @@ func (ev *evaluator) chainFor(subject string, i int) *plan.Chain {
 	for n := range ev.Chains {
 		c := &ev.Chains[n]
 		// A chain without levels applies at every level. c.If holds further conditions on the case's facts.
-		if c.Subject.EN == subject && (len(c.Levels) == 0 || slices.Contains(c.Levels, level)) && ev.holds(c.If, i) {
+		if c.Subject.EN == subject && (len(c.Levels) == 0 || slices.Contains(c.Levels, level)) && ev.conditionsHold(c.If, i) {
 			return c
 		}
 	}
@@ -74,13 +74,13 @@ func positionsOf(c *plan.Chain, event string) []chainPosition {
 	return all
 }
 
-// isSigned reports whether the step with index step was taken before event i. The step counts only if it was taken for
+// isStepTaken reports whether the step with index step was taken before event i. The step counts only if it was taken for
 // the same level, and if the action that the chain allows has not happened since. If the case's first event is a later
 // step of the chain, all steps before that one count as taken.
-func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
-	s := c.Steps[step]
-	level := ev.requestedLevel(subject, min(i, ev.last()))
-	isLaterStep := func(p chainPosition) bool { return p.stepIndex > step }
+func (ev *evaluator) isStepTaken(c *plan.Chain, subject string, stepIndex, i int) bool {
+	s := c.Steps[stepIndex]
+	level := ev.requestedLevel(subject, min(i, ev.lastEventIndex()))
+	isLaterStep := func(p chainPosition) bool { return p.stepIndex > stepIndex }
 	for j := i - 1; j >= 0; j-- {
 		e := &ev.events[j]
 		if ev.subjectOf(j) != subject {
@@ -97,17 +97,17 @@ func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
 			return true
 		}
 		// The allowed action has happened, which uses up all earlier signatures.
-		if slices.ContainsFunc(c.Then, func(sign plan.ApprovalStep) bool { return sign.Event.EN == e.Kind }) {
+		if slices.ContainsFunc(c.Then, func(action plan.ApprovalStep) bool { return action.Event.EN == e.Kind }) {
 			return false
 		}
 	}
 	return false
 }
 
-// refuseChain checks event i against its approval chain. roleRefusal is set if the actor lacks the role for the step.
+// checkChain checks event i against its approval chain. roleRefusal is set if the actor lacks the role for the step.
 // orderRefusal is set if an earlier step has not been taken. The two are separate results, because the caller, Refuse,
 // gives them different priorities.
-func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
+func (ev *evaluator) checkChain(i int) (roleRefusal, orderRefusal *Refusal) {
 	e := &ev.events[i]
 	subject := ev.subjectOf(i)
 	c := ev.chainFor(subject, i)
@@ -128,7 +128,7 @@ func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 		// the event is the chain's final action, so name any signature that is missing
 		if expected.stepIndex == len(c.Steps) {
 			for n, s := range c.Steps {
-				if isPrerequisite(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
+				if isPrerequisite(s.Event.EN) && !ev.isStepTaken(c, subject, n, i) {
 					return newRefusal(WrongRole, c.Clause, ev.describeStep(s)), nil
 				}
 			}
@@ -137,7 +137,7 @@ func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: e.Kind}, Who: expected.role})), nil
 	}
 	for n, s := range c.Steps[:positions[matched].stepIndex] {
-		if isPrerequisite(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
+		if isPrerequisite(s.Event.EN) && !ev.isStepTaken(c, subject, n, i) {
 			reason := WrongOrder
 			if positions[matched].stepIndex == len(c.Steps) {
 				reason = NotApproved

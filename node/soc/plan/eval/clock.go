@@ -52,11 +52,11 @@ func (c *Clock) Provisional() bool { return c.provisional }
 // clockRun is one instance of a deadline. It lasts from the event that starts it until the deadline is restarted.
 type clockRun struct {
 	Clock
-	rule       *plan.Clock
-	start      int   // index of the starting event
-	end        int   // index of its last event
-	metIndexes []int // index of the fulfilling event for each recipient, or -1
-	ended      bool  // permanently ended by an Until event
+	rule             *plan.Clock
+	startIndex       int   // index of the starting event
+	endIndex         int   // index of its last event
+	metIndexes       []int // index of the fulfilling event for each recipient, or -1
+	endedPermanently bool  // permanently ended by an Until event
 }
 
 // clockRuns returns the runs of a deadline rule: one for each starting event and each responsible role. The runs of the
@@ -77,16 +77,16 @@ func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
 	}
 	var all []clockRun
 	for n, start := range starts {
-		end := ev.last()
+		end := ev.lastEventIndex()
 		if n+1 < len(starts) {
 			end = starts[n+1] - 1
 		}
 		// The rule applies only if the case has one of its levels, and meets its conditions, at the end of the run.
-		if !levelMatches(ev.ruleLevel(start, end), rule.Levels) || !ev.holds(rule.If, end) {
+		if !levelMatches(ev.ruleLevel(start, end), rule.Levels) || !ev.conditionsHold(rule.If, end) {
 			continue
 		}
-		for _, from := range owners(rule.From) {
-			all = append(all, ev.newRun(rule, from, start, end))
+		for _, role := range rolesOrAnyone(rule.From) {
+			all = append(all, ev.newRun(rule, role, start, end))
 		}
 	}
 	return all
@@ -107,9 +107,9 @@ func (ev *evaluator) isFollowUp(rule *plan.Clock, start, i int) bool {
 	return true
 }
 
-// owners returns roles, or a single empty name if there are none, so that a rule without a responsible role still has
+// rolesOrAnyone returns roles, or a single empty name if there are none, so that a rule without a responsible role still has
 // one run.
-func owners(roles []string) []string {
+func rolesOrAnyone(roles []string) []string {
 	if len(roles) == 0 {
 		return []string{""}
 	}
@@ -117,12 +117,12 @@ func owners(roles []string) []string {
 }
 
 // newRun evaluates a deadline rule for the responsible role from, over the events with the indexes start to end.
-func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clockRun {
+func (ev *evaluator) newRun(rule *plan.Clock, role string, start, end int) clockRun {
 	began := ev.events[start].At
-	r := clockRun{rule: rule, start: start, end: end, Clock: Clock{
+	r := clockRun{rule: rule, startIndex: start, endIndex: end, Clock: Clock{
 		ID:           rule.ID,
 		Obligation:   rule.What,
-		From:         from,
+		From:         role,
 		To:           rule.To,
 		AnyRecipient: rule.Any,
 		Via:          rule.Via,
@@ -134,7 +134,7 @@ func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clock
 		Rule:         rule,
 		After:        ev.events[start].Kind,
 	}}
-	if end < ev.last() {
+	if end < ev.lastEventIndex() {
 		r.Ended = ev.events[end+1].At
 	}
 	if !rule.Remind.IsZero() {
@@ -142,11 +142,11 @@ func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clock
 	}
 	r.provisional = rule.Within.Unit == plan.Workdays && !ev.calendar.Covers(r.Due.At)
 	ev.applyAdjustments(&r)
-	receivers := rule.To
-	if len(receivers) == 0 {
-		receivers = []string{""} // an obligation without recipients is tracked as if it had one unnamed recipient
+	recipients := rule.To
+	if len(recipients) == 0 {
+		recipients = []string{""} // an obligation without recipients is tracked as if it had one unnamed recipient
 	}
-	for _, to := range receivers {
+	for _, to := range recipients {
 		met := ev.fulfillingEvent(&r, to)
 		r.metIndexes = append(r.metIndexes, met)
 		if met < 0 {
@@ -156,13 +156,13 @@ func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clock
 			r.MetBy = ev.events[met].ID
 		}
 	}
-	if rule.Any && len(r.Open) < len(receivers) {
+	if rule.Any && len(r.Open) < len(recipients) {
 		r.Open = nil
 	}
 	if len(rule.Until) > 0 {
-		for i := start + 1; i <= end && !r.ended; i++ {
-			r.ended = ev.matchesAny(rule.Until, i)
-			if r.ended {
+		for i := start + 1; i <= end && !r.endedPermanently; i++ {
+			r.endedPermanently = ev.matchesAny(rule.Until, i)
+			if r.endedPermanently {
 				r.Ended = ev.events[i].At
 			}
 		}
@@ -175,16 +175,16 @@ func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clock
 func (ev *evaluator) applyAdjustments(r *clockRun) {
 	zone := r.Start.Location()
 	var pausedAt time.Time
-	for i := r.start; i <= r.end; i++ {
+	for i := r.startIndex; i <= r.endIndex; i++ {
 		e := &ev.events[i]
-		until, err := parseTime(e.Attrs["until"], zone)
+		until, untilErr := parseTime(e.Attrs["until"], zone)
 		due := plan.Due{At: until, WholeDay: len(e.Attrs["until"]) == len("2006-01-02")}
 		switch {
 		// SetBy matches the events by which a higher authority sets the due time.
-		case err == nil && ev.matchesAny(r.rule.SetBy, i):
+		case untilErr == nil && ev.matchesAny(r.rule.SetBy, i):
 			r.Start = e.At
 			r.Due = due
-		case err == nil && e.Kind == extended && r.rule.Extend != nil && ev.refersTo(e, r.rule):
+		case untilErr == nil && e.Kind == extended && r.rule.Extend != nil && ev.refersTo(e, r.rule):
 			r.Due = due
 		case pausedAt.IsZero() && ev.matchesAny(r.rule.PauseFrom, i):
 			pausedAt = e.At
@@ -204,36 +204,36 @@ func (ev *evaluator) refersTo(e *Event, rule *plan.Clock) bool {
 
 // extendByPause postpones a due time. A deadline in hours moves by the length of the pause, and one in days by the days
 // that were lost.
-func (ev *evaluator) extendByPause(d plan.Due, s plan.Span, from, until time.Time) plan.Due {
+func (ev *evaluator) extendByPause(due plan.Due, limit plan.Span, pausedAt, resumedAt time.Time) plan.Due {
 	// A deadline that is given in words, such as "at once", has no time to move.
-	if d.Word != "" {
-		return d
+	if due.Word != "" {
+		return due
 	}
 	// WholeDay means that the deadline is a whole day rather than an exact time.
-	if !d.WholeDay {
-		d.At = d.At.Add(until.Sub(from))
-		return d
+	if !due.WholeDay {
+		due.At = due.At.Add(resumedAt.Sub(pausedAt))
+		return due
 	}
 	lostDays := 0
-	for day := plan.Midnight(from).AddDate(0, 0, 1); !day.After(plan.Midnight(until)); day = day.AddDate(0, 0, 1) {
-		if s.Unit != plan.Workdays || ev.calendar.IsWorkday(day) {
+	for day := plan.Midnight(pausedAt).AddDate(0, 0, 1); !day.After(plan.Midnight(resumedAt)); day = day.AddDate(0, 0, 1) {
+		if limit.Unit != plan.Workdays || ev.calendar.IsWorkday(day) {
 			lostDays++
 		}
 	}
 	unit := plan.Days
-	if s.Unit == plan.Workdays {
+	if limit.Unit == plan.Workdays {
 		unit = plan.Workdays
 	}
-	return ev.calendar.After(d.At, plan.Span{N: lostDays, Unit: unit})
+	return ev.calendar.After(due.At, plan.Span{N: lostDays, Unit: unit})
 }
 
 // fulfillingEvent returns the index of the first event that fulfils a run for the recipient to, or -1.
-func (ev *evaluator) fulfillingEvent(r *clockRun, to string) int {
-	for i := range ev.events[:r.end+1] {
+func (ev *evaluator) fulfillingEvent(r *clockRun, recipient string) int {
+	for i := range ev.events[:r.endIndex+1] {
 		e := &ev.events[i]
 		// The starting event does not count. An earlier event counts only if it has the same timestamp.
-		isTooEarly := i < r.start && !e.At.Equal(ev.events[r.start].At)
-		if i == r.start || isTooEarly {
+		isTooEarly := i < r.startIndex && !e.At.Equal(ev.events[r.startIndex].At)
+		if i == r.startIndex || isTooEarly {
 			continue
 		}
 		// Done lists the events that fulfil the rule. A rule without any is fulfilled by a report.
@@ -241,7 +241,7 @@ func (ev *evaluator) fulfillingEvent(r *clockRun, to string) int {
 			if !ev.matchesAny(r.rule.Done, i) || !ev.countsFor(e, r.rule, r.From) {
 				continue
 			}
-			if to == "" || len(e.To) == 0 || ev.isAddressedTo(e, to) {
+			if recipient == "" || len(e.To) == 0 || ev.isAddressedTo(e, recipient) {
 				return i
 			}
 			continue
@@ -250,7 +250,7 @@ func (ev *evaluator) fulfillingEvent(r *clockRun, to string) int {
 			continue
 		}
 		senderMatches := r.From == "" || ev.hasRole(e.By, r.From)
-		recipientMatches := to == "" || ev.isAddressedTo(e, to)
+		recipientMatches := recipient == "" || ev.isAddressedTo(e, recipient)
 		if senderMatches && recipientMatches && viaSatisfies(e.Attrs["via"], r.Via) {
 			return i
 		}
@@ -272,8 +272,8 @@ func viaSatisfies(via, required string) bool {
 // countsFor reports whether event e fulfils the obligation of the role from, given who acted. If two roles have the
 // same obligation, such as to arrive on site, each must fulfil its own. An actor who has no such obligation is taken to
 // act on behalf of the responsible role, as when someone else retests a fix.
-func (ev *evaluator) countsFor(e *Event, rule *plan.Clock, from string) bool {
-	if from == "" || e.By == "" || ev.hasRole(e.By, from) {
+func (ev *evaluator) countsFor(e *Event, rule *plan.Clock, role string) bool {
+	if role == "" || e.By == "" || ev.hasRole(e.By, role) {
 		return true
 	}
 	actorHasOwnObligation := slices.ContainsFunc(ev.Clocks, func(c plan.Clock) bool {

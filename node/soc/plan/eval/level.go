@@ -31,7 +31,7 @@ func (ev *evaluator) advisedRow(tables []plan.Table, i int) *plan.Row {
 	}
 	var mostSevere *plan.Row
 	for _, t := range tables {
-		row := t.Row(func(c plan.Cond) bool { return ev.holds([]plan.Cond{c}, i) })
+		row := t.Row(func(c plan.Cond) bool { return ev.conditionsHold([]plan.Cond{c}, i) })
 		if row != nil && (mostSevere == nil || row.Level < mostSevere.Level) {
 			mostSevere = row
 		}
@@ -53,7 +53,7 @@ const beforeFirstEvent = -1
 func Unanswered(p *plan.Plan, tables []plan.Table, facts map[string]string, level plan.Level) (keys []string) {
 	ev := newEvaluator(p, nil, Case{Facts: facts})
 	for _, row := range slices.Concat(tables...) {
-		isMet := func(c plan.Cond) bool { return ev.holds([]plan.Cond{c}, beforeFirstEvent) }
+		isMet := func(c plan.Cond) bool { return ev.conditionsHold([]plan.Cond{c}, beforeFirstEvent) }
 		unmet := slices.DeleteFunc(slices.Clone(row.If), isMet)
 		isMoreSevere := level == 0 || row.Level < level
 		lacksOneOfSeveral := len(unmet) == 1 && len(row.If) > 1

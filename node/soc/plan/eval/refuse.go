@@ -56,14 +56,14 @@ func Refuse(p *plan.Plan, calendar *plan.Calendar, c Case, e Event) *Refusal {
 	// Events with the same time are sorted by origin, and this origin sorts last.
 	candidate.Origin = "\xff"
 	ev := newEvaluator(p, calendar, c)
-	i := ev.last()
+	i := ev.lastEventIndex()
 	// Check the approval chain: whether the actor has the right role, and whether the earlier approvals were given. The
 	// two results have different priorities below.
 	var roleRefusal, orderRefusal *Refusal
 	if isWarning(e.Kind) || e.Kind == warningProposed {
-		roleRefusal, orderRefusal = ev.refuseWarning(i)
+		roleRefusal, orderRefusal = ev.warningRefusals(i)
 	} else {
-		roleRefusal, orderRefusal = ev.refuseChain(i)
+		roleRefusal, orderRefusal = ev.checkChain(i)
 	}
 	// The first refusal wins, so the checks are in order of priority.
 	for _, check := range []func(int) *Refusal{
@@ -91,23 +91,23 @@ func (ev *evaluator) refuseDisallowedReport(i int) *Refusal {
 	if e.Kind != reported {
 		return nil
 	}
-	matchesReport := func(c *plan.Clock) bool {
-		return len(c.Done) == 0 && ev.hasAnyRole(e.By, c.From) &&
-			slices.ContainsFunc(c.To, func(to string) bool { return ev.isAddressedTo(e, to) }) &&
-			viaSatisfies(e.Attrs["via"], c.Via)
+	matchesReport := func(rule *plan.Clock) bool {
+		return len(rule.Done) == 0 && ev.hasAnyRole(e.By, rule.From) &&
+			slices.ContainsFunc(rule.To, func(to string) bool { return ev.isAddressedTo(e, to) }) &&
+			viaSatisfies(e.Attrs["via"], rule.Via)
 	}
 	var disallowed *plan.Clock
 	for n := range ev.Clocks {
-		c := &ev.Clocks[n]
-		if !matchesReport(c) {
+		rule := &ev.Clocks[n]
+		if !matchesReport(rule) {
 			continue
 		}
-		isMandatory := !c.May
-		if isMandatory || levelMatches(ev.level(i), c.Levels) {
+		isMandatory := !rule.May
+		if isMandatory || levelMatches(ev.level(i), rule.Levels) {
 			return nil
 		}
 		if disallowed == nil {
-			disallowed = c
+			disallowed = rule
 		}
 	}
 	if disallowed == nil {
@@ -123,42 +123,42 @@ func (ev *evaluator) refuseExtension(i int) *Refusal {
 	if e.Kind != extended {
 		return nil
 	}
-	var fixed *plan.Clock
+	var fixedRule *plan.Clock
 	for n := range ev.Clocks {
-		c := &ev.Clocks[n]
+		rule := &ev.Clocks[n]
 		// A run is one instance of the deadline. A restart begins a new run, so only the last run can be current.
-		runs := ev.clockRuns(c)
+		runs := ev.clockRuns(rule)
 		// Only a deadline that is current, still open and named by the event can be extended.
 		if len(runs) == 0 {
 			continue
 		}
 		newest := &runs[len(runs)-1]
-		isCurrent := newest.end == ev.last() // end is the index of the last event that the run covers
-		if !isCurrent || newest.Done() || !ev.refersTo(e, c) {
+		isCurrent := newest.endIndex == ev.lastEventIndex() // end is the index of the last event that the run covers
+		if !isCurrent || newest.Done() || !ev.refersTo(e, rule) {
 			continue
 		}
 		switch {
-		case c.Extend == nil:
+		case rule.Extend == nil:
 			// This deadline cannot be extended. That causes a refusal only if another rule for the same obligation
 			// allows extensions, and no later rule accepts e.
 			extendsSameObligation := func(other plan.Clock) bool {
-				return other.Extend != nil && other.What.EN == c.What.EN
+				return other.Extend != nil && other.What.EN == rule.What.EN
 			}
-			if fixed == nil && slices.ContainsFunc(ev.Clocks, extendsSameObligation) {
-				fixed = c
+			if fixedRule == nil && slices.ContainsFunc(ev.Clocks, extendsSameObligation) {
+				fixedRule = rule
 			}
-		case len(c.Extend.By) > 0 && e.By != "" && !ev.hasAnyRole(e.By, c.Extend.By):
-			return newRefusal(WrongRole, c.Clause, c.Extend.By[0])
-		case c.Extend.Reason && e.Attrs["reason"] == "":
-			return newRefusal(NoReason, c.Clause, "")
+		case len(rule.Extend.By) > 0 && e.By != "" && !ev.hasAnyRole(e.By, rule.Extend.By):
+			return newRefusal(WrongRole, rule.Clause, rule.Extend.By[0])
+		case rule.Extend.Reason && e.Attrs["reason"] == "":
+			return newRefusal(NoReason, rule.Clause, "")
 		default:
 			return nil
 		}
 	}
-	if fixed == nil {
+	if fixedRule == nil {
 		return nil
 	}
-	return newRefusal(NotExtendable, fixed.Clause, "")
+	return newRefusal(NotExtendable, fixedRule.Clause, "")
 }
 
 // refuseDueTime refuses an event that sets a due time (the attribute "until") if the actor's role may not set it. The
@@ -169,19 +169,19 @@ func (ev *evaluator) refuseDueTime(i int) (r *Refusal) {
 		return nil
 	}
 	for n := range ev.Clocks {
-		for _, p := range ev.Clocks[n].SetBy {
-			if p.Event != e.Kind {
+		for _, pattern := range ev.Clocks[n].SetBy {
+			if pattern.Event != e.Kind {
 				continue
 			}
 			// SetBy lists the events that may set the due time. Look for a condition on the actor that e does not meet.
 			// One pattern without such a condition is enough to allow e.
-			unmetRole := slices.IndexFunc(p.Where, func(c plan.Cond) bool {
+			unmetRole := slices.IndexFunc(pattern.Where, func(c plan.Cond) bool {
 				return c.Key == "by" && len(c.In) > 0 && !ev.hasAnyRole(e.By, c.In)
 			})
 			if unmetRole < 0 {
 				return nil
 			}
-			r = newRefusal(WrongRole, ev.Clocks[n].Clause, p.Where[unmetRole].In[0])
+			r = newRefusal(WrongRole, ev.Clocks[n].Clause, pattern.Where[unmetRole].In[0])
 		}
 	}
 	return r
@@ -236,32 +236,32 @@ func (ev *evaluator) refuseGates(i int) *Refusal {
 // unmetNeeds returns the needs of a gate that are not met at event i. Only the newest event of a kind counts, so a
 // failed retest cancels a passed one. Events up to index since (-1 for none) do not count.
 func (ev *evaluator) unmetNeeds(needs []plan.Need, since, i int) []plan.Need {
-	var all []plan.Need
-	for _, n := range needs {
-		if n.Event == nil {
-			if ev.factsAt(i)[n.Fact] != "true" {
-				all = append(all, n)
+	var unmet []plan.Need
+	for _, need := range needs {
+		if need.Event == nil {
+			if ev.factsAt(i)[need.Fact] != "true" {
+				unmet = append(unmet, need)
 			}
 			continue
 		}
 		// The identity conditions select the newest event of the kind, which must then meet the outcome conditions.
-		identity := plan.Pattern{Event: n.Event.Event}
-		outcome := plan.Pattern{Event: n.Event.Event}
-		for _, c := range n.Event.Where {
+		selector := plan.Pattern{Event: need.Event.Event}
+		outcome := plan.Pattern{Event: need.Event.Event}
+		for _, c := range need.Event.Where {
 			if slices.Contains([]string{"by", "to", "subject", "step", "form"}, c.Key) {
-				identity.Where = append(identity.Where, c)
+				selector.Where = append(selector.Where, c)
 			} else {
 				outcome.Where = append(outcome.Where, c)
 			}
 		}
-		newest := ev.latestMatch([]plan.Pattern{identity}, i-1)
+		newest := ev.latestMatch([]plan.Pattern{selector}, i-1)
 		isMet := newest > since && ev.matches(outcome, newest)
 		// A case may begin in the middle of a procedure. The steps before that point are not required.
-		if !isMet && !ev.precedesFirstStep(n.Event) {
-			all = append(all, n)
+		if !isMet && !ev.precedesFirstStep(need.Event) {
+			unmet = append(unmet, need)
 		}
 	}
-	return all
+	return unmet
 }
 
 // precedesFirstStep reports whether p names a procedure step earlier than the one with which the case began.
@@ -284,8 +284,8 @@ func (ev *evaluator) refuseForm(i int) *Refusal {
 	for n := range ev.Forms {
 		f := &ev.Forms[n]
 		// Find the first form for this kind of event, with the name that the event gives, if any.
-		named := e.Attrs["form"]
-		nameMatches := named == "" || named == f.EN || named == f.ZH
+		formName := e.Attrs["form"]
+		nameMatches := formName == "" || formName == f.EN || formName == f.ZH
 		if !nameMatches || !ev.matchesAny(f.For, i) {
 			continue
 		}

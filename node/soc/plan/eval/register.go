@@ -15,39 +15,39 @@ const maxPeriods = 800
 // is a list of records that a site must keep. Each clockRun is one instance of a deadline, such as the report for one
 // month. A register's From lists the roles that must make its records, and To lists their recipients.
 func (ev *evaluator) registerRuns(now time.Time) []clockRun {
-	var all []clockRun
+	var runs []clockRun
 	for i := range ev.Registers {
 		r := &ev.Registers[i]
-		for _, from := range ev.expandUnits(r.From) {
+		for _, party := range ev.expandUnits(r.From) {
 			switch {
 			// Each means once per calendar day, month or year. Every means a fixed interval after the last record.
 			case r.Each != "":
-				all = append(all, ev.periodRuns(r, from, now)...)
+				runs = append(runs, ev.periodRuns(r, party, now)...)
 			case !r.Every.IsZero():
-				all = append(all, ev.intervalRuns(r, from)...)
+				runs = append(runs, ev.intervalRuns(r, party)...)
 			}
 		}
 	}
-	return all
+	return runs
 }
 
 // expandUnits returns the parties that are responsible for the roles. A role that stands for a kind of unit
 // (organization) is replaced with every known unit. Without roles, the result is a single empty name, which matches
 // anyone.
 func (ev *evaluator) expandUnits(roles []string) []string {
-	var all []string
-	for _, name := range owners(roles) {
+	var parties []string
+	for _, name := range rolesOrAnyone(roles) {
 		if r, ok := ev.Role(name); ok && r.IsUnitKind() && len(ev.units) > 0 {
-			all = append(all, ev.units...)
+			parties = append(parties, ev.units...)
 		} else {
-			all = append(all, name)
+			parties = append(parties, name)
 		}
 	}
-	return all
+	return parties
 }
 
 // isRecordOf reports whether event i is a record of the register, made by the responsible party from.
-func (ev *evaluator) isRecordOf(r *plan.RecordList, from string, i int) bool {
+func (ev *evaluator) isRecordOf(r *plan.RecordList, party string, i int) bool {
 	e := &ev.events[i]
 	// A record matches the register's Done patterns or, if there are none, names the register.
 	isRecord := e.Attrs["register"] == r.ID
@@ -57,54 +57,54 @@ func (ev *evaluator) isRecordOf(r *plan.RecordList, from string, i int) bool {
 	if !isRecord {
 		return false
 	}
-	return from == "" || e.By == "" || ev.hasRole(e.By, from)
+	return party == "" || e.By == "" || ev.hasRole(e.By, party)
 }
 
 // newRegisterRun returns an unfulfilled deadline of a register for the responsible party from. Its start and end are
 // indexes of events; a start of -1 means that no event started it.
-func (ev *evaluator) newRegisterRun(r *plan.RecordList, from string) clockRun {
+func (ev *evaluator) newRegisterRun(r *plan.RecordList, party string) clockRun {
 	return clockRun{
-		rule:  &plan.Clock{},
-		start: -1,
-		end:   ev.last(),
-		Clock: Clock{ID: r.ID, Obligation: r.What, From: from, To: r.To, Clause: r.Clause},
+		rule:       &plan.Clock{},
+		startIndex: -1,
+		endIndex:   ev.lastEventIndex(),
+		Clock:      Clock{ID: r.ID, Obligation: r.What, From: party, To: r.To, Clause: r.Clause},
 	}
 }
 
 // intervalRuns returns the deadlines of a register that is due a fixed time after its last record. Each record starts a
 // separate deadline, so that a missed deadline stays visible after the late record arrives.
-func (ev *evaluator) intervalRuns(r *plan.RecordList, from string) []clockRun {
-	var all []clockRun
+func (ev *evaluator) intervalRuns(r *plan.RecordList, party string) []clockRun {
+	var runs []clockRun
 	for i := range ev.events {
-		if !ev.isRecordOf(r, from, i) {
+		if !ev.isRecordOf(r, party, i) {
 			continue
 		}
 		// This record fulfils the previous run.
-		if n := len(all); n > 0 {
-			all[n-1].metIndexes = []int{i}
-			all[n-1].MetAt = ev.events[i].At
-			all[n-1].Open = nil
-			all[n-1].end = i
+		if n := len(runs); n > 0 {
+			runs[n-1].metIndexes = []int{i}
+			runs[n-1].MetAt = ev.events[i].At
+			runs[n-1].Open = nil
+			runs[n-1].endIndex = i
 		}
-		next := ev.newRegisterRun(r, from)
-		next.start = i
+		next := ev.newRegisterRun(r, party)
+		next.startIndex = i
 		next.Start = ev.events[i].At
 		// Open lists the recipients that still wait for the record. One unnamed recipient marks the deadline as
 		// unfulfilled.
 		next.Open = []string{""}
 		next.Due = ev.calendar.After(next.Start, r.Every)
-		all = append(all, next)
+		runs = append(runs, next)
 	}
-	return all
+	return runs
 }
 
 // periodRuns returns the deadlines of a register that is due once in each day, month or year.
-func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) []clockRun {
+func (ev *evaluator) periodRuns(r *plan.RecordList, party string, now time.Time) []clockRun {
 	if len(ev.events) == 0 {
 		return nil
 	}
-	first := plan.Midnight(ev.events[0].At)
-	last := plan.Midnight(now)
+	firstDay := plan.Midnight(ev.events[0].At)
+	lastDay := plan.Midnight(now)
 	// The register applies only during the named mode. A mode is a range of days with special duties, such as an
 	// exercise.
 	if r.During != "" {
@@ -112,41 +112,41 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 		if !ok {
 			return nil
 		}
-		first = mode.From
-		if mode.Until.Before(last) {
-			last = mode.Until
+		firstDay = mode.From
+		if mode.Until.Before(lastDay) {
+			lastDay = mode.Until
 		}
 	}
 	// Find the first record for each period. A record for a period before first extends the range back to that period.
 	recordByPeriod := map[string]int{}
 	for i := range ev.events {
-		if ev.isRecordOf(r, from, i) {
-			name := periodOf(r.Each, &ev.events[i])
-			if _, seen := recordByPeriod[name]; !seen {
-				recordByPeriod[name] = i
+		if ev.isRecordOf(r, party, i) {
+			period := periodOf(r.Each, &ev.events[i])
+			if _, seen := recordByPeriod[period]; !seen {
+				recordByPeriod[period] = i
 			}
-			day, err := time.ParseInLocation(periodLayout(r.Each), name, now.Location())
-			if err == nil && day.Before(first) {
-				first = day
+			periodBegin, err := time.ParseInLocation(periodLayout(r.Each), period, now.Location())
+			if err == nil && periodBegin.Before(firstDay) {
+				firstDay = periodBegin
 			}
 		}
 	}
-	var all []clockRun
-	for day := periodStart(r.Each, first); !day.After(last) && len(all) < maxPeriods; day = nextPeriod(r.Each, day) {
-		if r.Each == plan.EachMonth && nextPeriod(r.Each, day).After(last) {
+	var runs []clockRun
+	for periodBegin := periodStart(r.Each, firstDay); !periodBegin.After(lastDay) && len(runs) < maxPeriods; periodBegin = nextPeriod(r.Each, periodBegin) {
+		if r.Each == plan.EachMonth && nextPeriod(r.Each, periodBegin).After(lastDay) {
 			break // a month is reported when it is over
 		}
-		run := ev.newRegisterRun(r, from)
-		run.Period = day.Format(periodLayout(r.Each))
-		run.Due = periodDue(r, day)
+		run := ev.newRegisterRun(r, party)
+		run.Period = periodBegin.Format(periodLayout(r.Each))
+		run.Due = periodDue(r, periodBegin)
 		if i, ok := recordByPeriod[run.Period]; ok {
 			run.metIndexes = []int{i}
 			run.MetAt = ev.events[i].At
-		} else if r.During == "" && run.Due.LastInstant().Before(ev.since) {
+		} else if r.During == "" && run.Due.LastInstant().Before(ev.waivedBefore) {
 			// Deadlines before ev.since are waived, and this is one of them. Extend the range to the next period, so
 			// that a new site sees when its first record is due.
-			if next := nextPeriod(r.Each, day); next.After(last) {
-				last = next
+			if next := nextPeriod(r.Each, periodBegin); next.After(lastDay) {
+				lastDay = next
 			}
 			continue
 		} else {
@@ -156,9 +156,9 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 				run.Open = r.To
 			}
 		}
-		all = append(all, run)
+		runs = append(runs, run)
 	}
-	return all
+	return runs
 }
 
 // periodOf returns the period that a record covers. A record may name its period. Otherwise a daily or yearly record
@@ -188,32 +188,32 @@ func periodStart(each plan.Period, t time.Time) time.Time {
 	return time.Date(y, m, d, 0, 0, 0, 0, t.Location())
 }
 
-func nextPeriod(each plan.Period, day time.Time) time.Time {
+func nextPeriod(each plan.Period, periodBegin time.Time) time.Time {
 	switch each {
 	case plan.EachMonth:
-		return day.AddDate(0, 1, 0)
+		return periodBegin.AddDate(0, 1, 0)
 	case plan.EachYear:
-		return day.AddDate(1, 0, 0)
+		return periodBegin.AddDate(1, 0, 0)
 	}
-	return day.AddDate(0, 0, 1)
+	return periodBegin.AddDate(0, 0, 1)
 }
 
 // periodDue returns the deadline for the record of the period that starts on day. A monthly record is due on day
 // r.Before of the next month, and a yearly one on the date r.Before (MM-DD). Both default to the last possible day.
-func periodDue(r *plan.RecordList, day time.Time) plan.Due {
-	d := plan.Due{At: day, WholeDay: true}
+func periodDue(r *plan.RecordList, periodBegin time.Time) plan.Due {
+	d := plan.Due{At: periodBegin, WholeDay: true}
 	switch r.Each {
 	case plan.EachMonth:
 		dueDay, err := strconv.Atoi(r.Before)
 		if err != nil {
 			dueDay = 31
 		}
-		nextMonth := day.AddDate(0, 1, 0)
+		nextMonth := periodBegin.AddDate(0, 1, 0)
 		daysInNextMonth := nextMonth.AddDate(0, 1, -1).Day()
 		d.At = nextMonth.AddDate(0, 0, min(dueDay, daysInNextMonth)-1)
 	case plan.EachYear:
-		d.At = day.AddDate(1, 0, -1)
-		if before, err := time.ParseInLocation("2006-01-02", day.Format("2006-")+r.Before, day.Location()); err == nil {
+		d.At = periodBegin.AddDate(1, 0, -1)
+		if before, err := time.ParseInLocation("2006-01-02", periodBegin.Format("2006-")+r.Before, periodBegin.Location()); err == nil {
 			d.At = before
 		}
 	}
@@ -233,5 +233,5 @@ func (ev *evaluator) procedureApplies(procedure string) bool {
 		return true
 	}
 	i := slices.IndexFunc(ev.Procedures, func(p plan.Procedure) bool { return p.ID == procedure })
-	return i >= 0 && ev.holds(ev.Procedures[i].If, ev.last())
+	return i >= 0 && ev.conditionsHold(ev.Procedures[i].If, ev.lastEventIndex())
 }

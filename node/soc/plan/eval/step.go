@@ -22,7 +22,7 @@ func atoiOrZero(text string) int {
 func (ev *evaluator) procedures(i int) []*plan.Procedure {
 	var all []*plan.Procedure
 	for n := range ev.Procedures {
-		if ev.holds(ev.Procedures[n].If, i) {
+		if ev.conditionsHold(ev.Procedures[n].If, i) {
 			all = append(all, &ev.Procedures[n])
 		}
 	}

@@ -34,8 +34,8 @@ type Verdict struct {
 	LateBy time.Duration // how late
 	Days   int           // days late, for a deadline that ends with a day
 	// the event is so close to the deadline that the clock error of its site leaves the outcome uncertain
-	Unclear bool
-	ClockID string
+	Uncertain bool
+	ClockID   string
 }
 
 // Escalation is the automatic notification of some roles that a deadline has expired.
@@ -69,11 +69,11 @@ type Chain struct {
 func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View {
 	c.Events = slices.DeleteFunc(slices.Clone(c.Events), func(e Event) bool { return e.At.After(now) })
 	ev := newEvaluator(p, calendar, c)
-	v := &View{Level: ev.level(ev.last()), Verdicts: map[string]Verdict{}, Warning: ev.warning()}
-	if row := ev.advisedRow(p.Levels.Tables, ev.last()); row != nil {
+	v := &View{Level: ev.level(ev.lastEventIndex()), Verdicts: map[string]Verdict{}, Warning: ev.warning()}
+	if row := ev.advisedRow(p.Levels.Tables, ev.lastEventIndex()); row != nil {
 		v.LevelClause = row.Clause
 	}
-	facts := ev.factsAt(ev.last())
+	facts := ev.factsAt(ev.lastEventIndex())
 	// The code of the case's class, if the plan defines that class, takes precedence over a code that is given as a
 	// fact.
 	v.Code = facts["code"]
@@ -83,7 +83,7 @@ func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View 
 	}
 	// The case is in the last state of the plan's flow whose starting event has happened.
 	for _, s := range p.Flow {
-		if ev.latestMatch(s.After, ev.last()) >= 0 {
+		if ev.latestMatch(s.After, ev.lastEventIndex()) >= 0 {
 			v.State, v.Next = s.State, s.Next
 		}
 	}
@@ -96,8 +96,8 @@ func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View 
 		v.updateNextChange(now, r.Clock)
 	}
 	ev.addDuties(v, now)
-	for _, procedure := range ev.procedures(ev.last()) {
-		v.Procedures = append(v.Procedures, Procedure{Procedure: procedure, Done: ev.stepsDone(ev.last())})
+	for _, procedure := range ev.procedures(ev.lastEventIndex()) {
+		v.Procedures = append(v.Procedures, Procedure{Procedure: procedure, Done: ev.stepsDone(ev.lastEventIndex())})
 	}
 	ev.addChains(v)
 	return v
@@ -111,20 +111,20 @@ func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 		r := &runs[n]
 		ev.addVerdicts(v, r)
 		// r.end is the index of the run's last event, so a run that does not reach the newest event has been restarted.
-		if r.end != ev.last() || r.ended {
+		if r.endIndex != ev.lastEventIndex() || r.endedPermanently {
 			v.Past = append(v.Past, r.Clock)
 			continue
 		}
 		// Escalate if the deadline has passed and was not met in time. An "at once" deadline passes when it starts.
 		if len(r.EscalateTo) > 0 {
-			end := r.Due.LastInstant() // zero if the deadline has no fixed time
+			dueAt := r.Due.LastInstant() // zero if the deadline has no fixed time
 			if r.Due.Word == plan.AtOnce {
-				end = r.Start
+				dueAt = r.Start
 			}
-			hasPassed := !end.IsZero() && !now.Before(end)
-			metInTime := r.Done() && !r.MetAt.After(end)
+			hasPassed := !dueAt.IsZero() && !now.Before(dueAt)
+			metInTime := r.Done() && !r.MetAt.After(dueAt)
 			if hasPassed && !metInTime {
-				v.Escalations = append(v.Escalations, Escalation{At: end, To: r.EscalateTo, Clause: r.Clause})
+				v.Escalations = append(v.Escalations, Escalation{At: dueAt, To: r.EscalateTo, Clause: r.Clause})
 			}
 		}
 		v.Clocks = append(v.Clocks, r.Clock)
@@ -154,10 +154,10 @@ func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
 		}
 		e := &ev.events[i]
 		verdict := Verdict{ClockID: r.ID}
-		if end := r.Due.LastInstant(); !end.IsZero() {
-			verdict.LateBy = e.At.Sub(end)
-			verdict.Unclear = e.Error > 0 && verdict.LateBy.Abs() <= e.Error
-			verdict.Late = verdict.LateBy > 0 && !verdict.Unclear
+		if dueAt := r.Due.LastInstant(); !dueAt.IsZero() {
+			verdict.LateBy = e.At.Sub(dueAt)
+			verdict.Uncertain = e.Error > 0 && verdict.LateBy.Abs() <= e.Error
+			verdict.Late = verdict.LateBy > 0 && !verdict.Uncertain
 			if verdict.Late && r.Due.WholeDay {
 				verdict.Days = int(plan.Midnight(e.At).Sub(r.Due.At).Hours()) / 24
 			}
@@ -187,12 +187,12 @@ func (ev *evaluator) addDuties(v *View, now time.Time) {
 			// Until is the mode's last day, which is included.
 			d.Ended = now.After(ev.modes[t.During].Until.AddDate(0, 0, 1))
 		} else {
-			at := ev.latestMatch(t.After, ev.last())
-			if at < 0 || !levelMatches(ev.ruleLevel(at, ev.last()), t.Levels) {
+			startIndex := ev.latestMatch(t.After, ev.lastEventIndex())
+			if startIndex < 0 || !levelMatches(ev.ruleLevel(startIndex, ev.lastEventIndex()), t.Levels) {
 				continue
 			}
-			d.Since = ev.events[at].At
-			d.Ended = ev.latestMatch(t.Until, ev.last()) > at
+			d.Since = ev.events[startIndex].At
+			d.Ended = ev.latestMatch(t.Until, ev.lastEventIndex()) > startIndex
 		}
 		// Add a copy of d for each duty of the task.
 		for _, description := range t.Do {
@@ -217,8 +217,8 @@ func (ev *evaluator) addChains(v *View) {
 		}
 		v.Chains = append(v.Chains, chain)
 	}
-	if at := ev.latestWarning(ev.last()); at >= 0 {
-		c := ev.warningChain(at)
+	if warningIndex := ev.latestWarning(ev.lastEventIndex()); warningIndex >= 0 {
+		c := ev.warningChain(warningIndex)
 		add(c, func(n int) bool {
 			return slices.ContainsFunc(ev.events, func(e Event) bool {
 				return e.Kind == c.Steps[n].Event.EN && ev.hasRole(e.By, c.Steps[n].Who)
@@ -227,7 +227,7 @@ func (ev *evaluator) addChains(v *View) {
 	}
 	for n := range ev.Plan.Chains {
 		subject := ev.Plan.Chains[n].Subject.EN
-		c := ev.chainFor(subject, ev.last())
-		add(c, func(step int) bool { return ev.isSigned(c, subject, step, len(ev.events)) })
+		c := ev.chainFor(subject, ev.lastEventIndex())
+		add(c, func(step int) bool { return ev.isStepTaken(c, subject, step, len(ev.events)) })
 	}
 }

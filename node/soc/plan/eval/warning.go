@@ -41,10 +41,10 @@ func (ev *evaluator) latestWarning(i int) int {
 }
 
 func (ev *evaluator) warning() Warning {
-	at := ev.latestWarning(ev.last())
-	if at < 0 {
+	latest := ev.latestWarning(ev.lastEventIndex())
+	if latest < 0 {
 		// No warning was issued, so look up the advised level in the plan's decision tables.
-		if row := ev.advisedRow(ev.Plan.Warning.Tables, ev.last()); row != nil {
+		if row := ev.advisedRow(ev.Plan.Warning.Tables, ev.lastEventIndex()); row != nil {
 			for _, c := range ev.Colours() {
 				if c.Level == row.Level {
 					return Warning{State: "advised", Colour: c}
@@ -53,13 +53,13 @@ func (ev *evaluator) warning() Warning {
 		}
 		return Warning{}
 	}
-	w := Warning{State: "active", Colour: ev.colourOf(at)}
-	if ev.events[at].Kind == warningCleared {
+	w := Warning{State: "active", Colour: ev.colourOf(latest)}
+	if ev.events[latest].Kind == warningCleared {
 		w.State = "cleared"
 	}
-	for _, to := range ev.events[at].To {
-		if !slices.ContainsFunc(ev.events[at:], func(e Event) bool { return e.Kind == confirmed && e.By == to }) {
-			w.Unconfirmed = append(w.Unconfirmed, to)
+	for _, recipient := range ev.events[latest].To {
+		if !slices.ContainsFunc(ev.events[latest:], func(e Event) bool { return e.Kind == confirmed && e.By == recipient }) {
+			w.Unconfirmed = append(w.Unconfirmed, recipient)
 		}
 	}
 	return w
@@ -81,38 +81,38 @@ func (ev *evaluator) warningChain(i int) *plan.Chain {
 		}
 	}
 	for n := range ev.Plan.Warning.Chains {
-		if c := &ev.Plan.Warning.Chains[n]; slices.Contains(c.Levels, level) && ev.holds(c.If, i) {
+		if c := &ev.Plan.Warning.Chains[n]; slices.Contains(c.Levels, level) && ev.conditionsHold(c.If, i) {
 			return c
 		}
 	}
 	return nil
 }
 
-// refuseWarning checks that the actor may issue, change, clear or propose a warning, and that it was proposed first if
+// warningRefusals checks that the actor may issue, change, clear or propose a warning, and that it was proposed first if
 // the plan requires that.
-func (ev *evaluator) refuseWarning(i int) (roleRefusal, orderRefusal *Refusal) {
+func (ev *evaluator) warningRefusals(i int) (roleRefusal, orderRefusal *Refusal) {
 	e := &ev.events[i]
-	c := ev.warningChain(i)
-	if c == nil {
+	chain := ev.warningChain(i)
+	if chain == nil {
 		return nil, nil
 	}
 	// Changing or clearing a warning needs the same role as issuing one.
-	what, reason := warningIssued, WrongIssuer
+	eventKind, reason := warningIssued, WrongIssuer
 	if e.Kind == warningProposed {
-		what, reason = warningProposed, WrongRole
+		eventKind, reason = warningProposed, WrongRole
 	}
 	// positions lists the steps of the approval chain that perform this action, each with its role.
-	positions := positionsOf(c, what)
+	positions := positionsOf(chain, eventKind)
 	if len(positions) == 0 {
 		return nil, nil
 	}
 	if e.By != "" && !slices.ContainsFunc(positions, func(p chainPosition) bool { return ev.hasRole(e.By, p.role) }) {
-		return newRefusal(reason, c.Clause,
-			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: what}, Who: positions[0].role})), nil
+		return newRefusal(reason, chain.Clause,
+			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: eventKind}, Who: positions[0].role})), nil
 	}
-	for _, s := range c.Steps[:positions[0].stepIndex] {
+	for _, s := range chain.Steps[:positions[0].stepIndex] {
 		if s.Event.EN == warningProposed && !ev.wasProposed(i) {
-			return nil, newRefusal(WrongOrder, c.Clause, ev.describeStep(s))
+			return nil, newRefusal(WrongOrder, chain.Clause, ev.describeStep(s))
 		}
 	}
 	return nil, nil

@@ -201,7 +201,7 @@ func (c *comparison) checkVerdicts(all []Verdict) {
 		got := "on time"
 		if v.Late {
 			got = "late"
-		} else if v.Unclear {
+		} else if v.Uncertain {
 			got = "unclear"
 		}
 		if !ok {
