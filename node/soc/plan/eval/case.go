@@ -51,8 +51,8 @@ type Case struct {
 	Units  []string          // the units (organizations) involved; each must meet its obligations separately
 	Modes  map[string]Span
 	Events []Event
-	// for registers (records that are due periodically): deadlines before this time are waived; zero starts at the day,
-	// month or year of the first event
+	// Since applies only to registers, which are records that are due periodically. Deadlines before Since are waived.
+	// If Since is zero, the deadlines start with the day, month or year of the first event.
 	Since time.Time
 }
 
@@ -106,8 +106,8 @@ func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
 	return ev
 }
 
-// applyCorrections returns a copy of events with each correction applied to the event that it names. Both stay in the
-// timeline, and only the derived results change.
+// applyCorrections returns a copy of events in which each correction is applied to the event that it names. The
+// correction stays in the list too. The stored timeline is not modified.
 func applyCorrections(events []Event) []Event {
 	result := slices.Clone(events)
 	for _, correction := range events {
@@ -123,8 +123,8 @@ func applyCorrections(events []Event) []Event {
 			attrs[k] = v
 		}
 		for k, v := range correction.Attrs {
-			// "at" and "by" correct the event's time and actor. "event" and "reason" describe the correction itself.
-			// Any other key corrects the attribute of that name.
+			// "at" and "by" correct the event's time and actor; an invalid time is ignored. "event" and "reason"
+			// describe the correction itself. Any other key corrects the attribute of that name.
 			switch at, err := parseTime(v, correction.At.Location()); {
 			case k == "at" && err == nil:
 				result[i].At = at
@@ -164,7 +164,7 @@ func (ev *evaluator) conditionsHold(conds []plan.Cond, i int) bool {
 		case c.Key == "code" && given == "" && hasClass:
 			given = class.Code
 		}
-		if given == "" && slices.Contains(c.In, "false") { // a fact without a value counts as false, which c accepts
+		if given == "" && slices.Contains(c.In, "false") { // a missing fact counts as "false", so this condition holds
 			continue
 		}
 		if !c.Holds(given) {
@@ -175,8 +175,8 @@ func (ev *evaluator) conditionsHold(conds []plan.Cond, i int) bool {
 }
 
 // hasRole reports whether the actor called name has the role. An actor is normally named by a role, in English or
-// Chinese. Some roles stand for a kind of unit, however. Any name that is not itself a role is taken to be a unit's
-// name, and has such a role.
+// Chinese. Some roles stand for a kind of unit, however. A name that is not itself a role is taken to be a unit's name,
+// and matches every role that stands for a kind of unit.
 func (ev *evaluator) hasRole(name, role string) bool {
 	if name == role {
 		return true
@@ -215,6 +215,7 @@ func (ev *evaluator) satisfies(e *Event, c plan.Cond, i int) bool {
 		l, ok := ev.Level(e.Attrs["level"])
 		return ok && c.Holds(ev.LevelKey(l))
 	case "change":
+		// The condition tests whether the event raises or lowers the incident's level.
 		return c.Holds(ev.levelChange(e, i))
 	}
 	if v, ok := e.Attrs[c.Key]; ok {

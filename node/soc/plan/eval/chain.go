@@ -7,12 +7,17 @@ import (
 )
 
 // isPrerequisite reports whether a step with this event must be taken before the action that its approval chain allows.
-// Such a step is called a signature. The other steps notify a role or file a record with it, and may follow the action.
+//
+// An approval chain lists the steps (Steps) that lead up to an action, and the events that perform the action (Then).
+// Each step is an event and the role that performs it. Steps that only notify a role, or file a record with it, may
+// also follow the action. All other steps are prerequisites.
 func isPrerequisite(event string) bool { return event != notified && event != filed }
 
-// subjectOf returns the subject of event i: the action that the event requests, approves or performs, such as "start
-// response". An event that performs the action of a chain has that chain's subject. Any other event names its subject
-// in an attribute, which is translated to the stored English name.
+// subjectOf returns the subject of event i. The subject is the action that the event requests, approves or performs,
+// such as "start response". Subjects and events are identified by their English names (EN).
+//
+// An event that performs the action of a chain has that chain's subject. Any other event names its subject in an
+// attribute, which is translated to English.
 func (ev *evaluator) subjectOf(i int) string {
 	e := &ev.events[i]
 	for _, c := range ev.Chains {
@@ -25,7 +30,7 @@ func (ev *evaluator) subjectOf(i int) string {
 
 // requestedLevel returns the incident level that applies to a subject at event i. A case may have no level yet while an
 // approval is under way. The level is therefore taken from the subject's most recent event that states one. If there is
-// no such event since the case was last regraded, the case's own level applies.
+// no such event since the case's level was last changed (regraded), the case's own level applies.
 func (ev *evaluator) requestedLevel(subject string, i int) plan.Level {
 	for j := i; j >= 0 && ev.events[j].Kind != regraded; j-- {
 		if l, ok := ev.Level(ev.events[j].Attrs["level"]); ok && ev.subjectOf(j) == subject {
@@ -51,7 +56,8 @@ func (ev *evaluator) chainFor(subject string, i int) *plan.Chain {
 	return nil
 }
 
-// chainPosition is a step of a chain. The position after the last step is the action that the chain allows.
+// chainPosition is a step of a chain, with the role that must take it. A stepIndex of len(Steps) stands for the action
+// that the chain allows.
 type chainPosition struct {
 	role      string
 	stepIndex int
@@ -74,11 +80,12 @@ func positionsOf(c *plan.Chain, event string) []chainPosition {
 	return all
 }
 
-// isStepTaken reports whether the step with index step was taken before event i. The step counts only if it was taken for
-// the same level, and if the action that the chain allows has not happened since. If the case's first event is a later
-// step of the chain, all steps before that one count as taken.
+// isStepTaken reports whether the step with index stepIndex was taken before event i. The step counts only if it was
+// taken for the same level, and if the action that the chain allows has not happened since. If the case's first event
+// is a later step of the chain, all steps before that one count as taken.
 func (ev *evaluator) isStepTaken(c *plan.Chain, subject string, stepIndex, i int) bool {
 	s := c.Steps[stepIndex]
+	// i may lie past the newest event, whose index is ev.last().
 	level := ev.requestedLevel(subject, min(i, ev.lastEventIndex()))
 	isLaterStep := func(p chainPosition) bool { return p.stepIndex > stepIndex }
 	for j := i - 1; j >= 0; j-- {
@@ -86,9 +93,11 @@ func (ev *evaluator) isStepTaken(c *plan.Chain, subject string, stepIndex, i int
 		if ev.subjectOf(j) != subject {
 			continue
 		}
+		// Steps that were taken for another level do not count. Level 0 means that there was no level yet.
 		if earlierLevel := ev.requestedLevel(subject, j); earlierLevel != 0 && earlierLevel != level {
 			return false
 		}
+		// By is the event's actor, and Who is the role that the step requires. An event without an actor is accepted.
 		if e.Kind == s.Event.EN && (e.By == "" || ev.hasRole(e.By, s.Who)) {
 			return true
 		}
@@ -96,7 +105,7 @@ func (ev *evaluator) isStepTaken(c *plan.Chain, subject string, stepIndex, i int
 		if j == 0 && slices.ContainsFunc(positionsOf(c, e.Kind), isLaterStep) {
 			return true
 		}
-		// The allowed action has happened, which uses up all earlier signatures.
+		// The allowed action has happened, which uses up all steps before it.
 		if slices.ContainsFunc(c.Then, func(action plan.ApprovalStep) bool { return action.Event.EN == e.Kind }) {
 			return false
 		}
@@ -125,7 +134,8 @@ func (ev *evaluator) checkChain(i int) (roleRefusal, orderRefusal *Refusal) {
 	})
 	if matched < 0 {
 		expected := positions[0]
-		// the event is the chain's final action, so name any signature that is missing
+		// The actor lacks the role. If the event is the chain's final action, the refusal names the first missing
+		// prerequisite. Otherwise, or if none is missing, it names the role that the event needs.
 		if expected.stepIndex == len(c.Steps) {
 			for n, s := range c.Steps {
 				if isPrerequisite(s.Event.EN) && !ev.isStepTaken(c, subject, n, i) {
@@ -136,6 +146,7 @@ func (ev *evaluator) checkChain(i int) (roleRefusal, orderRefusal *Refusal) {
 		return newRefusal(WrongRole, c.Clause,
 			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: e.Kind}, Who: expected.role})), nil
 	}
+	// The actor has the role. Check that all prerequisites before this position were taken.
 	for n, s := range c.Steps[:positions[matched].stepIndex] {
 		if isPrerequisite(s.Event.EN) && !ev.isStepTaken(c, subject, n, i) {
 			reason := WrongOrder

@@ -8,11 +8,12 @@ import (
 )
 
 // Clock is a current or past deadline of a case. It tracks one obligation of the emergency plan, such as the duty to
-// report to certain recipients in time.
+// report to certain recipients in time. The plan's rule that imposes such a deadline is a plan.Clock, which this file
+// calls a deadline rule.
 type Clock struct {
 	ID           string
 	Obligation   plan.Word
-	From         string   // the responsible role or unit
+	From         string   // the responsible role or organization
 	To           []string // required recipients
 	AnyRecipient bool     // one of them is enough
 	Open         []string // recipients still outstanding
@@ -29,7 +30,7 @@ type Clock struct {
 	Clause     string
 	EscalateTo []string // roles notified when it expires
 
-	Rule  *plan.Clock // nil for the deadline of a register (a list of records that the site must keep)
+	Rule  *plan.Clock // the deadline rule; nil for the deadline of a register (a list of records that the site must keep)
 	After string      // the kind of event that started it
 	MetBy string      // ID of the event at MetAt
 	Ended time.Time   // when it was restarted or permanently ended
@@ -49,14 +50,15 @@ func (c *Clock) Late(now time.Time) bool {
 // Provisional reports whether the due day may still change, because the holidays of its year are not known yet.
 func (c *Clock) Provisional() bool { return c.provisional }
 
-// clockRun is one instance of a deadline. It lasts from the event that starts it until the deadline is restarted.
+// clockRun is one instance of a deadline. It lasts from the event that starts it until the deadline is restarted. Its
+// indexes refer to the case's events, evaluator.events.
 type clockRun struct {
 	Clock
 	rule             *plan.Clock
 	startIndex       int   // index of the starting event
-	endIndex         int   // index of its last event
+	endIndex         int   // index of the last event before the restart, or of the case's last event
 	metIndexes       []int // index of the fulfilling event for each recipient, or -1
-	endedPermanently bool  // permanently ended by an Until event
+	endedPermanently bool  // an event in rule.Until has ended it; Ended holds the time
 }
 
 // clockRuns returns the runs of a deadline rule: one for each starting event and each responsible role. The runs of the
@@ -81,7 +83,9 @@ func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
 		if n+1 < len(starts) {
 			end = starts[n+1] - 1
 		}
-		// The rule applies only if the case has one of its levels, and meets its conditions, at the end of the run.
+		// The rule applies only if, at the end of the run, the case has one of the rule's severity levels and meets the
+		// rule's conditions. For a run that a warning has started, ruleLevel returns the warning's level instead of the
+		// case's.
 		if !levelMatches(ev.ruleLevel(start, end), rule.Levels) || !ev.conditionsHold(rule.If, end) {
 			continue
 		}
@@ -100,6 +104,7 @@ func (ev *evaluator) isFollowUp(rule *plan.Clock, start, i int) bool {
 		return false
 	}
 	for j := start + 1; j <= i; j++ {
+		// levelChange returns the direction of the change, or "" if the event does not change the level.
 		if ev.levelChange(&ev.events[j], j) != "" {
 			return false
 		}
@@ -107,8 +112,8 @@ func (ev *evaluator) isFollowUp(rule *plan.Clock, start, i int) bool {
 	return true
 }
 
-// rolesOrAnyone returns roles, or a single empty name if there are none, so that a rule without a responsible role still has
-// one run.
+// rolesOrAnyone returns roles, or a single empty name if there are none, so that a rule without a responsible role
+// still has one run.
 func rolesOrAnyone(roles []string) []string {
 	if len(roles) == 0 {
 		return []string{""}
@@ -116,7 +121,7 @@ func rolesOrAnyone(roles []string) []string {
 	return roles
 }
 
-// newRun evaluates a deadline rule for the responsible role from, over the events with the indexes start to end.
+// newRun evaluates a deadline rule for one responsible role, over the events with the indexes start to end.
 func (ev *evaluator) newRun(rule *plan.Clock, role string, start, end int) clockRun {
 	began := ev.events[start].At
 	r := clockRun{rule: rule, startIndex: start, endIndex: end, Clock: Clock{
@@ -159,6 +164,7 @@ func (ev *evaluator) newRun(rule *plan.Clock, role string, start, end int) clock
 	if rule.Any && len(r.Open) < len(recipients) {
 		r.Open = nil
 	}
+	// rule.Until matches the events that end the deadline permanently.
 	if len(rule.Until) > 0 {
 		for i := start + 1; i <= end && !r.endedPermanently; i++ {
 			r.endedPermanently = ev.matchesAny(rule.Until, i)
@@ -177,6 +183,8 @@ func (ev *evaluator) applyAdjustments(r *clockRun) {
 	var pausedAt time.Time
 	for i := r.startIndex; i <= r.endIndex; i++ {
 		e := &ev.events[i]
+		// An event that sets or extends a deadline gives the new due time in its attribute "until". For other events,
+		// parsing fails. A date without a time of day means that the whole day is allowed.
 		until, untilErr := parseTime(e.Attrs["until"], zone)
 		due := plan.Due{At: until, WholeDay: len(e.Attrs["until"]) == len("2006-01-02")}
 		switch {
@@ -196,7 +204,8 @@ func (ev *evaluator) applyAdjustments(r *clockRun) {
 	r.Paused = !pausedAt.IsZero()
 }
 
-// refersTo reports whether an event names this deadline rule, by id or by name. An event that names none refers to all.
+// refersTo reports whether an event names this deadline rule, by its ID or by the name of its obligation. An event that
+// names no rule refers to all. StoredName translates a Chinese name or an alias into the English name.
 func (ev *evaluator) refersTo(e *Event, rule *plan.Clock) bool {
 	name := e.Attrs["clock"]
 	return name == "" || name == rule.ID || ev.StoredName("clock", name) == rule.What.EN
@@ -227,7 +236,8 @@ func (ev *evaluator) extendByPause(due plan.Due, limit plan.Span, pausedAt, resu
 	return ev.calendar.After(due.At, plan.Span{N: lostDays, Unit: unit})
 }
 
-// fulfillingEvent returns the index of the first event that fulfils a run for the recipient to, or -1.
+// fulfillingEvent returns the index of the first event that fulfils a run for one recipient, or -1. An empty recipient
+// means that the obligation has no particular recipient.
 func (ev *evaluator) fulfillingEvent(r *clockRun, recipient string) int {
 	for i := range ev.events[:r.endIndex+1] {
 		e := &ev.events[i]
@@ -263,19 +273,21 @@ func (ev *evaluator) isAddressedTo(e *Event, to string) bool {
 }
 
 // viaSatisfies reports whether a reporting channel satisfies the required one. A telephone call counts as oral, but a
-// letter does not count as a call.
+// letter does not count as a call. A report that names no channel satisfies any requirement.
 func viaSatisfies(via, required string) bool {
 	isOralByPhone := required == "oral" && via == "phone"
 	return required == "" || via == "" || via == required || isOralByPhone
 }
 
-// countsFor reports whether event e fulfils the obligation of the role from, given who acted. If two roles have the
-// same obligation, such as to arrive on site, each must fulfil its own. An actor who has no such obligation is taken to
-// act on behalf of the responsible role, as when someone else retests a fix.
+// countsFor reports whether event e fulfils the obligation of the given role, considering who acted. If two roles have
+// the same obligation, such as to arrive on site, each must fulfil its own. An actor who has no such obligation is
+// taken to act on behalf of the responsible role, as when someone else retests a fix.
 func (ev *evaluator) countsFor(e *Event, rule *plan.Clock, role string) bool {
 	if role == "" || e.By == "" || ev.hasRole(e.By, role) {
 		return true
 	}
+	// ev.Clocks holds all deadline rules of the plan. Two rules impose the same obligation if they belong to the same
+	// procedure and are fulfilled by the same kind of event.
 	actorHasOwnObligation := slices.ContainsFunc(ev.Clocks, func(c plan.Clock) bool {
 		isSameObligation := len(c.Done) > 0 && c.Done[0].Event == rule.Done[0].Event && c.Procedure == rule.Procedure
 		return isSameObligation && ev.hasAnyRole(e.By, c.From)

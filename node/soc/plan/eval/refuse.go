@@ -38,14 +38,19 @@ func newRefusal(reason Reason, clause, needs string) *Refusal {
 	return &Refusal{Reason: reason, Clause: clause, Needs: needs}
 }
 
-// Refuse checks whether an event is allowed in a case, given the events known when it is entered, and returns nil if
-// so. The first event of a case is never refused, because its preconditions were met elsewhere.
+// Refuse checks whether the emergency plan p allows the new event e in case c, and returns nil if it does. A case is
+// the history of one incident, warning or ticket. An event is one entry in that history, such as a report or an
+// approval. Only the events that c already holds are considered. The first event of a case is never refused, because
+// its preconditions were met elsewhere.
+//
+// Each check in this file takes i, the index of e among the evaluator's events. e.By is the role of the actor. Most
+// role checks are skipped if e.By is empty.
 func Refuse(p *plan.Plan, calendar *plan.Calendar, c Case, e Event) *Refusal {
 	if len(c.Events) == 0 {
 		return nil
 	}
 	c.Events = append(slices.Clone(c.Events), e)
-	// Evaluate e as the last event, regardless of its time.
+	// Make e sort after all other events, by moving its time forward to that of the newest event.
 	earlier := c.Events[:len(c.Events)-1]
 	candidate := &c.Events[len(c.Events)-1]
 	for i := range earlier {
@@ -57,8 +62,9 @@ func Refuse(p *plan.Plan, calendar *plan.Calendar, c Case, e Event) *Refusal {
 	candidate.Origin = "\xff"
 	ev := newEvaluator(p, calendar, c)
 	i := ev.lastEventIndex()
-	// Check the approval chain: whether the actor has the right role, and whether the earlier approvals were given. The
-	// two results have different priorities below.
+	// Check the approval chain, which is the sequence of roles that must approve an action. roleRefusal is set if the
+	// actor has the wrong role, and orderRefusal if an earlier approval is missing. They have different priorities
+	// below.
 	var roleRefusal, orderRefusal *Refusal
 	if isWarning(e.Kind) || e.Kind == warningProposed {
 		roleRefusal, orderRefusal = ev.warningRefusals(i)
@@ -84,8 +90,12 @@ func Refuse(p *plan.Plan, calendar *plan.Calendar, c Case, e Event) *Refusal {
 	return nil
 }
 
-// refuseDisallowedReport refuses an optional report at a level at which the plan does not allow it. In a deadline rule
-// (plan.Clock), May marks the action as optional, and an empty Done means that the action is a report.
+// refuseDisallowedReport refuses an optional report that the plan does not allow at the case's current level
+// (severity).
+//
+// The plan defines reports in its deadline rules (plan.Clock). A rule with an empty Done list is fulfilled by a report,
+// and May marks that report as optional. The report is allowed if no rule matches it, or if any matching rule is
+// mandatory or covers the current level.
 func (ev *evaluator) refuseDisallowedReport(i int) *Refusal {
 	e := &ev.events[i]
 	if e.Kind != reported {
@@ -116,8 +126,8 @@ func (ev *evaluator) refuseDisallowedReport(i int) *Refusal {
 	return newRefusal(NotOpen, disallowed.Clause, "")
 }
 
-// refuseExtension refuses to extend a deadline that the plan makes fixed, or if the actor lacks the role or gives no
-// required reason.
+// refuseExtension checks an event that extends a deadline. It refuses the event if the plan makes the deadline fixed,
+// if the actor lacks the required role, or if a required reason is missing.
 func (ev *evaluator) refuseExtension(i int) *Refusal {
 	e := &ev.events[i]
 	if e.Kind != extended {
@@ -139,8 +149,8 @@ func (ev *evaluator) refuseExtension(i int) *Refusal {
 		}
 		switch {
 		case rule.Extend == nil:
-			// This deadline cannot be extended. That causes a refusal only if another rule for the same obligation
-			// allows extensions, and no later rule accepts e.
+			// This deadline cannot be extended. Remember it only if another rule for the same obligation (What) allows
+			// extensions. It causes a refusal after the loop, unless a later rule accepts e.
 			extendsSameObligation := func(other plan.Clock) bool {
 				return other.Extend != nil && other.What.EN == rule.What.EN
 			}
@@ -173,8 +183,9 @@ func (ev *evaluator) refuseDueTime(i int) (r *Refusal) {
 			if pattern.Event != e.Kind {
 				continue
 			}
-			// SetBy lists the events that may set the due time. Look for a condition on the actor that e does not meet.
-			// One pattern without such a condition is enough to allow e.
+			// The patterns in SetBy match the events that may set the due time. Look in this pattern for a condition on
+			// the actor's role that e does not meet. If there is none, e is allowed. Otherwise e is refused, unless a
+			// later pattern allows it.
 			unmetRole := slices.IndexFunc(pattern.Where, func(c plan.Cond) bool {
 				return c.Key == "by" && len(c.In) > 0 && !ev.hasAnyRole(e.By, c.In)
 			})
@@ -192,7 +203,8 @@ func (ev *evaluator) refuseGates(i int) *Refusal {
 	e := &ev.events[i]
 	for n := range ev.Gates {
 		gate := &ev.Gates[n]
-		// Skip a gate that is for another procedure, event or level.
+		// Skip a gate that is for another procedure, event or level. ruleLevel(i, i) is the case's level after event i
+		// or, if that event is a warning, the level of the warning's colour.
 		if !ev.procedureApplies(gate.Procedure) || !ev.matchesAny(gate.For, i) ||
 			!levelMatches(ev.ruleLevel(i, i), gate.Levels) {
 			continue
@@ -207,10 +219,12 @@ func (ev *evaluator) refuseGates(i int) *Refusal {
 		if gate.Reason && e.Attrs["reason"] == "" {
 			return newRefusal(NoReason, gate.Clause, "")
 		}
-		// An event that matches Since invalidates the events before it, so the gate's needs must be met again.
+		// A need is an event that must have happened, or a fact that must be true. An event that matches Since
+		// invalidates the events before it, so the gate's needs must be met again.
 		since := ev.latestMatch(gate.Since, i-1)
 		missing := ev.unmetNeeds(gate.Needs, since, i)
-		// NeedsAny lists alternative sets of needs. Report the alternative with the fewest unmet needs.
+		// NeedsAny lists alternative sets of needs. If the gate has any, they take the place of Needs, and the
+		// alternative with the fewest unmet needs is reported.
 		for k, needs := range gate.NeedsAny {
 			if m := ev.unmetNeeds(needs, since, i); k == 0 || len(m) < len(missing) {
 				missing = m
@@ -244,7 +258,8 @@ func (ev *evaluator) unmetNeeds(needs []plan.Need, since, i int) []plan.Need {
 			}
 			continue
 		}
-		// The identity conditions select the newest event of the kind, which must then meet the outcome conditions.
+		// Split the conditions in two. Those in selector say which events are meant, for example by actor or subject.
+		// The newest such event must then meet the remaining conditions, which are in outcome.
 		selector := plan.Pattern{Event: need.Event.Event}
 		outcome := plan.Pattern{Event: need.Event.Event}
 		for _, c := range need.Event.Where {
@@ -274,7 +289,8 @@ func (ev *evaluator) precedesFirstStep(p *plan.Pattern) bool {
 	return step < stepOf(&ev.events[0])
 }
 
-// refuseForm refuses a form with empty fields, and names them all.
+// refuseForm refuses an event if fields of the form that the plan prescribes for it were left empty. The refusal names
+// all of those fields.
 func (ev *evaluator) refuseForm(i int) *Refusal {
 	e := &ev.events[i]
 	if len(e.EmptyFields) == 0 {

@@ -8,12 +8,16 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// maxPeriods bounds the number of calendar periods (days, months or years) evaluated for a register.
+// maxPeriods bounds the number of calendar periods (days, months or years) for which one list of records is checked.
 const maxPeriods = 800
 
-// registerRuns returns the deadlines of the emergency plan's registers, from the first event of the case on. A register
-// is a list of records that a site must keep. Each clockRun is one instance of a deadline, such as the report for one
-// month. A register's From lists the roles that must make its records, and To lists their recipients.
+// registerRuns returns the deadlines of the emergency plan's registers. A register (plan.RecordList) is a list of
+// records that a site must keep up to date, such as its monthly reports. Its From field lists the roles that must make
+// the records, and its To field lists their recipients.
+//
+// The plan is evaluated for a case, which is a history of events (ev.events). Making a record is one such event. The
+// deadlines begin with the first event of the case. Each returned run (clockRun) is one occurrence of a deadline, such
+// as that of the report for March.
 func (ev *evaluator) registerRuns(now time.Time) []clockRun {
 	var runs []clockRun
 	for i := range ev.Registers {
@@ -46,7 +50,8 @@ func (ev *evaluator) expandUnits(roles []string) []string {
 	return parties
 }
 
-// isRecordOf reports whether event i is a record of the register, made by the responsible party from.
+// isRecordOf reports whether event i is a record of the register r that was made by party. An empty party accepts any
+// author, and an event without an author counts for any party.
 func (ev *evaluator) isRecordOf(r *plan.RecordList, party string, i int) bool {
 	e := &ev.events[i]
 	// A record matches the register's Done patterns or, if there are none, names the register.
@@ -60,8 +65,9 @@ func (ev *evaluator) isRecordOf(r *plan.RecordList, party string, i int) bool {
 	return party == "" || e.By == "" || ev.hasRole(e.By, party)
 }
 
-// newRegisterRun returns an unfulfilled deadline of a register for the responsible party from. Its start and end are
-// indexes of events; a start of -1 means that no event started it.
+// newRegisterRun returns an unfulfilled run of the register r, for which party is responsible. The run's start and end
+// are indexes of events; a start of -1 means that no event started it. A plan.Clock is an ordinary deadline rule. A
+// register has none, so the run gets an empty one.
 func (ev *evaluator) newRegisterRun(r *plan.RecordList, party string) clockRun {
 	return clockRun{
 		rule:       &plan.Clock{},
@@ -71,8 +77,8 @@ func (ev *evaluator) newRegisterRun(r *plan.RecordList, party string) clockRun {
 	}
 }
 
-// intervalRuns returns the deadlines of a register that is due a fixed time after its last record. Each record starts a
-// separate deadline, so that a missed deadline stays visible after the late record arrives.
+// intervalRuns returns the runs of a register that is due a fixed time after its last record. Each record starts a
+// separate run, so that a missed deadline stays visible after the late record arrives.
 func (ev *evaluator) intervalRuns(r *plan.RecordList, party string) []clockRun {
 	var runs []clockRun
 	for i := range ev.events {
@@ -89,8 +95,8 @@ func (ev *evaluator) intervalRuns(r *plan.RecordList, party string) []clockRun {
 		next := ev.newRegisterRun(r, party)
 		next.startIndex = i
 		next.Start = ev.events[i].At
-		// Open lists the recipients that still wait for the record. One unnamed recipient marks the deadline as
-		// unfulfilled.
+		// Open lists the recipients that still wait for the record. A run is unfulfilled while Open is not empty, so it
+		// gets one unnamed recipient.
 		next.Open = []string{""}
 		next.Due = ev.calendar.After(next.Start, r.Every)
 		runs = append(runs, next)
@@ -98,7 +104,8 @@ func (ev *evaluator) intervalRuns(r *plan.RecordList, party string) []clockRun {
 	return runs
 }
 
-// periodRuns returns the deadlines of a register that is due once in each day, month or year.
+// periodRuns returns the runs of a register that is due once in each calendar period: a day, a month or a year. There
+// is one run for each period.
 func (ev *evaluator) periodRuns(r *plan.RecordList, party string, now time.Time) []clockRun {
 	if len(ev.events) == 0 {
 		return nil
@@ -117,7 +124,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, party string, now time.Time)
 			lastDay = mode.Until
 		}
 	}
-	// Find the first record for each period. A record for a period before first extends the range back to that period.
+	// Find the first record for each period. A record for a period before firstDay extends the range back to that
+	// period.
 	recordByPeriod := map[string]int{}
 	for i := range ev.events {
 		if ev.isRecordOf(r, party, i) {
@@ -134,7 +142,7 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, party string, now time.Time)
 	var runs []clockRun
 	for periodBegin := periodStart(r.Each, firstDay); !periodBegin.After(lastDay) && len(runs) < maxPeriods; periodBegin = nextPeriod(r.Each, periodBegin) {
 		if r.Each == plan.EachMonth && nextPeriod(r.Each, periodBegin).After(lastDay) {
-			break // a month is reported when it is over
+			break // the report for a month is not expected until the month is over
 		}
 		run := ev.newRegisterRun(r, party)
 		run.Period = periodBegin.Format(periodLayout(r.Each))
@@ -143,8 +151,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, party string, now time.Time)
 			run.metIndexes = []int{i}
 			run.MetAt = ev.events[i].At
 		} else if r.During == "" && run.Due.LastInstant().Before(ev.waivedBefore) {
-			// Deadlines before ev.since are waived, and this is one of them. Extend the range to the next period, so
-			// that a new site sees when its first record is due.
+			// This period has no record, but its deadline is waived, so it gets no run. If it is the last period,
+			// extend the range to the next one, so that a new site sees when its first record is due.
 			if next := nextPeriod(r.Each, periodBegin); next.After(lastDay) {
 				lastDay = next
 			}
@@ -161,8 +169,9 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, party string, now time.Time)
 	return runs
 }
 
-// periodOf returns the period that a record covers. A record may name its period. Otherwise a daily or yearly record
-// covers the day or year in which it was made, and a monthly record covers the month before.
+// periodOf returns the period that a record covers, such as "2026-03". A record may name its period in an attribute.
+// Otherwise a daily or yearly record covers the day or year in which it was made, and a monthly record covers the month
+// before.
 func periodOf(each plan.Period, e *Event) string {
 	if named := e.Attrs[string(each)]; named != "" {
 		return named
@@ -198,8 +207,9 @@ func nextPeriod(each plan.Period, periodBegin time.Time) time.Time {
 	return periodBegin.AddDate(0, 0, 1)
 }
 
-// periodDue returns the deadline for the record of the period that starts on day. A monthly record is due on day
-// r.Before of the next month, and a yearly one on the date r.Before (MM-DD). Both default to the last possible day.
+// periodDue returns the deadline for the record of the period that starts at periodBegin. A daily record is due on its
+// own day. A monthly record is due on day r.Before of the next month, and a yearly record on the date r.Before (MM-DD)
+// of its own year. If r.Before is not set, they are due on the last day of that month or year.
 func periodDue(r *plan.RecordList, periodBegin time.Time) plan.Due {
 	d := plan.Due{At: periodBegin, WholeDay: true}
 	switch r.Each {

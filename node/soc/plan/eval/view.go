@@ -7,17 +7,22 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// View is the state of a case at one point in time, derived from the case's events and the emergency plan. A Clock is
-// one deadline of the case. A plan.Word is a term of the plan, in Chinese and English.
+// View is the state of a case at one point in time, derived from the case's events and the emergency plan. The plan is
+// the set of rules by which incidents are handled, and a clause is a citation from its text.
+//
+// Level is the case's severity. State names the stage that the case has reached, and Next describes the next thing to
+// do. Each is a plan.Word, which is a text in Chinese and English. A Clock is one deadline of the case. Warning is the
+// early warning that is in force or that the plan advises.
 type View struct {
 	Level       plan.Level
-	LevelClause string // clause of the decision table row that matches the facts
+	LevelClause string // clause by which the plan advises a level for the case's facts
 	Code, Sub   string // the incident's class and subclass, as letter codes of the standard LD/T 04-2022
 	State       plan.Word
 	Next        plan.Word
 	Clocks      []Clock // the deadlines that are running, and those that were met
 	Past        []Clock // the deadlines that were restarted or permanently ended
-	// Registers holds the deadlines for the lists of records that the plan requires a site to keep.
+	// Registers holds the deadlines for entries in registers. A register is a list of records, such as of meetings,
+	// that the plan requires a site to keep.
 	Registers   []Clock
 	Verdicts    map[string]Verdict // by event ID
 	Escalations []Escalation       // automatic notifications of expired deadlines
@@ -32,8 +37,9 @@ type View struct {
 type Verdict struct {
 	Late   bool
 	LateBy time.Duration // how late
-	Days   int           // days late, for a deadline that ends with a day
-	// the event is so close to the deadline that the clock error of its site leaves the outcome uncertain
+	Days   int           // days late, if the deadline is the end of a day rather than an exact time
+	// Uncertain is set if the event is so close to the deadline that the clock error of its site could change the
+	// outcome. Such an event does not count as late.
 	Uncertain bool
 	ClockID   string
 }
@@ -53,23 +59,30 @@ type Duty struct {
 	Clause string
 }
 
-// Procedure is a procedure of the plan, with the steps that were taken.
+// Procedure is a procedure of the plan. Done holds the numbers of the steps that were taken.
 type Procedure struct {
 	*plan.Procedure
 	Done map[int]bool
 }
 
-// Chain is an approval chain, with the steps that were signed.
+// Chain is an approval chain: a sequence of steps in which given roles sign off an action. Signed has one element per
+// step.
 type Chain struct {
 	*plan.Chain
 	Signed []bool
 }
 
 // Derive computes the state of a case at the time now. The result depends only on the arguments.
+//
+// The evaluator refers to events by index. Many of its methods take an index, and answer for the case as it was after
+// that event. ev.last() is the index of the newest event, so it asks for the current state. A method that looks for an
+// event returns -1 if there is none.
 func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View {
 	c.Events = slices.DeleteFunc(slices.Clone(c.Events), func(e Event) bool { return e.At.After(now) })
 	ev := newEvaluator(p, calendar, c)
 	v := &View{Level: ev.level(ev.lastEventIndex()), Verdicts: map[string]Verdict{}, Warning: ev.warning()}
+	// Facts are the details that users enter about a case. The rows of the plan's decision tables map facts to an
+	// advised level.
 	if row := ev.advisedRow(p.Levels.Tables, ev.lastEventIndex()); row != nil {
 		v.LevelClause = row.Clause
 	}
@@ -81,7 +94,8 @@ func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View 
 		v.Code = class.Code
 		v.Sub = class.Sub
 	}
-	// The case is in the last state of the plan's flow whose starting event has happened.
+	// p.Flow lists the states of a case in order, each with the events (After) that begin it. The case is in the last
+	// state that has begun.
 	for _, s := range p.Flow {
 		if ev.latestMatch(s.After, ev.lastEventIndex()) >= 0 {
 			v.State, v.Next = s.State, s.Next
@@ -111,6 +125,7 @@ func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 		r := &runs[n]
 		ev.addVerdicts(v, r)
 		// r.end is the index of the run's last event, so a run that does not reach the newest event has been restarted.
+		// r.ended means that an event has cancelled the deadline for good.
 		if r.endIndex != ev.lastEventIndex() || r.endedPermanently {
 			v.Past = append(v.Past, r.Clock)
 			continue
@@ -156,6 +171,7 @@ func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
 		verdict := Verdict{ClockID: r.ID}
 		if dueAt := r.Due.LastInstant(); !dueAt.IsZero() {
 			verdict.LateBy = e.At.Sub(dueAt)
+			// e.Error is how far the clock of the event's site may have been off.
 			verdict.Uncertain = e.Error > 0 && verdict.LateBy.Abs() <= e.Error
 			verdict.Late = verdict.LateBy > 0 && !verdict.Uncertain
 			if verdict.Late && r.Due.WholeDay {
@@ -173,8 +189,8 @@ func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
 	}
 }
 
-// addDuties adds the duties of the plan's tasks that have begun. A task applies either after an event, or during a
-// mode. A mode is a range of days, such as a period of heightened protection.
+// addDuties adds the duties of the plan's tasks that have begun. A task applies either during a mode, or from one event
+// (t.After) until another (t.Until). A mode is a range of days, such as a period of heightened protection.
 func (ev *evaluator) addDuties(v *View, now time.Time) {
 	for i := range ev.Tasks {
 		t := &ev.Tasks[i]
@@ -188,6 +204,8 @@ func (ev *evaluator) addDuties(v *View, now time.Time) {
 			d.Ended = now.After(ev.modes[t.During].Until.AddDate(0, 0, 1))
 		} else {
 			startIndex := ev.latestMatch(t.After, ev.lastEventIndex())
+			// Skip the task if its starting event has not happened, or if the task is not meant for the level that
+			// applies.
 			if startIndex < 0 || !levelMatches(ev.ruleLevel(startIndex, ev.lastEventIndex()), t.Levels) {
 				continue
 			}
@@ -203,7 +221,8 @@ func (ev *evaluator) addDuties(v *View, now time.Time) {
 }
 
 // addChains adds the approval chains that apply now: the chain for the latest early warning, and one chain for each
-// subject. A subject is an action that needs approval.
+// subject. A subject is an action that needs approval. Subjects and kinds of events are identified by their English
+// names (EN).
 func (ev *evaluator) addChains(v *View) {
 	seen := map[*plan.Chain]bool{}
 	add := func(c *plan.Chain, signed func(step int) bool) {
@@ -219,6 +238,7 @@ func (ev *evaluator) addChains(v *View) {
 	}
 	if warningIndex := ev.latestWarning(ev.lastEventIndex()); warningIndex >= 0 {
 		c := ev.warningChain(warningIndex)
+		// A step is signed if a holder of the step's role (Who) has entered the step's event.
 		add(c, func(n int) bool {
 			return slices.ContainsFunc(ev.events, func(e Event) bool {
 				return e.Kind == c.Steps[n].Event.EN && ev.hasRole(e.By, c.Steps[n].Who)
@@ -228,6 +248,7 @@ func (ev *evaluator) addChains(v *View) {
 	for n := range ev.Plan.Chains {
 		subject := ev.Plan.Chains[n].Subject.EN
 		c := ev.chainFor(subject, ev.lastEventIndex())
+		// isStepTaken considers the events before the given index, so len(ev.events) includes them all.
 		add(c, func(step int) bool { return ev.isStepTaken(c, subject, step, len(ev.events)) })
 	}
 }

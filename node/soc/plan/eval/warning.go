@@ -6,8 +6,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Warning is the early warning that is in force for a case. If none was ever issued, it is the warning that the plan
-// advises for the case's facts. A warning's colour expresses its severity level.
+// Warning is the early warning that is in force for a case. If none was ever issued, it is the warning that the
+// emergency plan advises for the case's facts. A warning's colour expresses its severity level.
 type Warning struct {
 	State       string // "", advised, active, cleared
 	Colour      plan.Colour
@@ -18,7 +18,8 @@ func isWarning(event string) bool {
 	return event == warningIssued || event == warningRaised || event == warningLowered || event == warningCleared
 }
 
-// colourOf returns the colour of a warning event. An event without one, such as a clearing, has the previous colour.
+// colourOf returns the colour of the warning event at index i of the case's events. If that event names no colour, as
+// when it clears the warning, the colour of the latest earlier warning or proposal applies.
 func (ev *evaluator) colourOf(i int) plan.Colour {
 	for ; i >= 0; i-- {
 		if e := &ev.events[i]; isWarning(e.Kind) || e.Kind == warningProposed {
@@ -40,6 +41,7 @@ func (ev *evaluator) latestWarning(i int) int {
 	return -1
 }
 
+// warning returns the case's Warning after its last event.
 func (ev *evaluator) warning() Warning {
 	latest := ev.latestWarning(ev.lastEventIndex())
 	if latest < 0 {
@@ -68,8 +70,9 @@ func (ev *evaluator) warning() Warning {
 // Colours returns the plan's warning colours.
 func (ev *evaluator) Colours() []plan.Colour { return ev.Plan.Warning.Colours }
 
-// warningChain returns the approval chain for the warning event i. Raising and lowering need the chain of the more
-// severe of the two colours.
+// warningChain returns the approval chain for the warning event i, or nil if the plan has none for it. A chain lists
+// the steps, such as proposing and issuing, and the role that must take each step. Raising or lowering a warning needs
+// the chain of the more severe of the two colours.
 func (ev *evaluator) warningChain(i int) *plan.Chain {
 	level := ev.colourOf(i).Level
 	before := ev.latestWarning(i - 1)
@@ -88,8 +91,9 @@ func (ev *evaluator) warningChain(i int) *plan.Chain {
 	return nil
 }
 
-// warningRefusals checks that the actor may issue, change, clear or propose a warning, and that it was proposed first if
-// the plan requires that.
+// warningRefusals checks event i, which issues, changes, clears or proposes a warning. roleRefusal is set if the actor
+// lacks the required role. orderRefusal is set if the plan requires a proposal first and there was none. Both are nil
+// if the event is allowed.
 func (ev *evaluator) warningRefusals(i int) (roleRefusal, orderRefusal *Refusal) {
 	e := &ev.events[i]
 	chain := ev.warningChain(i)
@@ -101,11 +105,13 @@ func (ev *evaluator) warningRefusals(i int) (roleRefusal, orderRefusal *Refusal)
 	if e.Kind == warningProposed {
 		eventKind, reason = warningProposed, WrongRole
 	}
-	// positions lists the steps of the approval chain that perform this action, each with its role.
+	// positions lists the steps of the approval chain that are of this event kind, each with its role.
 	positions := positionsOf(chain, eventKind)
 	if len(positions) == 0 {
 		return nil, nil
 	}
+	// The role is not checked if the event names no actor. A refusal cites c.Clause, the regulation's clause for the
+	// chain. A plan.Word is a bilingual term, whose English form EN serves as its identifier.
 	if e.By != "" && !slices.ContainsFunc(positions, func(p chainPosition) bool { return ev.hasRole(e.By, p.role) }) {
 		return newRefusal(reason, chain.Clause,
 			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: eventKind}, Who: positions[0].role})), nil
