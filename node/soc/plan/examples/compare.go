@@ -49,16 +49,16 @@ func compare(p *plan.Plan, e *Expect, result *Result) []string {
 	// Each expected duty must have begun. An example may write it with or without the role that has the duty.
 	for _, d := range e.Duties {
 		matchesDuty := func(have eval.Duty) bool {
-			return matchesWord(d, have.Word) || matchesWord(c.withoutSubject(d), have.Word)
+			return matchesTerm(d, have.Word) || matchesTerm(c.withoutRolePrefix(d), have.Word)
 		}
 		if !slices.ContainsFunc(c.view.Duties, matchesDuty) {
 			c.addDiff("the duty %q does not begin", d)
 		}
 	}
-	if e.State != "" && !matchesWord(e.State, c.view.State) {
+	if e.State != "" && !matchesTerm(e.State, c.view.State) {
 		c.addDiff("the case is %q, expected %q", c.view.State.EN, e.State)
 	}
-	if e.Next != "" && !matchesWord(e.Next, c.view.Next) {
+	if e.Next != "" && !matchesTerm(e.Next, c.view.Next) {
 		c.addDiff("next is %q, expected %q", c.view.Next.EN, e.Next)
 	}
 	// Code and Sub are the incident's class and subclass.
@@ -87,27 +87,27 @@ func (c *comparison) checkLevel(want *Level) {
 // in e.NotMissed must not. For the last two lists, only the receivers that are still outstanding (clock.Open) count.
 func (c *comparison) checkClocks(e *Expect) {
 	// Registers holds the deadlines for the lists of records that the site must keep.
-	all := slices.Concat(c.view.Clocks, c.view.Registers)
+	clocks := slices.Concat(c.view.Clocks, c.view.Registers)
 	for _, want := range e.Clocks {
-		if !slices.ContainsFunc(all, func(clock eval.Clock) bool { return c.matchesClock(want, clock, clock.To) }) {
-			c.addDiff("no clock is %s%s", want, c.describeSimilar(want, all))
+		if !slices.ContainsFunc(clocks, func(clock eval.Clock) bool { return c.matchesClock(want, clock, clock.To) }) {
+			c.addDiff("no clock is %s%s", want, c.describeSimilar(want, clocks))
 		}
 	}
 	for _, unwanted := range e.Absent {
-		if slices.ContainsFunc(all, func(clock eval.Clock) bool { return c.matchesClock(unwanted, clock, clock.To) }) {
+		if slices.ContainsFunc(clocks, func(clock eval.Clock) bool { return c.matchesClock(unwanted, clock, clock.To) }) {
 			c.addDiff("there is a clock %s", unwanted)
 		}
 	}
 	late := func(clock eval.Clock) bool { return clock.Late(c.result.Now) }
 	for _, want := range e.Missed {
-		if !slices.ContainsFunc(all, func(clock eval.Clock) bool {
+		if !slices.ContainsFunc(clocks, func(clock eval.Clock) bool {
 			return late(clock) && c.matchesClock(want, clock, clock.Open)
 		}) {
-			c.addDiff("not missed: %s%s", want, c.describeSimilar(want, all))
+			c.addDiff("not missed: %s%s", want, c.describeSimilar(want, clocks))
 		}
 	}
 	for _, unwanted := range e.NotMissed {
-		if slices.ContainsFunc(all, func(clock eval.Clock) bool {
+		if slices.ContainsFunc(clocks, func(clock eval.Clock) bool {
 			return late(clock) && c.matchesClock(unwanted, clock, clock.Open)
 		}) {
 			c.addDiff("missed: %s", unwanted)
@@ -117,17 +117,17 @@ func (c *comparison) checkClocks(e *Expect) {
 
 // matchesClock reports whether clock matches every field that is set in expected. Each expected receiver must be in the
 // list to. The obligation applies to each receiver separately, so an example may name only some of them.
-func (c *comparison) matchesClock(expected Clock, clock eval.Clock, to []string) bool {
-	receivers := slices.Concat(expected.To, expected.ToAny)
-	isAbsent := func(receiver string) bool { return !slices.Contains(to, roleName(c.plan, receiver)) }
+func (c *comparison) matchesClock(expected Clock, clock eval.Clock, recipients []string) bool {
+	expectedRecipients := slices.Concat(expected.To, expected.ToAny)
+	isAbsent := func(recipient string) bool { return !slices.Contains(recipients, roleName(c.plan, recipient)) }
 	period := expected.Day + expected.Month + expected.Year // an example sets at most one of these
-	return unsetOrSameWord(expected.What, clock.Obligation) &&
+	return unsetOrSameTerm(expected.What, clock.Obligation) &&
 		unsetOrSame(roleName(c.plan, expected.From), clock.From) &&
 		unsetOrSame(expected.Via, clock.Via) &&
 		unsetOrSame(expected.Clause, clock.Clause) &&
 		(expected.ToAny == nil || clock.AnyRecipient) &&
 		(expected.Optional == nil || *expected.Optional == clock.Optional) &&
-		!slices.ContainsFunc(receivers, isAbsent) &&
+		!slices.ContainsFunc(expectedRecipients, isAbsent) &&
 		sameTime(expected.Start, plan.Due{At: clock.Start}) &&
 		sameTime(expected.Due, clock.Due) &&
 		sameTime(expected.Remind, clock.Remind) &&
@@ -160,19 +160,19 @@ func sameTime(want string, have plan.Due) bool {
 }
 
 // describeSimilar lists the plan's clocks of the same kind, for a failure message.
-func (c *comparison) describeSimilar(clock Clock, all []eval.Clock) string {
-	var near []string
-	for _, k := range all {
-		if unsetOrSameWord(clock.What, k.Obligation) && (clock.From == "" || clock.From == k.From) {
-			near = append(near, fmt.Sprintf("%s from %q to %s%s start %s due %s%s", k.ID, k.From, joinNames(k.To),
-				k.Via, k.Start.Format("01-02 15:04"), k.Due.At.Format("2006-01-02 15:04"), k.Due.Word))
+func (c *comparison) describeSimilar(expected Clock, all []eval.Clock) string {
+	var similar []string
+	for _, candidate := range all {
+		if unsetOrSameTerm(expected.What, candidate.Obligation) && (expected.From == "" || expected.From == candidate.From) {
+			similar = append(similar, fmt.Sprintf("%s from %q to %s%s start %s due %s%s", candidate.ID, candidate.From, joinNames(candidate.To),
+				candidate.Via, candidate.Start.Format("01-02 15:04"), candidate.Due.At.Format("2006-01-02 15:04"), candidate.Due.Word))
 		}
 	}
-	if near == nil {
+	if similar == nil {
 		return ""
 	}
 	const listedMax = 4
-	return "; there is " + strings.Join(near[:min(len(near), listedMax)], "; ")
+	return "; there is " + strings.Join(similar[:min(len(similar), listedMax)], "; ")
 }
 
 func (c Clock) String() string {
@@ -280,9 +280,9 @@ func (c *comparison) checkChain(want []ApprovalStep) {
 // checkEscalations checks that exactly the wanted escalations occur. An escalation is the automatic notification that a
 // deadline has expired.
 func (c *comparison) checkEscalations(want []Escalation) {
-	have := slices.Clone(c.view.Escalations)
+	unmatched := slices.Clone(c.view.Escalations)
 	for _, w := range want {
-		i := slices.IndexFunc(have, func(escalation eval.Escalation) bool {
+		i := slices.IndexFunc(unmatched, func(escalation eval.Escalation) bool {
 			return sameTime(w.At, plan.Due{At: escalation.At}) && sameSet(w.To, escalation.To) &&
 				(w.Clause == "" || w.Clause == escalation.Clause)
 		})
@@ -290,10 +290,10 @@ func (c *comparison) checkEscalations(want []Escalation) {
 			c.addDiff("nobody is told at %s: %s", w.At, w.Clause)
 			continue
 		}
-		have = slices.Delete(have, i, i+1)
+		unmatched = slices.Delete(unmatched, i, i+1)
 	}
-	for _, t := range have {
-		c.addDiff("%s are told at %s by %s", joinNames(t.To), t.At.Format("2006-01-02 15:04"), t.Clause)
+	for _, extra := range unmatched {
+		c.addDiff("%s are told at %s by %s", joinNames(extra.To), extra.At.Format("2006-01-02 15:04"), extra.Clause)
 	}
 }
 
@@ -319,7 +319,7 @@ func (c *comparison) checkProcedure(e *Expect) {
 	if e.Procedure == nil && e.Steps == nil {
 		return
 	}
-	var open []string
+	var started []string
 	for _, p := range c.view.Procedures {
 		fits := e.Steps == nil || len(e.Steps) == len(p.Steps)
 		if want := e.Procedure; want != nil {
@@ -327,19 +327,19 @@ func (c *comparison) checkProcedure(e *Expect) {
 			fits = fits && want.Clause == p.Clause && stepCountMatches
 		}
 		for i := 0; fits && i < len(e.Steps); i++ {
-			fits = matchesWord(e.Steps[i], p.Steps[i].Do)
+			fits = matchesTerm(e.Steps[i], p.Steps[i].Do)
 		}
 		if fits {
 			return
 		}
-		open = append(open, fmt.Sprintf("%s with %d steps", p.Clause, len(p.Steps)))
+		started = append(started, fmt.Sprintf("%s with %d steps", p.Clause, len(p.Steps)))
 	}
-	c.addDiff("the procedure does not open; open are: %s", joinNames(open))
+	c.addDiff("the procedure does not open; open are: %s", joinNames(started))
 }
 
-// withoutSubject removes the words at the start of a duty that name its holder, such as "county" or "county command
+// withoutRolePrefix removes the words at the start of a duty that name its holder, such as "county" or "county command
 // office".
-func (c *comparison) withoutSubject(duty string) string {
+func (c *comparison) withoutRolePrefix(duty string) string {
 	shortest := duty
 	for _, r := range c.plan.Roles {
 		rest := duty
@@ -372,9 +372,9 @@ func stems(text string) (list []string) {
 	return list
 }
 
-// matchesWord reports whether want refers to one of the plan's terms: exactly in either language, or by English word
+// matchesTerm reports whether want refers to one of the plan's terms: exactly in either language, or by English word
 // stems, possibly with words left out.
-func matchesWord(want string, have plan.Word) bool {
+func matchesTerm(want string, have plan.Word) bool {
 	if want == have.ZH || want == have.EN {
 		return true
 	}
@@ -388,8 +388,8 @@ func matchesWord(want string, have plan.Word) bool {
 	return len(wanted) == 0
 }
 
-// unsetOrSameWord reports whether want is empty, or equals the plan's term in either language.
-func unsetOrSameWord(want string, have plan.Word) bool {
+// unsetOrSameTerm reports whether want is empty, or equals the plan's term in either language.
+func unsetOrSameTerm(want string, have plan.Word) bool {
 	return want == "" || want == have.EN || want == have.ZH
 }
 

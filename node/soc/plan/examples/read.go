@@ -176,8 +176,8 @@ func Read(file string, r io.Reader) (*Scenario, error) {
 	}
 	s := &Scenario{File: file}
 	if err := yaml.NewDecoder(bytes.NewReader(text), yaml.Strict()).Decode(s); err != nil {
-		first, _, _ := strings.Cut(err.Error(), "\n")
-		return nil, fmt.Errorf("%s: %s", file, first)
+		firstLine, _, _ := strings.Cut(err.Error(), "\n")
+		return nil, fmt.Errorf("%s: %s", file, firstLine)
 	}
 	hasExpectations := s.Expect != nil || s.Rows != nil
 	if s.Title == "" || s.Plan == "" || !hasExpectations {
@@ -212,8 +212,8 @@ func initialCase(facts map[string]any) (eval.Case, error) {
 				c.Modes[name] = span
 				continue
 			}
-			for sub, w := range v {
-				c.Facts[name+"."+sub] = fmt.Sprint(w)
+			for sub, subValue := range v {
+				c.Facts[name+"."+sub] = fmt.Sprint(subValue)
 			}
 		case []any:
 			for _, unit := range v {
@@ -227,9 +227,9 @@ func initialCase(facts map[string]any) (eval.Case, error) {
 }
 
 func readSpan(from, until string) (eval.Span, error) {
-	a, err := parseTime(from)
-	b, e := parseTime(until)
-	return eval.Span{From: a, Until: b}, errors.Join(err, e)
+	start, fromErr := parseTime(from)
+	end, untilErr := parseTime(until)
+	return eval.Span{From: start, Until: end}, errors.Join(fromErr, untilErr)
 }
 
 func parseTime(text string) (time.Time, error) {
@@ -293,8 +293,8 @@ func stringList(v any) []string {
 		return []string{fmt.Sprint(v)}
 	}
 	var all []string
-	for _, i := range list {
-		all = append(all, fmt.Sprint(i))
+	for _, item := range list {
+		all = append(all, fmt.Sprint(item))
 	}
 	return all
 }
