@@ -12,8 +12,11 @@ import (
 )
 
 // comparison collects the differences between the result of an example and its expectations. An example is a test case
-// for an emergency plan: it gives the events of a case, and the obligations that the plan must then produce. view is
-// the state that the plan has derived from those events.
+// for an emergency plan. It gives the events of one incident (a case), and the obligations that the plan must then
+// produce. view is the state that the plan has derived from those events.
+//
+// Throughout this file, a clause is the number of the plan's provision on which a result is based. A term (plan.Word)
+// is a name or phrase of the plan, in Chinese and in English.
 type comparison struct {
 	plan   *plan.Plan
 	result *Result
@@ -30,7 +33,8 @@ func compare(p *plan.Plan, e *Expect, result *Result) []string {
 	c.checkLevel(e.Level)
 	c.checkClocks(e)
 	c.checkVerdicts(e.Verdicts)
-	// An example that lists no refusals expects none.
+	// Refused lists the events that the plan must reject. Unlike the other expectations, it is also checked if it is
+	// absent: the example then expects no refusals.
 	if e.Refused != nil {
 		c.checkRefusals(*e.Refused)
 	} else if len(result.Refused) > 0 {
@@ -41,7 +45,8 @@ func compare(p *plan.Plan, e *Expect, result *Result) []string {
 		c.checkEscalations(*e.Escalations)
 	}
 	c.checkWarning(e.Warning)
-	// Unconfirmed lists the recipients that have not confirmed the warning.
+	// A warning is an early notice of a threat, which its recipients must confirm. Unconfirmed lists those that have
+	// not done so.
 	if e.Unconfirmed != nil && !sameSet(*e.Unconfirmed, c.view.Warning.Unconfirmed) {
 		c.addDiff("not confirmed: %s, expected %s", joinNames(c.view.Warning.Unconfirmed), joinNames(*e.Unconfirmed))
 	}
@@ -83,8 +88,8 @@ func (c *comparison) checkLevel(want *Level) {
 // checkClocks compares the clocks. A clock is an obligation with a deadline, such as a report that one role owes to
 // others.
 //
-// The clocks in e.Clocks must exist, and those in e.Absent must not. The clocks in e.Missing must be overdue, and those
-// in e.NotMissed must not. For the last two lists, only the receivers that are still outstanding (clock.Open) count.
+// The clocks in e.Clocks must exist, and those in e.Absent must not. The clocks in e.Missed must be overdue, and those
+// in e.NotMissed must not. For the last two lists, only the recipients that are still waiting (clock.Open) count.
 func (c *comparison) checkClocks(e *Expect) {
 	// Registers holds the deadlines for the lists of records that the site must keep.
 	clocks := slices.Concat(c.view.Clocks, c.view.Registers)
@@ -115,8 +120,9 @@ func (c *comparison) checkClocks(e *Expect) {
 	}
 }
 
-// matchesClock reports whether clock matches every field that is set in expected. Each expected receiver must be in the
-// list to. The obligation applies to each receiver separately, so an example may name only some of them.
+// matchesClock reports whether clock matches every field that is set in expected. Each expected recipient must be in
+// recipients. The obligation applies to each recipient separately, so an example may name only some of them. An example
+// lists the recipients under ToAny, and not under To, if it is enough to reach one of them.
 func (c *comparison) matchesClock(expected Clock, clock eval.Clock, recipients []string) bool {
 	expectedRecipients := slices.Concat(expected.To, expected.ToAny)
 	isAbsent := func(recipient string) bool { return !slices.Contains(recipients, roleName(c.plan, recipient)) }
@@ -137,9 +143,9 @@ func (c *comparison) matchesClock(expected Clock, clock eval.Clock, recipients [
 // unsetOrSame reports whether an expected value is either not given or equal to the actual one.
 func unsetOrSame(want, have string) bool { return want == "" || want == have }
 
-// sameTime reports whether a deadline matches want. An empty want matches anything, and "with a time" matches any fixed
-// deadline. Otherwise want is an exact time, a day, or the plan's wording for a deadline without a number, such as "at
-// once".
+// sameTime reports whether a deadline matches want. An empty want matches anything, and "with a time" matches any
+// deadline that is a point in time. Otherwise want is an exact time, a day, or the plan's wording for a deadline
+// without a number, such as "at once". have.Word holds such a wording.
 func sameTime(want string, have plan.Due) bool {
 	if want == "" {
 		return true
@@ -159,7 +165,7 @@ func sameTime(want string, have plan.Due) bool {
 	return have.At.Equal(t) && !have.WholeDay
 }
 
-// describeSimilar lists the plan's clocks of the same kind, for a failure message.
+// describeSimilar lists the plan's clocks that have the expected obligation and sender, for a failure message.
 func (c *comparison) describeSimilar(expected Clock, all []eval.Clock) string {
 	var similar []string
 	for _, candidate := range all {
@@ -194,7 +200,8 @@ func (c Clock) String() string {
 	return strings.Join(parts, " ")
 }
 
-// checkVerdicts checks, for each listed event, whether it was on time or late, and by how much.
+// checkVerdicts checks the plan's verdict on each listed event. A verdict says whether the event met its deadline, and
+// by how much it was late.
 func (c *comparison) checkVerdicts(all []Verdict) {
 	for _, want := range all {
 		v, ok := c.view.Verdicts[want.Event]
@@ -314,7 +321,9 @@ func (c *comparison) checkWarning(w *Warning) {
 	}
 }
 
-// checkProcedure checks that some procedure that the plan has started for the case has the expected clause and steps.
+// checkProcedure checks that one of the procedures that the plan has started for the case fits the example. e.Procedure
+// gives the expected clause and, unless it is 0, the number of steps. e.Steps gives the text of each step. Either may
+// be absent.
 func (c *comparison) checkProcedure(e *Expect) {
 	if e.Procedure == nil && e.Steps == nil {
 		return
@@ -337,8 +346,8 @@ func (c *comparison) checkProcedure(e *Expect) {
 	c.addDiff("the procedure does not open; open are: %s", joinNames(started))
 }
 
-// withoutRolePrefix removes the words at the start of a duty that name its holder, such as "county" or "county command
-// office".
+// withoutRolePrefix removes the words at the start of a duty that name the role that has it, such as "county" or
+// "county command office". It tries every role of the plan, and removes the longest match.
 func (c *comparison) withoutRolePrefix(duty string) string {
 	shortest := duty
 	for _, r := range c.plan.Roles {
@@ -372,8 +381,8 @@ func stems(text string) (list []string) {
 	return list
 }
 
-// matchesTerm reports whether want refers to one of the plan's terms: exactly in either language, or by English word
-// stems, possibly with words left out.
+// matchesTerm reports whether want refers to the plan's term have. It matches exactly in either language, or by English
+// word stems, possibly with words left out.
 func matchesTerm(want string, have plan.Word) bool {
 	if want == have.ZH || want == have.EN {
 		return true

@@ -22,9 +22,11 @@ const sizeMax = 1 << 20
 // Scenario is one example that tests an emergency plan. It gives the facts and events of a case, and the results that
 // the plan must yield. Its format is described in docs/en/plan.md.
 type Scenario struct {
-	File    string           `yaml:"-"`
-	Title   string           `yaml:"title"`
-	Plan    string           `yaml:"plan"`
+	File  string `yaml:"-"`
+	Title string `yaml:"title"`
+	Plan  string `yaml:"plan"`
+	// Source and Reading are notes for human readers: where the example comes from, and how the plan's official text
+	// was interpreted. They are not checked.
 	Source  []string         `yaml:"source"`
 	Reading []string         `yaml:"reading"`
 	Facts   map[string]any   `yaml:"facts"`
@@ -33,7 +35,9 @@ type Scenario struct {
 	Rows    []Row            `yaml:"rows"`
 }
 
-// Row is one row of a table of examples: facts and their expected results.
+// Row is one row of a table of examples: facts and their expected results. LevelClause is the clause of the plan that
+// must yield Level. Clause is the clause of the procedure if the row lists Steps, and otherwise stands in for
+// LevelClause.
 type Row struct {
 	Facts       map[string]any `yaml:"facts"`
 	Level       string         `yaml:"level"`
@@ -49,9 +53,10 @@ type Row struct {
 // are pointers, so that an empty list differs from an omitted one. For the other fields, only the listed values are
 // checked.
 type Expect struct {
-	Level  *Level  `yaml:"level"`
+	Level *Level `yaml:"level"`
+	// Clocks lists the obligations with deadlines that must exist. The plan calls such an obligation a clock.
 	Clocks []Clock `yaml:"clocks"`
-	// Absent lists clocks (deadlines) that must not exist.
+	// Absent lists clocks that must not exist.
 	Absent   []Clock   `yaml:"absent"`
 	Verdicts []Verdict `yaml:"judged"`
 	// Missed lists the clocks whose deadline must have been missed. NotMissed lists those whose deadline must not have
@@ -66,20 +71,22 @@ type Expect struct {
 	Unconfirmed *[]string  `yaml:"unconfirmed"`
 	Procedure   *Procedure `yaml:"procedure"`
 	Steps       []string   `yaml:"steps"`
-	Duties      []string   `yaml:"duties"`
+	// Duties lists the plan's duties that must have begun.
+	Duties []string `yaml:"duties"`
 	// State is the case's state in the plan's workflow, and Next is the step that the plan names for that state.
 	State string `yaml:"state"`
 	Next  string `yaml:"next"`
 	Code  *Code  `yaml:"code"`
 }
 
-// Level is the expected severity level, with the clause of the decision table row that yields it.
+// Level is the expected severity level (Is), with the clause of the decision table row that yields it.
 type Level struct {
 	Is     string `yaml:"is"`
 	Clause string `yaml:"because"`
 }
 
-// Clock is an expected obligation with its deadline. Only the fields that are set are compared.
+// Clock is an expected obligation with its deadline. The role From must do What by the time Due. It must reach all of
+// To, or one of ToAny, by the means Via. Only the fields that are set are compared.
 type Clock struct {
 	What     string `yaml:"what"`
 	From     string `yaml:"from"`
@@ -91,19 +98,21 @@ type Clock struct {
 	Remind   string `yaml:"remind"`
 	Clause   string `yaml:"clause"`
 	Optional *bool  `yaml:"optional"`
-	Day      string `yaml:"day"`
-	Month    string `yaml:"month"`
-	Year     string `yaml:"year"`
+	// Day, Month and Year name the period of a recurring obligation. At most one of them is set.
+	Day   string `yaml:"day"`
+	Month string `yaml:"month"`
+	Year  string `yaml:"year"`
 }
 
-// Verdict is the expected timeliness of an event.
+// Verdict is the expected timeliness of an event. Is holds the verdict, and LateBy the delay of a late event.
 type Verdict struct {
 	Event  string `yaml:"event"`
 	Is     string `yaml:"is"`
 	LateBy string `yaml:"late_by"`
 }
 
-// Refused is an event that must be refused. Needs is only for human readers and is not compared.
+// Refused is an event that must be refused, for the reason Why. Missing lists the items that it lacks. Needs is only
+// for human readers and is not compared.
 type Refused struct {
 	Event   string `yaml:"event"`
 	Why     string `yaml:"why"`
@@ -125,7 +134,7 @@ type Escalation struct {
 	Clause string `yaml:"because"`
 }
 
-// Warning is the warning that is expected to be in force or advised.
+// Warning is the expected warning. Is holds its state, such as whether it is in force or only advised.
 type Warning struct {
 	Is     string `yaml:"is"`
 	Colour string `yaml:"colour"`
@@ -138,7 +147,7 @@ type Procedure struct {
 	Steps  int    `yaml:"steps"`
 }
 
-// Code is the expected class of the incident, as letter codes.
+// Code is the expected class and subclass (Sub) of the incident, as letter codes.
 type Code struct {
 	Class string `yaml:"class"`
 	Sub   string `yaml:"sub"`
@@ -263,6 +272,8 @@ func parseEvent(p *plan.Plan, fields map[string]any, number int) (eval.Event, er
 		case "lacks":
 			e.EmptyFields = stringList(v)
 		default:
+			// Any other key is an attribute. Answer checks the value against those that the plan allows, and returns
+			// its stored form.
 			e.Attrs[p.StoredName("fact", key)], err = p.Answer(key, text)
 		}
 		if err != nil {
