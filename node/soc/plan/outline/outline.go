@@ -103,9 +103,9 @@ func Of(p *plan.Plan) *Outline {
 			})
 		}
 	}
-	for _, x := range p.Procedures {
-		procedure := Procedure{ID: x.ID, Name: BilingualText(x.Name), Clause: x.Clause}
-		for _, s := range x.Steps {
+	for _, source := range p.Procedures {
+		procedure := Procedure{ID: source.ID, Name: BilingualText(source.Name), Clause: source.Clause}
+		for _, s := range source.Steps {
 			procedure.Steps = append(procedure.Steps, BilingualText(s.Do))
 		}
 		o.Procedures = append(o.Procedures, procedure)
@@ -144,11 +144,11 @@ func (o *Outline) addCell(rows *[]Row, row Row, levels []plan.Level, cell Outcom
 // the note. A row without conditions is the table's fallback.
 func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 	row := Row{Name: BilingualText{"以上都不是", "none of these"}}
-	answer := BilingualText{"其余情形", "all else"}
+	requirement := BilingualText{"其余情形", "all else"}
 	for i, c := range r.If {
 		if i > 0 {
 			// row.Name and answer still describe the previous condition, which now moves to the note.
-			previous := join("：", ": ", row.Name, answer)
+			previous := join("：", ": ", row.Name, requirement)
 			row.Note = join("；", "; ", row.Note, previous)
 		}
 		fact := factChoice(p, c.Key)
@@ -161,12 +161,12 @@ func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 			accepted := slices.DeleteFunc(slices.Clone(fact.Values), func(word BilingualText) bool {
 				return !c.Holds(word.EN)
 			})
-			answer = join("或", " or ", accepted...)
+			requirement = join("或", " or ", accepted...)
 		} else {
-			answer = BilingualText{ZH: fmt.Sprint(c.Least, " 以上"), EN: fmt.Sprint(c.Least, " or more")}
+			requirement = BilingualText{ZH: fmt.Sprint(c.Least, " 以上"), EN: fmt.Sprint(c.Least, " or more")}
 		}
 	}
-	o.addCell(&o.Criteria, row, []plan.Level{r.Level}, Outcome{Rule: rule, Text: answer, Clause: r.Clause})
+	o.addCell(&o.Criteria, row, []plan.Level{r.Level}, Outcome{Rule: rule, Text: requirement, Clause: r.Clause})
 }
 
 func factChoice(p *plan.Plan, key string) Choice {
