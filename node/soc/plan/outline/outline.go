@@ -19,17 +19,22 @@ type BilingualText bilingual.Text
 
 // Outline is a plan as tables.
 type Outline struct {
-	Name     BilingualText   `json:"name"`
-	Version  int             `json:"version"`
-	Text     string          `json:"text" doc:"as it is written"`
-	Levels   []BilingualText `json:"levels,omitempty" doc:"from the gravest down"`
-	Criteria []Row           `json:"criteria,omitempty"`
-	Times    []Row           `json:"times,omitempty"`
+	Name    BilingualText `json:"name"`
+	Version int           `json:"version"`
+	// Text is the plan's source file, unchanged.
+	Text string `json:"text" doc:"as it is written"`
+	// Levels names the incident levels, the most severe first.
+	Levels []BilingualText `json:"levels,omitempty" doc:"from the gravest down"`
+	// Criteria shows which facts lead to each level.
+	Criteria []Row `json:"criteria,omitempty"`
+	// Times shows the time limit of each duty at each level.
+	Times []Row `json:"times,omitempty"`
 	// Chains names, for each approval chain and level, the role that makes the final decision.
 	Chains     []Row       `json:"chains,omitempty" doc:"who takes the last decision of each"`
 	Procedures []Procedure `json:"procedures,omitempty"`
 	Classes    []Choice    `json:"classes,omitempty"`
-	Facts      []Choice    `json:"facts,omitempty" doc:"those that the criteria ask for"`
+	// Facts lists the facts that the criteria depend on.
+	Facts []Choice `json:"facts,omitempty" doc:"those that the criteria ask for"`
 }
 
 // Row is a row of a table that has a column for each incident level.
@@ -74,8 +79,9 @@ func Of(p *plan.Plan) *Outline {
 	for i, r := range slices.Concat(p.Levels.Tables...) {
 		o.addCriterion(p, r, i+1)
 	}
-	// p.Clocks holds the deadline rules. After an event in After, the roles in From must do What within the time limit
-	// Within. Each rule that belongs to no procedure becomes a row of Times.
+	// p.Clocks holds the plan's deadline rules. A rule starts with one of the events in After. The roles in From must
+	// then perform the duty What within the time limit Within. Each rule that belongs to no procedure becomes a row of
+	// Times.
 	for _, c := range p.Clocks {
 		// Within.Word is set if the limit is a phrase, such as "at once", instead of a number.
 		row := Row{Name: dutyText(p, c.What, c.Via), Timed: c.Within.Word == ""}
@@ -92,8 +98,9 @@ func Of(p *plan.Plan) *Outline {
 			o.addCell(&o.Times, row, c.Levels, Outcome{Text: timeLimitText(p, c.Within), Clause: c.Clause})
 		}
 	}
-	// Each approval chain becomes a cell that names the role of its deciding step, which is the step that performs the
-	// chain's Event. That step is either one of the signatures (Steps), or an action that they allow (Then).
+	// An approval chain is a sequence of signatures (Steps), followed by the actions that they allow (Then). Its
+	// deciding step is the one that performs the chain's Event. Each chain becomes a cell that names the role of that
+	// step.
 	for _, c := range p.Chains {
 		steps := slices.Concat(c.Steps, c.Then)
 		if i := slices.IndexFunc(steps, func(s plan.ApprovalStep) bool { return s.Event.EN == c.Event }); i >= 0 {
@@ -140,14 +147,15 @@ func (o *Outline) addCell(rows *[]Row, row Row, levels []plan.Level, cell Outcom
 	}
 }
 
-// addCriterion adds a row of a decision table to Criteria, named after its last condition. The other conditions become
-// the note. A row without conditions is the table's fallback.
+// addCriterion adds a row of a decision table to Criteria. The row is named after the fact in its last condition, and
+// its cell says what that condition requires. The other conditions become the note. A row without conditions is the
+// table's fallback.
 func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 	row := Row{Name: BilingualText{"以上都不是", "none of these"}}
 	requirement := BilingualText{"其余情形", "all else"}
 	for i, c := range r.If {
 		if i > 0 {
-			// row.Name and answer still describe the previous condition, which now moves to the note.
+			// row.Name and requirement still describe the previous condition, which now moves to the note.
 			previous := join("：", ": ", row.Name, requirement)
 			row.Note = join("；", "; ", row.Note, previous)
 		}
