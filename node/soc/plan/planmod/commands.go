@@ -235,23 +235,23 @@ func readScenario(file string) (*examples.Scenario, error) {
 
 // planOf returns the plan to run the example s against, and the holiday calendar. If name is "", the plan is the one
 // that the example names. cache holds the plans that were read before, and may be nil.
-func planOf(s *examples.Scenario, name string, cache map[string]*plan.Plan) (*plan.Plan, *plan.Calendar, error) {
+func planOf(s *examples.Scenario, planName string, cache map[string]*plan.Plan) (*plan.Plan, *plan.Calendar, error) {
 	calendar, err := plan.Holidays()
 	if err != nil {
 		return nil, nil, err
 	}
-	if name == "" {
-		name = s.PlanID()
+	if planName == "" {
+		planName = s.PlanID()
 	}
-	if p := cache[name]; p != nil {
+	if p := cache[planName]; p != nil {
 		return p, calendar, nil
 	}
-	p, err := plan.Open(name)
+	p, err := plan.Open(planName)
 	if err != nil {
 		return nil, nil, planError(err)
 	}
 	if cache != nil {
-		cache[name] = p
+		cache[planName] = p
 	}
 	return p, calendar, nil
 }
@@ -396,12 +396,12 @@ example fails. An unreadable example counts as a failure.` + planNameHelp + `
 	}
 }
 
-func playExample(file, name string, planCache map[string]*plan.Plan) []string {
+func playExample(file, planName string, planCache map[string]*plan.Plan) []string {
 	s, err := readScenario(file)
 	if err != nil {
 		return []string{err.Error()}
 	}
-	p, calendar, err := planOf(s, name, planCache)
+	p, calendar, err := planOf(s, planName, planCache)
 	if err != nil {
 		return []string{err.Error()}
 	}
