@@ -35,8 +35,8 @@ func planListCommand() command.Command {
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
-			// row counts a plan's clocks (deadline rules), gates (preconditions for events) and registers (lists of
-			// records that a site must keep).
+			// row summarises one plan. It counts the plan's clocks (rules that set deadlines), gates (preconditions for
+			// events) and registers (lists of records that a site must keep).
 			type row struct {
 				ID     string `json:"id"`
 				Name   string `json:"name"`
@@ -90,6 +90,7 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
     fengsui plan check 440106.yaml --above default`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
+			// --above names the parent site's plan, whose constraints the checked plans must meet.
 			above := f.String("above", "", "")
 			if err := f.ParseArgs(args, 1, 100, "plans"); err != nil {
 				return err
@@ -102,6 +103,7 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 			}
 			for _, name := range f.Args {
 				p, err := plan.Open(name)
+				// Errors in the notification settings do not prevent a plan from opening, so check for them separately.
 				if err == nil && len(p.Notify.Problems) > 0 {
 					err = p.Notify.Problems
 				}
@@ -118,6 +120,7 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 					}
 					continue
 				}
+				// Chains are sequences of approvals. A plan has them both for incidents and for early warnings.
 				e.Printf("%s: %s is sound: %d clocks, %d gates, %d chains, %d registers\n",
 					name, p.Name.ZH, len(p.Clocks), len(p.Gates), len(p.Chains)+len(p.Warning.Chains), len(p.Registers))
 			}
@@ -224,6 +227,8 @@ func planTryCommand() command.Command {
 	}
 }
 
+// readScenario reads an example file. An example, or scenario, gives the facts and events of an incident case, and the
+// results that a plan must yield for it.
 func readScenario(file string) (*examples.Scenario, error) {
 	in, err := os.Open(file)
 	if err != nil {
@@ -233,8 +238,8 @@ func readScenario(file string) (*examples.Scenario, error) {
 	return s, errors.Join(err, in.Close())
 }
 
-// planOf returns the plan to run the example s against, and the holiday calendar. If name is "", the plan is the one
-// that the example names. cache holds the plans that were read before, and may be nil.
+// planOf returns the plan to run the example s against, and the holiday calendar. If planName is "", the plan is the
+// one that the example names. cache holds the plans that were read before, and may be nil.
 func planOf(s *examples.Scenario, planName string, cache map[string]*plan.Plan) (*plan.Plan, *plan.Calendar, error) {
 	calendar, err := plan.Holidays()
 	if err != nil {
@@ -270,6 +275,7 @@ func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
 		return err
 	}
 	clocks := terminal.NewTable("what", "who", "to", "how", "from", "due", "state", "clause")
+	// v.Registers holds the deadlines for the records that a site must keep.
 	for _, clock := range slices.Concat(v.Clocks, v.Registers) {
 		// Leave out periodic obligations that are already met.
 		if clock.Done() && clock.Period != "" {
@@ -331,6 +337,7 @@ func roleNames(p *plan.Plan, names []string) string {
 
 func dueText(p *plan.Plan, d plan.Due) string {
 	switch {
+	// The plan gives a term such as "at once" instead of a time.
 	case d.Word != "":
 		return p.ChineseName("due", d.Word)
 	case d.WholeDay:
@@ -396,6 +403,8 @@ example fails. An unreadable example counts as a failure.` + planNameHelp + `
 	}
 }
 
+// playExample runs an example, and returns how the results differ from the expected ones. An error is returned as a
+// single difference.
 func playExample(file, planName string, planCache map[string]*plan.Plan) []string {
 	s, err := readScenario(file)
 	if err != nil {
