@@ -93,8 +93,8 @@ func (svc *Service) Act(ctx context.Context, who Caller, id string, req Request)
 		r.Workflow.Version++
 		return svc.createDraft(ctx, who, workflow{Head: r.Workflow.Head, Texts: r.Workflow.Texts, Returned: step})
 	case Discard:
-		last, err := svc.View(who, id)
-		return last, errors.Join(err, svc.commit(ctx, Discard, r, r.Content))
+		beforeDeletion, err := svc.View(who, id)
+		return beforeDeletion, errors.Join(err, svc.commit(ctx, Discard, r, r.Content))
 	case Read:
 		err = svc.acknowledge(ctx, who, &r.Workflow)
 	case Send:
@@ -139,11 +139,11 @@ func (svc *Service) applyStep(ctx context.Context, r *report, step Step, req Req
 	if req.Digest != statement.Document.String() {
 		return refusal("报告改过了，重新看过再签", "the document is not the one you have read: read it again")
 	}
-	s, err := svc.Sign(ctx, statement)
+	sig, err := svc.Sign(ctx, statement)
 	stateAfter := map[string]string{Review: Reviewed, Issue: Issued}
 	w.State = stateAfter[req.Action]
 	w.Steps = append(w.Steps, step)
-	w.Signatures = append(w.Signatures, s)
+	w.Signatures = append(w.Signatures, sig)
 	return err
 }
 
@@ -171,12 +171,12 @@ func (svc *Service) freeze(ctx context.Context, r *report) error {
 	if err := svc.recount(ctx, r); err != nil {
 		return err
 	}
-	for _, s := range r.sections() {
-		if s.Incomplete != (cases.Word{}) {
-			return &cases.Refusal{Message: s.Incomplete}
+	for _, section := range r.sections() {
+		if section.Incomplete != (cases.Word{}) {
+			return &cases.Refusal{Message: section.Incomplete}
 		}
-		s.Body = svc.Mask(s.Body) // masked before signing, so that the signed text is the one that leaves the site
-		r.Workflow.Texts[s.ID] = s.Text
+		section.Body = svc.Mask(section.Body) // masked before signing, so that the signed text is the one that leaves the site
+		r.Workflow.Texts[section.ID] = section.Text
 	}
 	r.Content.Frozen = r.document(time.Now())
 	r.Workflow.State = Submitted
@@ -184,9 +184,9 @@ func (svc *Service) freeze(ctx context.Context, r *report) error {
 }
 
 // statement returns the statement that the reviewer (n = 0) or the issuer (n = 1) signs.
-func (r *report) statement(n int) signature.Statement {
+func (r *report) statement(signatureIndex int) signature.Statement {
 	s := signature.Statement{Case: r.Workflow.ID, Subject: "report", Step: Review, Document: r.Content.Frozen.Digest()}
-	if n > 0 {
+	if signatureIndex > 0 {
 		s.Step = Issue
 		s.Previous = r.Workflow.Signatures[0].Digest()
 	}

@@ -157,11 +157,11 @@ type inbox struct {
 // listReceived returns the reports of other sites. It first updates the inbox with the editions that have changed in
 // the log since the last call.
 func (svc *Service) listReceived() (list []workflow, err error) {
-	in := &svc.inbox
+	cache := &svc.inbox
 	changed := map[string]bool{}
-	in.Lock()
-	defer in.Unlock()
-	after, err := svc.ActLog.Changes(in.logPosition, func(c acts.Case, _ identity.Site) {
+	cache.Lock()
+	defer cache.Unlock()
+	newPosition, err := svc.ActLog.Changes(cache.logPosition, func(c acts.Case, _ identity.Site) {
 		if c.Topic == topicEdition {
 			changed[c.Key] = true
 		}
@@ -169,13 +169,13 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if in.reports == nil {
-		in.reports = map[string]workflow{}
+	if cache.reports == nil {
+		cache.reports = map[string]workflow{}
 	}
 	for id := range changed {
 		switch r, err := svc.loadReceived(id); {
 		case err == nil:
-			in.reports[id] = workflow{
+			cache.reports[id] = workflow{
 				Head:      r.Workflow.Head,
 				Receivers: svc.relevantReceivers(&r.Workflow),
 				Steps:     []Step{{At: r.Workflow.lastStep().At}},
@@ -186,13 +186,13 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 			return nil, err
 		}
 	}
-	in.logPosition = after
-	for id, w := range in.reports {
+	cache.logPosition = newPosition
+	for id, w := range cache.reports {
 		// Forget a report whose edition has left the log.
 		if held, err := svc.ActLog.Holds(editionOf(id)); held || err != nil {
 			list = append(list, w)
 		} else {
-			delete(in.reports, id)
+			delete(cache.reports, id)
 		}
 	}
 	return list, nil

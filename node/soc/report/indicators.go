@@ -148,13 +148,13 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 // Assess records the indicators of a reporting period in the register "kpi". The emergency plan requires such a record
 // every year.
 func (svc *Service) Assess(ctx context.Context, who cases.Caller, period string) (cases.RecordList, error) {
-	sheet, err := svc.Indicators(ctx, period)
+	indicators, err := svc.Indicators(ctx, period)
 	if err != nil {
 		return cases.RecordList{}, err
 	}
-	entry := cases.Entry{Text: "统计期 " + sheet.Period.Name, Fields: map[string]string{}}
+	entry := cases.Entry{Text: "统计期 " + indicators.Period.Name, Fields: map[string]string{}}
 	// Each group becomes one field, with a line for each indicator.
-	for _, g := range sheet.Groups {
+	for _, g := range indicators.Groups {
 		for i, indicator := range g.Indicators {
 			line := indicator.Name.ZH + " " + indicator.Value
 			if indicator.Basis != "" {

@@ -22,34 +22,34 @@ func (r *report) document(now time.Time) *printdoc.Document {
 	if r.Content.Frozen != nil {
 		return r.Content.Frozen
 	}
-	w, summary := &r.Workflow, &r.Content.Stats
-	_, masthead := titleOf(w.Period)
+	workflow, summary := &r.Workflow, &r.Content.Stats
+	_, masthead := titleOf(workflow.Period)
 	d := &printdoc.Document{
 		Marking:  "内部资料",
 		Masthead: masthead,
-		Issuer:   w.Issuer,
+		Issuer:   workflow.Issuer,
 		Date:     printdoc.Date(now),
-		Title:    w.Title.ZH,
+		Title:    workflow.Title.ZH,
 	}
 	// The document's number has up to two parts. The issue is the number of the week, month or half-year that the
 	// report covers. The version appears only on a corrected report.
-	if w.Period.Number != 0 {
-		d.Number = fmt.Sprintf("第 %d 期", w.Period.Number)
+	if workflow.Period.Number != 0 {
+		d.Number = fmt.Sprintf("第 %d 期", workflow.Period.Number)
 	}
-	if w.Version != 1 {
-		d.Number += fmt.Sprintf("（更正，第 %d 版）", w.Version)
+	if workflow.Version != 1 {
+		d.Number += fmt.Sprintf("（更正，第 %d 版）", workflow.Version)
 	}
 	tableNumber := 0
 	for i, s := range r.sections() {
 		chineseNumeral := string([]rune("一二三四五六七八九十")[i])
 		d.Blocks = append(d.Blocks, printdoc.Block{Heading: chineseNumeral + "、" + s.Title.ZH},
-			printdoc.Block{Text: Fill(s.Body, numbers(summary))})
+			printdoc.Block{Text: Fill(s.Body, placeholderValues(summary))})
 		if i == 0 {
 			d.Blocks = append(d.Blocks, printdoc.Block{Line: []string{coverageNote(summary)}},
 				printdoc.Block{Chart: dailyChart(summary)})
 		}
 		// The function sections returns the definitions of the sections, in the same order as r.sections.
-		for _, t := range sections()[i].tablesOf(summary) {
+		for _, t := range sectionDefinitions()[i].tablesOf(summary) {
 			if len(t.Rows) > 0 {
 				tableNumber++
 				t.Caption = fmt.Sprintf("表 %d　%s", tableNumber, t.Caption)
@@ -89,7 +89,7 @@ func dailyChart(summary *stats.Summary) *printdoc.Chart {
 	return c
 }
 
-func (s section) tablesOf(summary *stats.Summary) []printdoc.Table {
+func (s sectionDefinition) tablesOf(summary *stats.Summary) []printdoc.Table {
 	if s.tables == nil {
 		return nil
 	}
@@ -205,14 +205,14 @@ func itemTable(
 		caption += fmt.Sprintf("（共 %d 项，列出前 %d 项）", total, len(items))
 	}
 	t := printdoc.Table{Caption: caption, Columns: []string{"编号", "日期", "名称", "单位", column, "进度"}}
-	for _, i := range items {
+	for _, item := range items {
 		t.Rows = append(t.Rows, []string{
-			i.Number,
-			i.Opened.In(stats.Beijing()).Format("01-02"),
-			i.Title,
-			cmp.Or(i.Unit, noValue),
-			cell(i),
-			i.Stage.ZH,
+			item.Number,
+			item.Opened.In(stats.Beijing()).Format("01-02"),
+			item.Title,
+			cmp.Or(item.Unit, noValue),
+			cell(item),
+			item.Stage.ZH,
 		})
 	}
 	return t

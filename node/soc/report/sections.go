@@ -15,15 +15,15 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// section defines one section of every report, following T/DSAG 003-2025 §7.3.4.
-type section struct {
+// sectionDefinition defines one section of every report, following T/DSAG 003-2025 §7.3.4.
+type sectionDefinition struct {
 	id, zh, en string
 	suggest    func(*stats.Summary) string           // nil: a person must write the text
 	tables     func(*stats.Summary) []printdoc.Table // nil: the section has no tables
 }
 
-func sections() []section {
-	return []section{
+func sectionDefinitions() []sectionDefinition {
+	return []sectionDefinition{
 		{id: "overview", zh: "总体情况", en: "Overview", suggest: suggestOverview},
 		{
 			id: "regions", zh: "分地区情况", en: "By region", suggest: suggestRegions,
@@ -53,42 +53,42 @@ func sections() []section {
 // titleOf returns the title of a period's report, and its masthead: the name of the publication, such as "weekly
 // report", in Chinese.
 func titleOf(p stats.Period) (title cases.Word, masthead string) {
-	zh := fmt.Sprintf("%d 年", p.Year)
-	en := fmt.Sprint(p.Year)
+	periodZH := fmt.Sprintf("%d 年", p.Year)
+	periodEN := fmt.Sprint(p.Year)
 	lastDay := p.To.Add(-time.Nanosecond) // To is exclusive
-	days := p.From.Format("2006 年 1 月 2 日至 ") + lastDay.Format("2006 年 1 月 2 日")
+	daysZH := p.From.Format("2006 年 1 月 2 日至 ") + lastDay.Format("2006 年 1 月 2 日")
 	daysEN := p.From.Format(time.DateOnly) + " to " + lastDay.Format(time.DateOnly)
 	// Purpose is set only for special reports, and then takes precedence over Kind. The default case is a key period, a
 	// time of heightened protection.
 	switch cmp.Or(p.Purpose, p.Kind) {
 	case stats.FirstAnalysis:
-		return cases.Word{ZH: "首次威胁分析报告（" + days + "）", EN: "First threat analysis, " + daysEN}, "网络安全态势专报"
+		return cases.Word{ZH: "首次威胁分析报告（" + daysZH + "）", EN: "First threat analysis, " + daysEN}, "网络安全态势专报"
 	case stats.Acceptance:
-		return cases.Word{ZH: "项目验收报告（" + days + "）", EN: "Acceptance report, " + daysEN}, "网络安全态势专报"
+		return cases.Word{ZH: "项目验收报告（" + daysZH + "）", EN: "Acceptance report, " + daysEN}, "网络安全态势专报"
 	case stats.Daily:
-		zh = p.From.Format("2006 年 1 月 2 日")
-		en = p.Name
+		periodZH = p.From.Format("2006 年 1 月 2 日")
+		periodEN = p.Name
 		masthead = "日报"
 	case stats.Week:
-		zh = fmt.Sprintf("%s第 %d 周", zh, p.Number)
-		en = fmt.Sprintf("week %d of %s", p.Number, en)
+		periodZH = fmt.Sprintf("%s第 %d 周", periodZH, p.Number)
+		periodEN = fmt.Sprintf("week %d of %s", p.Number, periodEN)
 		masthead = "周报"
 	case stats.Month:
-		zh = fmt.Sprintf("%s %d 月", zh, p.Number)
-		en = p.From.Format("January 2006")
+		periodZH = fmt.Sprintf("%s %d 月", periodZH, p.Number)
+		periodEN = p.From.Format("January 2006")
 		masthead = "月报"
 	case stats.Half:
-		zh = zh + []string{"上", "下"}[p.Number-1] + "半年"
-		en = []string{"first", "second"}[p.Number-1] + " half of " + en
+		periodZH = periodZH + []string{"上", "下"}[p.Number-1] + "半年"
+		periodEN = []string{"first", "second"}[p.Number-1] + " half of " + periodEN
 		masthead = "半年报"
 	case stats.Year:
-		zh, masthead = zh+"度", "年报"
+		periodZH, masthead = periodZH+"度", "年报"
 	default:
-		zh = p.From.Format("1 月 2 日至 ") + lastDay.Format("1 月 2 日重保期")
-		en = "key period " + strings.Replace(p.Name, "_", " to ", 1)
+		periodZH = p.From.Format("1 月 2 日至 ") + lastDay.Format("1 月 2 日重保期")
+		periodEN = "key period " + strings.Replace(p.Name, "_", " to ", 1)
 		masthead = "专报"
 	}
-	return cases.Word{ZH: zh + "总体安全态势报告", EN: "Security report, " + en}, "网络安全态势" + masthead
+	return cases.Word{ZH: periodZH + "总体安全态势报告", EN: "Security report, " + periodEN}, "网络安全态势" + masthead
 }
 
 // Number is a value that a text can refer to as {Name}.
@@ -118,8 +118,8 @@ func measureName(m string) string {
 
 const noValue = "–"
 
-// numbers returns the values of all placeholders that a text may use.
-func numbers(summary *stats.Summary) (list []Number) {
+// placeholderValues returns the values of all placeholders that a text may use.
+func placeholderValues(summary *stats.Summary) (list []Number) {
 	for _, m := range stats.Measures() {
 		list = append(list, Number{Name: measureName(m), Value: printdoc.Count(summary.Total[m]), Measure: m})
 	}
@@ -191,7 +191,7 @@ func Fill(text string, list []Number) string {
 // sections returns the report's sections with their current texts.
 func (r *report) sections() (list []Section) {
 	summary := &r.Content.Stats
-	for _, def := range sections() {
+	for _, def := range sectionDefinitions() {
 		s := Section{ID: def.id, Title: cases.Word{ZH: def.zh, EN: def.en}, Text: r.Workflow.Texts[def.id]}
 		// Version is 0 until a person edits the text. Until then, a draft shows the suggested text.
 		if s.Version == 0 && def.suggest != nil && r.Workflow.State == Draft {
@@ -199,7 +199,7 @@ func (r *report) sections() (list []Section) {
 		}
 		// A section is incomplete if it uses an unknown placeholder, or if a person must write it and it is still
 		// empty.
-		if unknown := placeholder.FindString(Fill(s.Body, numbers(summary))); unknown != "" {
+		if unknown := placeholder.FindString(Fill(s.Body, placeholderValues(summary))); unknown != "" {
 			s.Incomplete = cases.Word{
 				ZH: "“" + def.zh + "”里的 " + unknown + " 不是数据",
 				EN: fmt.Sprintf("%s in %q names no number", unknown, def.en),

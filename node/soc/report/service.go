@@ -58,7 +58,7 @@ const listMax = 300
 
 // List returns the newest reports that the caller may read. If below is set, these are the reports of the sites below.
 // Otherwise they are the site's own reports and those from above.
-func (svc *Service) List(who Caller, below bool) ([]Entry, error) {
+func (svc *Service) List(who Caller, onlyBelow bool) ([]Entry, error) {
 	// A workflow is the part of a report that changes as the report is edited and approved.
 	own, err := svc.listOwn()
 	others, errReceived := svc.listReceived()
@@ -70,7 +70,7 @@ func (svc *Service) List(who Caller, below bool) ([]Entry, error) {
 			return true
 		}
 		fromBelow := svc.Tree.Above(svc.Site, w.Site)
-		return fromBelow != below
+		return fromBelow != onlyBelow
 	})
 	slices.SortFunc(all, func(a, b workflow) int {
 		return cmp.Or(b.Period.From.Compare(a.Period.From), b.Version-a.Version, cmp.Compare(a.ID, b.ID))
@@ -126,7 +126,7 @@ func (svc *Service) View(who Caller, id string) (View, error) {
 		Stats:       *summary,
 		Attachments: r.Content.Attachments,
 		Sections:    r.sections(),
-		Numbers:     numbers(summary),
+		Numbers:     placeholderValues(summary),
 		Steps:       w.Steps,
 		Returned:    w.Returned,
 	}
@@ -152,11 +152,11 @@ func (svc *Service) Check(ctx context.Context, id string) (stats.Check, error) {
 	if err != nil {
 		return stats.Check{}, err
 	}
-	now, err := svc.Count(ctx, r.Workflow.Period, r.Content.Stats.Until)
+	recounted, err := svc.Count(ctx, r.Workflow.Period, r.Content.Stats.Until)
 	if err != nil {
 		return stats.Check{}, err
 	}
-	return r.Content.Stats.Compare(now), nil
+	return r.Content.Stats.Compare(recounted), nil
 }
 
 // Begin drafts the report of a period, or returns the existing one.
@@ -210,8 +210,8 @@ func (svc *Service) recount(ctx context.Context, r *report) error {
 	if err != nil {
 		return err
 	}
-	for i, k := range summary.Kinds {
-		summary.Kinds[i].Name = cmp.Or(categoryNames()[k.Name], k.Name)
+	for i, kind := range summary.Kinds {
+		summary.Kinds[i].Name = cmp.Or(categoryNames()[kind.Name], kind.Name)
 	}
 	p := r.Workflow.Period
 	attachments, err := svc.Registers.Attachments(ctx, cmp.Or(p.Purpose, p.Kind), p.From)
@@ -227,14 +227,14 @@ func (svc *Service) update(ctx context.Context, who Caller, id, action string, f
 		if err != nil {
 			return err
 		}
-		loaded := r.Content
+		loadedContent := r.Content
 		if err := svc.checkAction(who, &r.Workflow, action); err != nil {
 			return err
 		}
 		if err := f(r); err != nil {
 			return err
 		}
-		if err := svc.commit(ctx, action, r, loaded); !isConflict(err) || ctx.Err() != nil {
+		if err := svc.commit(ctx, action, r, loadedContent); !isConflict(err) || ctx.Err() != nil {
 			return err
 		}
 	}
@@ -248,18 +248,18 @@ const (
 // Write replaces the text of a section. If another user has changed it in the meantime, their paragraphs are kept and
 // the new ones are appended.
 func (svc *Service) Write(ctx context.Context, who Caller, id, sectionID string, e Edit) (View, error) {
-	if !slices.ContainsFunc(sections(), func(s section) bool { return s.id == sectionID }) {
+	if !slices.ContainsFunc(sectionDefinitions(), func(s sectionDefinition) bool { return s.id == sectionID }) {
 		return View{}, ErrUnknown
 	}
 	if err := svc.update(ctx, who, id, actionWrite, func(r *report) error {
 		old := r.Workflow.Texts[sectionID]
 		text := Text{Body: e.Body, Version: old.Version + 1, Who: who.Person, At: time.Now()}
 		if e.BaseVersion != old.Version && e.Body != old.Body {
-			theirs := strings.Split(old.Body, "\n")
-			mine := slices.DeleteFunc(strings.Split(e.Body, "\n"), func(p string) bool {
-				return slices.Contains(theirs, p)
+			storedParagraphs := strings.Split(old.Body, "\n")
+			addedParagraphs := slices.DeleteFunc(strings.Split(e.Body, "\n"), func(p string) bool {
+				return slices.Contains(storedParagraphs, p)
 			})
-			text.Body = strings.Join(append(theirs, mine...), "\n")
+			text.Body = strings.Join(append(storedParagraphs, addedParagraphs...), "\n")
 			text.Merged = true
 		}
 		if len(text.Body) > sectionTextBytesMax {
