@@ -32,7 +32,8 @@ const (
 const (
 	partBytes = 16 << 10
 	partsMax  = 64
-	// editionTTL is how long an edition stays in the log. The issuing site keeps the report in its table permanently.
+	// editionTTL is how long an edition stays in the log. The issuing site also has the report in its own store, where
+	// it is kept permanently.
 	editionTTL = 3 * 365 * 24 * time.Hour
 )
 
@@ -50,6 +51,8 @@ func (svc *Service) isSent(w *workflow) bool {
 	return held || time.Since(w.Steps[0].At) > editionTTL
 }
 
+// send distributes a report that this site has issued to the sites below. It then passes the report's summary (Head) to
+// OnIssued, which records that the report was issued.
 func (svc *Service) send(ctx context.Context, who Caller, id string) error {
 	r, err := svc.loadOwn(id)
 	if err == nil {
@@ -81,6 +84,8 @@ func (svc *Service) postEdition(ctx context.Context, r *report) error {
 	return svc.appendActs(ctx, Send, drafts)
 }
 
+// appendActs appends drafts to the log of acts, and then removes expired editions. action, such as Send or Read, names
+// the operation in the audit trail.
 func (svc *Service) appendActs(ctx context.Context, action string, drafts []acts.Draft) error {
 	if _, err := svc.ActLog.Append(ctx, action, drafts...); err != nil {
 		return err
@@ -101,6 +106,7 @@ func (svc *Service) releaseExpiredEditions(ctx context.Context) error {
 	// those that have expired.
 	_, err := svc.ActLog.Follow(0, func(topic string) bool { return topic == topicEdition && len(old) < batchSize },
 		func(a acts.Act) {
+			// Release does not need the body, so do not keep it in memory.
 			a.Body = nil
 			if svc.Clock.Age(a.At) > editionTTL {
 				old = append(old, a)
@@ -229,6 +235,7 @@ func (svc *Service) receiversWithReceipts(who Caller, w *workflow) ([]Receiver, 
 		receiptCases = append(receiptCases, acts.Case{Topic: topicReceipt, Home: r.Site, Key: w.ID})
 		waiting[receiverKey{site: r.Site.String(), unit: r.Unit}] = &list[i]
 	}
+	// The receivers of one site share a case. Compact removes the repeats of a case that are adjacent.
 	found, err := svc.ActLog.Read(slices.Compact(receiptCases)...)
 	for _, a := range slices.Concat(found...) {
 		var rec receipt
@@ -265,6 +272,7 @@ func (svc *Service) owedReceipts(who Caller, receivers []Receiver) (list []Recei
 	return list
 }
 
+// acknowledge records that the caller has read a report. It appends every receipt that the caller still owes.
 func (svc *Service) acknowledge(ctx context.Context, who Caller, w *workflow) error {
 	receivers, err := svc.receiversWithReceipts(who, w)
 	if err != nil {
@@ -279,8 +287,8 @@ func (svc *Service) acknowledge(ctx context.Context, who Caller, w *workflow) er
 		drafts = append(drafts, acts.Draft{
 			Case: acts.Case{Topic: topicReceipt, Home: svc.Site, Key: w.ID},
 			Body: body,
-			// Unjudged skips optimistic locking, so the receipt is appended even if others have been added in the
-			// meantime.
+			// Normally an append fails if other acts were added to the case in the meantime (optimistic locking).
+			// Unjudged turns that check off.
 			Unjudged: true,
 		})
 	}

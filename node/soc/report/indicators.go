@@ -52,7 +52,8 @@ func ratioIndicator(zh, en string, part, total int64) Indicator {
 	return indicator
 }
 
-// ratioOf returns the share of good items among those for which applies is true. A nil applies includes all items.
+// ratioOf returns the share of good items among those for which applies is true. A nil applies includes all items. zh
+// and en are the indicator's names in Chinese and English.
 func ratioOf[T any](zh, en string, all []T, applies, good func(T) bool) Indicator {
 	var part, total int64
 	for _, v := range all {
@@ -103,7 +104,7 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 		return Indicators{}, err
 	}
 	totals, now := summary.Total, time.Now()
-	// A clock is a deadline.
+	// A register's Clocks are its open deadlines.
 	hasDeadline := func(r cases.RecordList) bool { return len(r.Clocks) > 0 }
 	notOverdue := func(r cases.RecordList) bool {
 		return !slices.ContainsFunc(r.Clocks, func(clock cases.Clock) bool { return clock.State == cases.Overdue })
@@ -118,7 +119,7 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 		{Name: cases.Word{ZH: "安全管理指标", EN: "Management"}, Indicators: []Indicator{
 			ratioOf("台账按期率", "Registers not overdue", registers, hasDeadline, notOverdue),
 			ratioOf("责任人备案率", "Units with a filed leader and responder", dir.Units, isTopLevel, hasFiledContacts),
-			// Faulty counts the incidents that were reported late or falsely, or not at all.
+			// Misreported counts the incidents that were reported late or falsely, or not at all.
 			ratioIndicator("事件规范报告率", "Incidents reported properly", totals[stats.Incidents]-totals[stats.Misreported],
 				totals[stats.Incidents]),
 		}},

@@ -31,8 +31,8 @@ func (r *report) document(now time.Time) *printdoc.Document {
 		Date:     printdoc.Date(now),
 		Title:    workflow.Title.ZH,
 	}
-	// The document's number has up to two parts. The issue is the number of the week, month or half-year that the
-	// report covers. The version appears only on a corrected report.
+	// The document's number has up to two parts. The first is the number of the week, month or half-year that the
+	// report covers. The second is the version, which appears only on a corrected report.
 	if workflow.Period.Number != 0 {
 		d.Number = fmt.Sprintf("第 %d 期", workflow.Period.Number)
 	}
@@ -41,14 +41,17 @@ func (r *report) document(now time.Time) *printdoc.Document {
 	}
 	tableNumber := 0
 	for i, s := range r.sections() {
+		// Each section has a numbered heading and a text. Fill replaces the placeholders in the text with the
+		// statistics.
 		chineseNumeral := string([]rune("一二三四五六七八九十")[i])
 		d.Blocks = append(d.Blocks, printdoc.Block{Heading: chineseNumeral + "、" + s.Title.ZH},
 			printdoc.Block{Text: Fill(s.Body, placeholderValues(summary))})
+		// The first section is the overview. It also gets the note on coverage and the chart.
 		if i == 0 {
 			d.Blocks = append(d.Blocks, printdoc.Block{Line: []string{coverageNote(summary)}},
 				printdoc.Block{Chart: dailyChart(summary)})
 		}
-		// The function sections returns the definitions of the sections, in the same order as r.sections.
+		// sectionDefinitions has the same order as r.sections. A definition says which tables belong to its section.
 		for _, t := range sectionDefinitions()[i].tablesOf(summary) {
 			if len(t.Rows) > 0 {
 				tableNumber++
@@ -78,6 +81,8 @@ func coverageNote(summary *stats.Summary) string {
 	return note
 }
 
+// dailyChart returns a bar chart of the alerts of each day whose level is high or above. It returns nil if there are no
+// such alerts, or fewer than two days.
 func dailyChart(summary *stats.Summary) *printdoc.Chart {
 	if summary.Total[stats.High] == 0 || len(summary.Days) < 2 {
 		return nil
@@ -117,6 +122,8 @@ func attachmentTable(n int, a cases.Attachment) *printdoc.Table {
 	return t
 }
 
+// riskTables returns the table of the most frequent kinds of alerts. If the summary has risk data, it adds the open
+// vulnerabilities by region and by unit (a monitored organization).
 func riskTables(summary *stats.Summary) []printdoc.Table {
 	tables := []printdoc.Table{kindsTable(summary)}
 	if summary.Risk == nil {
@@ -150,6 +157,8 @@ func riskTables(summary *stats.Summary) []printdoc.Table {
 	return tables
 }
 
+// countsTable returns a table with one column for each measure, one row for each of rows, and a row for the total. A
+// row without a name is labelled "other and unregistered".
 func countsTable(rowHeading string, rows []stats.Row, total stats.Counts) printdoc.Table {
 	measures := []string{
 		stats.Alerts, stats.High, stats.Vulnerabilities, stats.Unfixed,
@@ -185,6 +194,7 @@ func incidentTable(summary *stats.Summary) printdoc.Table {
 	})
 }
 
+// pendingTable lists the tickets that are not closed, and shows whether each is overdue.
 func pendingTable(summary *stats.Summary) printdoc.Table {
 	return itemTable("未办结的工单", summary.Pending, summary.Total[stats.Tickets]-summary.Total[stats.Closed],
 		"时限", func(i stats.Item) string {
@@ -227,6 +237,7 @@ func (r *report) print(format string, now time.Time) ([]byte, error) {
 		return file.Bytes(), err
 	}
 	d.Draft = r.Workflow.State != Issued
+	// A report is signed in two approval steps: its review, and its release (Issue).
 	stepLabels := map[string]string{Review: "审核：", Issue: "签发："}
 	for _, s := range r.Workflow.Signatures {
 		d.Signatures = append(d.Signatures, stepLabels[s.Step]+s.Line(stats.Beijing()))

@@ -32,7 +32,9 @@ const (
 	Issued    = "issued"
 )
 
-// Actions on a report.
+// Actions on a report. Recount computes the statistics again, and Discard deletes a draft. Submit, Review and Issue
+// advance the report to the next state. Read acknowledges that a receiver has read it. Correct starts the draft of a
+// new version of an issued report.
 const (
 	Recount = "recount"
 	Discard = "discard"
@@ -51,10 +53,11 @@ var ErrUnknown = errors.New("there is no such report or section")
 
 func refusal(zh, en string) error { return &cases.Refusal{Message: cases.Word{ZH: zh, EN: en}} }
 
-// Caller is the user who makes a request.
+// Caller is the user who makes a request. Package cases, which handles incidents and warnings, provides the types for
+// users, refusals and bilingual text (Word).
 type Caller struct {
 	cases.Caller
-	Leader bool // may issue
+	Leader bool // the user is a senior official, who may issue reports
 }
 
 // Head is the summary of a report, as shown in a list.
@@ -68,7 +71,8 @@ type Head struct {
 	State   string        `json:"state" enum:"draft,submitted,reviewed,issued"`
 }
 
-// Text is the text of a section.
+// Text is the text of a section. Version is 0 while the text is the generated one. Who and At record the last edit.
+// Merged is set if two users edited the text at the same time, in which case Body holds the paragraphs of both.
 type Text struct {
 	Body    string       `json:"body"`
 	Version int          `json:"version" doc:"0: as the program suggests it"`
@@ -85,7 +89,8 @@ type Step struct {
 	Reason string       `json:"reason,omitempty"`
 }
 
-// Receiver is a site, or a unit (an organization that a site monitors), that must read a report.
+// Receiver is a site, or a unit (an organization that a site monitors), that must read a report. Unit is the unit's ID,
+// or "" if the receiver is the site itself. Read and Who record when the report was read, and by whom.
 type Receiver struct {
 	Site identity.Site `json:"site"`
 	Unit string        `json:"unit,omitempty" doc:"its ID; absent: the site itself"`
@@ -94,13 +99,13 @@ type Receiver struct {
 	Who  string        `json:"who,omitempty"`
 }
 
-// report is the stored form of a report. The statistics are kept separately, because they are large and do not change
-// when a text is edited.
+// report is the stored form of a report. It is stored in the ledger, the site's replicated database. The statistics are
+// kept apart from the workflow, because they are large and do not change when a text is edited.
 type report struct {
 	Workflow workflow `json:"course"`
 	Content  *content `json:"matter"`
 
-	revision uint32 // revision in the table; 0 for a new report or another site's
+	revision uint32 // revision of the stored entry; 0 for a report that is new or belongs to another site
 }
 
 // workflow is the part of a report that changes as it is edited and approved. If the report was sent back for revision,
@@ -115,6 +120,7 @@ type workflow struct {
 	Receivers  []Receiver             `json:"receivers,omitempty"`
 }
 
+// content is the part of a report that does not change when a text is edited.
 type content struct {
 	Stats       stats.Summary      `json:"figures"`
 	Attachments []cases.Attachment `json:"attachments,omitempty"`
@@ -123,6 +129,10 @@ type content struct {
 }
 
 // View is a report as presented to one caller.
+//
+// Attachments are records from the site's registers, the lists that its emergency plan requires it to keep. Numbers are
+// the values of the placeholders in the texts. Returned is the step that turned the report back into a draft, if any.
+// Digest is the SM3 hash of the document, which the approver and the leader sign.
 type View struct {
 	Head
 	Stats       stats.Summary      `json:"figures"`
@@ -146,13 +156,14 @@ type Section struct {
 	Incomplete cases.Word `json:"gap,omitzero" doc:"what keeps the report from being submitted"`
 }
 
-// Edit replaces the text of a section.
+// Edit replaces the text of a section. BaseVersion is the version of the text that the user started from.
 type Edit struct {
 	Body        string `json:"body" maxLength:"8000"`
 	BaseVersion int    `json:"seen" doc:"the version that was edited"`
 }
 
-// Request asks for an action.
+// Request asks for an action. Digest applies to Review and Issue, and is the digest of the document that the user has
+// read. Reason applies to Return and Correct.
 type Request struct {
 	Action string `json:"action" enum:"recount,discard,submit,return,review,issue,send,read,correct"`
 	Digest string `json:"digest,omitempty" maxLength:"64" doc:"to review and issue: of the document that was read"`

@@ -15,10 +15,10 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// sectionDefinition defines one section of every report, following T/DSAG 003-2025 §7.3.4.
+// sectionDefinition defines one section of every report, following the standard T/DSAG 003-2025 §7.3.4.
 type sectionDefinition struct {
 	id, zh, en string
-	suggest    func(*stats.Summary) string           // nil: a person must write the text
+	suggest    func(*stats.Summary) string           // returns the default text; nil: a person must write the text
 	tables     func(*stats.Summary) []printdoc.Table // nil: the section has no tables
 }
 
@@ -59,7 +59,7 @@ func titleOf(p stats.Period) (title cases.Word, masthead string) {
 	daysZH := p.From.Format("2006 年 1 月 2 日至 ") + lastDay.Format("2006 年 1 月 2 日")
 	daysEN := p.From.Format(time.DateOnly) + " to " + lastDay.Format(time.DateOnly)
 	// Purpose is set only for special reports, and then takes precedence over Kind. The default case is a key period, a
-	// time of heightened protection.
+	// time of heightened protection, whose name is its first and last date joined by "_".
 	switch cmp.Or(p.Purpose, p.Kind) {
 	case stats.FirstAnalysis:
 		return cases.Word{ZH: "首次威胁分析报告（" + daysZH + "）", EN: "First threat analysis, " + daysEN}, "网络安全态势专报"
@@ -91,11 +91,11 @@ func titleOf(p stats.Period) (title cases.Word, masthead string) {
 	return cases.Word{ZH: periodZH + "总体安全态势报告", EN: "Security report, " + periodEN}, "网络安全态势" + masthead
 }
 
-// Number is a value that a text can refer to as {Name}.
+// Number is a statistic that a section's text can refer to by the placeholder {Name}. Names are in Chinese.
 type Number struct {
 	Name  string `json:"name"`
 	Value string `json:"value"`
-	// Measure names the statistic whose details can be opened from this number.
+	// Measure names the statistic whose underlying records a user can open from this number.
 	Measure string `json:"measure,omitempty" doc:"what opens behind it"`
 }
 
@@ -123,6 +123,7 @@ func placeholderValues(summary *stats.Summary) (list []Number) {
 	for _, m := range stats.Measures() {
 		list = append(list, Number{Name: measureName(m), Value: printdoc.Count(summary.Total[m]), Measure: m})
 	}
+	// These are the open vulnerabilities, those of them that are high or critical, and the security score.
 	if r := summary.Risk; r != nil {
 		list = append(list, Number{Name: "待修复漏洞", Value: printdoc.Count(r.Total.Open)},
 			Number{
@@ -131,12 +132,15 @@ func placeholderValues(summary *stats.Summary) (list []Number) {
 				Value: printdoc.Count(r.Total.Levels[0] + r.Total.Levels[1]),
 			}, Number{Name: "态势得分", Value: scoreText(r.Total.Score)})
 	}
+	// Describe the change in alerts since the previous period: unchanged, an increase or a decrease.
 	change := "持平"
 	if increase := summary.Total[stats.Alerts] - summary.PreviousAlerts; increase > 0 {
 		change = "增加 " + percent(increase, summary.PreviousAlerts)
 	} else if increase < 0 {
 		change = "减少 " + percent(-increase, summary.PreviousAlerts)
 	}
+	// The remaining placeholders are the share of closed tickets, the previous period's alerts, the change since then,
+	// and the mean times to detect, respond and close.
 	closedShare := percent(summary.Total[stats.Closed], summary.Total[stats.Tickets])
 	return append(list,
 		Number{Name: "办结率", Value: closedShare, Measure: stats.Closed},
@@ -164,6 +168,7 @@ func scoreText(score *int) string {
 	return strconv.Itoa(*score)
 }
 
+// durationText formats a mean duration in minutes or, from two hours on, in hours.
 func durationText(m stats.Mean) string {
 	switch {
 	case m.Cases == 0:

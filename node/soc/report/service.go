@@ -20,7 +20,12 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// Service manages a site's reports. All exported fields except Restored are required.
+// Service manages a site's reports. A report covers one period, such as a week. It is drafted from statistics, edited,
+// submitted, reviewed and then issued to its receivers. All exported fields except Restored are required.
+//
+// ActLog is the log through which issued reports and their receipts travel between sites. Trust verifies the reports of
+// other sites. Units lists the units, which are the organisations that the site looks after. Registers gives access to
+// the records that the emergency plan requires the site to keep.
 type Service struct {
 	*stats.Counter
 	Name        string // display name of the site
@@ -45,7 +50,8 @@ type Service struct {
 }
 
 // Entry is a report in a list, with its receipt counts. Head holds the report's identifying fields. A receiver is a
-// site or unit that must read the report, and its receipt confirms that it has.
+// site or unit that must read the report, and its receipt confirms that it has. Unread is true if the caller's site or
+// unit has yet to give its receipt.
 type Entry struct {
 	Head
 	Receivers int  `json:"receivers,omitempty"`
@@ -56,10 +62,10 @@ type Entry struct {
 // listMax limits a list, because a province gets the weekly report of every county.
 const listMax = 300
 
-// List returns the newest reports that the caller may read. If below is set, these are the reports of the sites below.
-// Otherwise they are the site's own reports and those from above.
+// List returns the newest reports that the caller may read. If onlyBelow is set, these are the reports of the sites
+// below. Otherwise they are the site's own reports and those from above.
 func (svc *Service) List(who Caller, onlyBelow bool) ([]Entry, error) {
-	// A workflow is the part of a report that changes as the report is edited and approved.
+	// Both lists hold workflows. A workflow is the part of a report that changes as the report is edited and approved.
 	own, err := svc.listOwn()
 	others, errReceived := svc.listReceived()
 	if err := errors.Join(err, errReceived); err != nil {
@@ -92,8 +98,8 @@ func (svc *Service) List(who Caller, onlyBelow bool) ([]Entry, error) {
 	return list, nil
 }
 
-// canRead reports whether the caller may read a report. A unit's user may read only reports that were issued to that
-// unit.
+// canRead reports whether the caller may read a report. The site's own staff may read all reports. A unit's user may
+// read only reports that were issued to that unit.
 func (svc *Service) canRead(who Caller, w *workflow) bool {
 	if who.Staff {
 		return true
@@ -172,7 +178,8 @@ func (svc *Service) Begin(ctx context.Context, who Caller, period string) (View,
 	})
 }
 
-// begin stores w as a new draft with freshly counted statistics, unless that report already exists.
+// createDraft stores w as a new draft with freshly counted statistics, and returns it. If that report already exists,
+// it returns the existing one instead.
 func (svc *Service) createDraft(ctx context.Context, who Caller, w workflow) (View, error) {
 	w.State = Draft
 	w.ID = fmt.Sprintf("%s-%s", svc.Site, w.Period.Name)
@@ -196,8 +203,8 @@ func (svc *Service) createDraft(ctx context.Context, who Caller, w workflow) (Vi
 	if err := svc.recount(ctx, r); err != nil {
 		return View{}, err
 	}
-	// nil means that no content was loaded, so the content is stored too. After a conflict, return the draft that was
-	// stored concurrently.
+	// The last argument of commit is the previously stored content. It is nil here, so the new content is written. A
+	// conflict means that another caller has just created the draft, which is then returned instead.
 	if err := svc.commit(ctx, "begin", r, nil); err != nil && !isConflict(err) {
 		return View{}, err
 	}
@@ -210,10 +217,13 @@ func (svc *Service) recount(ctx context.Context, r *report) error {
 	if err != nil {
 		return err
 	}
+	// Translate the names of the alert categories into Chinese, where a translation exists.
 	for i, kind := range summary.Kinds {
 		summary.Kinds[i].Name = cmp.Or(categoryNames()[kind.Name], kind.Name)
 	}
 	p := r.Workflow.Period
+	// The attachments depend on the type of the report. That is the period's Purpose, such as "daily", if it has one,
+	// and otherwise its Kind, such as "week".
 	attachments, err := svc.Registers.Attachments(ctx, cmp.Or(p.Purpose, p.Kind), p.From)
 	r.Content = &content{Stats: *summary, Attachments: attachments}
 	return err
