@@ -16,8 +16,11 @@ import (
 const periodHelp = `PERIOD is 2026-12, 2026-W51, 2026-H2, 2026, the days of a key period as 2026-10-01_2026-10-07, or week, month, half or year for the present one.
 2026-12-26 is a daily report. _first or _accept after two days makes a first threat analysis or an acceptance report.`
 
-// reportStatsCommand defines `report stats`. In each call of command.ForNode, the two numbers are the minimum and the
-// maximum number of arguments.
+// reportStatsCommand defines `report stats`. It prints one row per region or, with --units, one row per unit (an
+// organisation that the site looks after).
+//
+// In each call of command.ForNode in this file, the two numbers are the minimum and the maximum number of positional
+// arguments. f.T translates a text into the user's language.
 func reportStatsCommand() command.Command {
 	return command.ForNode("report stats", "PERIOD [--units] [--json]", 1, 1,
 		"count a period's alerts, tickets and incidents, by region or unit", periodHelp+`
@@ -29,7 +32,7 @@ func reportStatsCommand() command.Command {
 				if err != nil {
 					return err
 				}
-				// Rows names the member of the JSON output that holds the table's rows.
+				// f.Rows declares which member of the JSON output holds the rows of the table.
 				f.Rows("regions")
 				if *units {
 					f.Rows("units")
@@ -42,6 +45,7 @@ func reportStatsCommand() command.Command {
 				if *units {
 					rows = summary.Units
 				}
+				// Missing lists the sites that did not answer.
 				if summary.Missing != nil {
 					total.Name += f.Sprintf(", without answers of %d sites", len(summary.Missing))
 				}
@@ -73,6 +77,7 @@ func reportListCommand() command.Command {
 				if err != nil {
 					return err
 				}
+				// A trailing "…" lets a column be shortened.
 				return command.PrintAll(f, list, []string{"report", "state", "read>", "title…"},
 					func(e periodic.Entry) []any {
 						// The "read" column shows how many of the report's receivers have read it.
@@ -116,6 +121,7 @@ func showReportAction(f *command.Flags, call func(context.Context, *api.Client) 
 			body := strings.ReplaceAll(periodic.Fill(s.Body, v.Numbers), "\n", " ")
 			lines = append(lines, name, cmp.Or(incompleteNote, body, "-"))
 		}
+		// Steps is the report's workflow history.
 		for _, s := range v.Steps {
 			lines = append(lines, s.Action, command.FormatTime(s.At)+"  "+s.Who.Name)
 		}
@@ -167,6 +173,8 @@ replaced; what a person has written stays above the new text, unless you --repla
 				if err != nil {
 					return v, err
 				}
+				// The arguments are REPORT, SECTION and TEXT. Without --replace, a text that a person has written is
+				// kept above the new text.
 				edit := periodic.Edit{Body: f.Args[2]}
 				for _, s := range v.Sections {
 					if s.ID == f.Args[1] && *replace {
@@ -174,7 +182,7 @@ replaced; what a person has written stays above the new text, unless you --repla
 							v.ID); err != nil {
 							return v, err
 						}
-						// BaseVersion is the version of the section that this edit replaces.
+						// Naming the section's current version makes the edit replace that text.
 						edit.BaseVersion = s.Version
 					}
 				}
@@ -220,6 +228,8 @@ func reportCheckCommand() command.Command {
 
     fengsui report check 440106-2026-12`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
+				// The check recounts the report's numbers. It also sets TotalsAgree ("totals tie" in the output) if the
+				// regions and the units each add up to the total.
 				check, err := CheckReport.Call(ctx, c, IDInput{ID: f.Args[0]})
 				switch {
 				case err != nil:
@@ -231,6 +241,8 @@ func reportCheckCommand() command.Command {
 						"equal", f.Sprintf("%d of %d numbers", check.Numbers-len(check.Differ), check.Numbers),
 						"totals tie", command.Word(fmt.Sprint(check.TotalsAgree)),
 					}
+					// Differ lists the numbers that have changed. Was is the value in the report, and Is is the value
+					// counted now. An empty Row stands for the total.
 					for _, d := range check.Differ {
 						lines = append(lines, d.Measure,
 							f.Sprintf("%s: %d, now %d", cmp.Or(d.Row, f.T("total")), d.Was, d.Is))

@@ -44,10 +44,15 @@ type Hooks struct {
 	Risk Risk
 }
 
-// Risk provides the current vulnerabilities and posture score of a scope.
+// Risk provides the current vulnerabilities and security posture score of a scope, which is a site and the sites below
+// it.
 type Risk interface {
+	// Findings counts the vulnerabilities that still need a fix, and those that have been fixed.
 	Findings(scope string) (open, fixed int, err error)
+	// EachFinding calls each for every vulnerability that still needs a fix. unit is the organisation that it belongs
+	// to, and level 1 is critical.
 	EachFinding(each func(site identity.Site, unit string, level int)) error
+	// Score returns nil if the scope has no assets.
 	Score(ctx context.Context, scope string) (*int, error)
 }
 
@@ -78,8 +83,8 @@ func (m *Module) open(h *module.Host) error {
 	m.svc = m.newService()
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "reports",
-		// Services start in ascending Order and stop in reverse. Why gives the reason for this Order. Budget is how
-		// long a shutdown waits for Run to return.
+		// Services start in ascending Order and stop in reverse. Why gives the reason for this Order: the service sends
+		// its messages through the notification service. Budget is how long a shutdown waits for Run to return.
 		Order:   210,
 		Budget:  3 * time.Second,
 		Run:     m.runReports,
@@ -90,7 +95,8 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) routes(r *api.Router) {
-	// Port gives the routes access to the cases, and to the caller's roles in the emergency plan.
+	// Port returns the interface through which the routes access the cases, and the caller's roles in the emergency
+	// plan.
 	reportRoutes(r, m.cases.Port(), m.svc)
 	assessmentRoutes(r, m.cases.Port(), m.svc)
 }
@@ -119,20 +125,22 @@ func (m *Module) newService() *report.Service {
 				return m.tree.Hub.Ask(ctx, q)
 			},
 		},
-		Clock:       m.Clock,
+		Clock: m.Clock,
+		// Restored returns when the site was last restored from a backup.
 		Restored:    restores.Open(m.Documents()).Last,
 		Name:        m.SiteName(),
 		Ledger:      m.Table(schema.TableReports),
 		Sealer:      m.Cred.Sealer,
 		WaitApplied: m.WaitApplied,
-		ActLog:      m.cases.Engine.Log,
-		Trust:       m.Cred.Trust,
-		Mask:        m.cases.Engine.Mask,
-		Units:       func() []cases.Unit { return m.cases.Engine.Directory.Units(m.Site) },
-		Sign:        m.cases.Sign,
-		OnIssued:    m.recordInRegister,
-		Registers:   m.cases.Engine,
-		Directory:   m.dispatch.Service.Directory.View,
+		// ActLog is the log of users' actions that sites exchange. Mask hides sensitive data in a text.
+		ActLog:    m.cases.Engine.Log,
+		Trust:     m.Cred.Trust,
+		Mask:      m.cases.Engine.Mask,
+		Units:     func() []cases.Unit { return m.cases.Engine.Directory.Units(m.Site) },
+		Sign:      m.cases.Sign,
+		OnIssued:  m.recordInRegister,
+		Registers: m.cases.Engine,
+		Directory: m.dispatch.Service.Directory.View,
 	}
 }
 

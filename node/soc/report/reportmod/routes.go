@@ -38,8 +38,11 @@ type NewReport struct {
 	Period string `json:"period" maxLength:"30"`
 }
 
-// TransformSchema implements huma.SchemaTransformer. It describes Period, which takes too many words for a doc tag. The
-// suffix _first selects a first threat analysis, and _accept an acceptance report.
+// TransformSchema implements huma.SchemaTransformer. It describes Period, which takes too many words for a doc tag.
+//
+// A period is a month, a week, a half-year, a year, a day or a range of days. The suffix _first requests a first threat
+// analysis instead of a periodic report, and _accept requests an acceptance report. The words week, month, half and
+// year stand for the current period of that length.
 func (NewReport) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Schema {
 	schema.Properties["period"].Description = "2026-12, 2026-W51, 2026-H2, 2026, 2026-12-26, 2026-10-01_2026-10-07, the" +
 		" same with _first or _accept; week, month, half or year for the present " +
@@ -47,8 +50,8 @@ func (NewReport) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Sch
 	return schema
 }
 
-// handleReport registers a route whose handler needs to know whether the caller has the leader role. Users with that
-// role may issue reports.
+// handleReport registers a route whose handler needs to know whether the caller has the leader role. That role belongs
+// to decision makers, who may issue reports.
 func handleReport[I, O any, D api.Declaration[I, O]](
 	r *api.Router,
 	engine casesmod.CasesPort,
@@ -90,8 +93,10 @@ func forStaff[I, O any](f func(context.Context, *I) (O, error)) func(context.Con
 }
 
 // assessmentRoutes registers the routes for performance assessments: the trend of incidents, the key performance
-// indicators, and the emergency plans that sites have filed. A register is a list of records that an emergency plan
-// requires, and "kpi" is the register of the indicators.
+// indicators, and the emergency plans that sites have filed.
+//
+// A register is a list of records that a site must keep. The indicators are recorded in the register "kpi". A filed
+// plan is identified by the ID of a register and by a record in it.
 func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Service) {
 	type (
 		trendInput struct {
@@ -170,8 +175,10 @@ func reportRoutes(r *api.Router, engine casesmod.CasesPort, svc *report.Service)
 			return svc.Statistics(ctx, in.Scope, p, time.Now())
 		}))
 	casesmod.HandleCase(r, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteOverview,
+		Method: "GET",
+		Path:   RouteOverview,
+		// This route compares a period with the previous one, and gives each region's incident response and security
+		// posture.
 		ID:      "statistics-overview",
 		Summary: "A period beside the one before, with the response and posture of each region",
 	},
@@ -183,14 +190,16 @@ func reportRoutes(r *api.Router, engine casesmod.CasesPort, svc *report.Service)
 			return svc.Overview(ctx, in.Scope, p, time.Now())
 		}))
 	casesmod.HandleCase(r, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteStatisticCases,
+		Method: "GET",
+		Path:   RouteStatisticCases,
+		// This route lists the cases that make up one count in the statistics.
 		ID:      "statistic-cases",
 		Summary: "The cases behind a number",
 	},
 		forStaff(func(ctx context.Context, in *stats.Selector) (stats.CaseList, error) {
 			return svc.CasesFor(ctx, *in)
 		}))
+	// CheckReport reruns the queries behind a report and compares the results with the report.
 	casesmod.HandleCase(r, engine, CheckReport,
 		forStaff(func(ctx context.Context, in *IDInput) (stats.Check, error) { return svc.Check(ctx, in.ID) }))
 	handleReport(r, engine, Reports,
