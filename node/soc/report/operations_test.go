@@ -52,7 +52,7 @@ func (s *site) says(v View, want ...string) {
 
 func TestAReportHasAllOpenVulnerabilitiesAndThePostureScore(t *testing.T) {
 	inTree(t, func(t *testing.T, s, _ *site) {
-		s.EachFinding = func(each func(identity.Site, string, int)) error { // none has a ticket
+		s.EachOpenVulnerability = func(each func(identity.Site, string, int)) error { // none has a ticket
 			each(county, "卫健局", 1)
 			each(county, "卫健局", 2)
 			each(silent, "教育局", 3)
@@ -66,7 +66,7 @@ func TestAReportHasAllOpenVulnerabilitiesAndThePostureScore(t *testing.T) {
 		s.says(v, "待修复漏洞 4 个，其中高危以上 2 个。安全态势得分 71 分。",
 			"[天河区 2 1 1 0 0 48] [广州市本级 1 0 0 0 1 –] [白云区 1 0 0 1 0 –] [合计 4 1 1 1 1 71]",
 			"[卫健局 2 1 1 0 0] [教育局 1 0 0 1 0] [其他和未登记 1 0 0 0 1] [合计 4 1 1 1 1]")
-		if check := must(s.Check(t.Context(), v.ID)); !check.TotalsAgree || check.Differ != nil {
+		if check := must(s.Check(t.Context(), v.ID)); !check.TotalsAgree || check.Differences != nil {
 			t.Errorf("check: %+v", check)
 		}
 	})
@@ -171,7 +171,7 @@ func TestIndicatorsOfFourGroupsAreComputedAndRecorded(t *testing.T) {
 			},
 		}
 		s.Registers, s.Directory = kept, people.View
-		s.Findings = func(string) (open, fixed int, _ error) { return 1, 3, nil }
+		s.CountVulnerabilities = func(string) (open, fixed int, _ error) { return 1, 3, nil }
 		s.Score = func(context.Context, string) (*int, error) { return new(71), nil }
 		s.rows = []cases.Row{
 			{

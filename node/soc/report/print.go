@@ -180,7 +180,7 @@ func countsTable(rowHeading string, rows []stats.Row, total stats.Counts) printd
 
 func kindsTable(summary *stats.Summary) printdoc.Table {
 	t := printdoc.Table{Caption: "较多的告警类型", Columns: []string{"类型", "告警", "占比"}}
-	for _, k := range summary.Kinds {
+	for _, k := range summary.Categories {
 		t.Rows = append(t.Rows, []string{
 			k.Name, printdoc.Count(k.Count), percent(k.Count, summary.Total[stats.Alerts]),
 		})
@@ -196,7 +196,7 @@ func incidentTable(summary *stats.Summary) printdoc.Table {
 
 // pendingTable lists the tickets that are not closed, and shows whether each is overdue.
 func pendingTable(summary *stats.Summary) printdoc.Table {
-	return itemTable("未办结的工单", summary.Pending, summary.Total[stats.Tickets]-summary.Total[stats.Closed],
+	return itemTable("未办结的工单", summary.OpenTickets, summary.Total[stats.Tickets]-summary.Total[stats.Closed],
 		"时限", func(i stats.Item) string {
 			// Late counts the ticket's deadlines that were missed.
 			if i.Late != 0 {

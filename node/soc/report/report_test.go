@@ -79,7 +79,7 @@ func TestNumbersEqualWhatIsBehindThem(t *testing.T) {
 		}
 		s.rows = append(s.rows, cases.Row{Kind: cases.KindIncident, Site: silent}) // its line is back
 		if check := must(s.Check(t.Context(), v.ID)); !check.TotalsAgree ||
-			fmt.Sprint(check.Differ) != "[{ incidents 2 3} {白云区 incidents 0 1}]" {
+			fmt.Sprint(check.Differences) != "[{ incidents 2 3} {白云区 incidents 0 1}]" {
 			t.Errorf("check: %+v", check)
 		}
 		s.act(staff("chen"), v, Submit, "")

@@ -146,8 +146,8 @@ func placeholderValues(summary *stats.Summary) (list []Number) {
 		Number{Name: "办结率", Value: closedShare, Measure: stats.Closed},
 		Number{Name: "上期告警", Value: printdoc.Count(summary.PreviousAlerts)},
 		Number{Name: "比上期", Value: change},
-		Number{Name: "平均发现用时", Value: durationText(summary.Detect)},
-		Number{Name: "平均响应用时", Value: durationText(summary.Respond)},
+		Number{Name: "平均发现用时", Value: durationText(summary.TimeToDetect)},
+		Number{Name: "平均响应用时", Value: durationText(summary.TimeToRespond)},
 		Number{Name: "平均办结用时", Value: durationText(summary.Close)},
 	)
 }
@@ -265,7 +265,7 @@ func suggestIncidents(summary *stats.Summary) string {
 	if summary.Total[stats.Incidents] == 0 {
 		return "本期没有登记安全事件。"
 	}
-	return "本期发生安全事件 {事件} 起" + textIf(summary.Detect.Cases, "，从发生到立案平均 {平均发现用时}") +
+	return "本期发生安全事件 {事件} 起" + textIf(summary.TimeToDetect.Cases, "，从发生到立案平均 {平均发现用时}") +
 		"。" + textIf(summary.Total[stats.Misreported], "其中 {报告有问题} 起有迟报、漏报、谎报或瞒报。")
 }
 
@@ -285,5 +285,5 @@ func suggestRisks(summary *stats.Summary) string {
 func suggestFixes(summary *stats.Summary) string {
 	return "本期开出工单 {工单} 张" + textIf(summary.Total[stats.Tickets], "，复测通过并办结 {办结} 张，办结率 {办结率}，超期 {超期} 张") +
 		"。" + topRowsSentence("超期较多的是", summary.Units, stats.Late) +
-		textIf(summary.Respond.Cases, "事件和工单平均 {平均响应用时}得到响应"+textIf(summary.Close.Cases, "，{平均办结用时}办结")+"。")
+		textIf(summary.TimeToRespond.Cases, "事件和工单平均 {平均响应用时}得到响应"+textIf(summary.Close.Cases, "，{平均办结用时}办结")+"。")
 }

@@ -218,8 +218,8 @@ func (svc *Service) recount(ctx context.Context, r *report) error {
 		return err
 	}
 	// Translate the names of the alert categories into Chinese, where a translation exists.
-	for i, kind := range summary.Kinds {
-		summary.Kinds[i].Name = cmp.Or(categoryNames()[kind.Name], kind.Name)
+	for i, kind := range summary.Categories {
+		summary.Categories[i].Name = cmp.Or(categoryNames()[kind.Name], kind.Name)
 	}
 	p := r.Workflow.Period
 	// The attachments depend on the type of the report. That is the period's Purpose, such as "daily", if it has one,

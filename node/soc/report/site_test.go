@@ -48,8 +48,8 @@ func spec() fsm.Spec { return fsm.Spec{Name: "reports", Kinds: Kinds(), Table: N
 func counter(code identity.Site, rows *[]cases.Row) *stats.Counter {
 	return &stats.Counter{
 		Site: code, RetentionDays: 200,
-		EachFinding: func(func(identity.Site, string, int)) error { return nil },
-		Score:       func(context.Context, string) (*int, error) { return nil, nil },
+		EachOpenVulnerability: func(func(identity.Site, string, int)) error { return nil },
+		Score:                 func(context.Context, string) (*int, error) { return nil, nil },
 		Sites: func() ([]stats.Site, error) {
 			return []stats.Site{
 				{Code: city, Name: "广州市"},

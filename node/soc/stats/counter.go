@@ -30,9 +30,9 @@ type Counter struct {
 	Query func(context.Context, *wire.Query) (*query.Answer, error)
 	Cases func(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
 
-	Workload    func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
-	Findings    func(scope string) (open, fixed int, err error)
-	EachFinding func(yield func(site identity.Site, unit string, level int)) error
+	Workload              func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
+	CountVulnerabilities  func(scope string) (open, fixed int, err error)
+	EachOpenVulnerability func(yield func(site identity.Site, unit string, level int)) error
 	// returns nil if the scope has no assets
 	Score func(ctx context.Context, scope string) (*int, error)
 }
@@ -87,11 +87,11 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 	if until.After(p.To) {
 		until = p.To
 	}
-	code, alone := strings.CutSuffix(cmp.Or(scope, c.Site.String()), "!")
+	code, topOnly := strings.CutSuffix(cmp.Or(scope, c.Site.String()), "!")
 	t := &tally{
 		Counter:   c,
 		top:       identity.Site(code),
-		topOnly:   alone,
+		topOnly:   topOnly,
 		siteNames: map[string]string{},
 		units:     map[string]*Row{},
 	}
@@ -107,7 +107,7 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 				name += "本级"
 			}
 			t.Regions = append(t.Regions, Row{Name: name, Scope: siteCode + "!", Counts: Counts{}})
-		} else if s.Parent == t.top && !alone {
+		} else if s.Parent == t.top && !topOnly {
 			t.Regions = append(t.Regions, Row{Name: t.siteNames[siteCode], Scope: siteCode, Counts: Counts{}})
 		}
 	}
@@ -137,7 +137,7 @@ func (t *tally) countTotals(ctx context.Context) error {
 	if err := t.countAlerts(ctx); err != nil {
 		return fmt.Errorf("%w: %w", ErrUncounted, err)
 	}
-	if err := t.eachCase(ctx, t.Scope, t.Period.From, t.Until, t.add); err != nil {
+	if err := t.eachCase(ctx, t.Scope, t.Period.From, t.Until, t.addCase); err != nil {
 		return fmt.Errorf("count the cases of %s: %w", t.Period.Name, err)
 	}
 	return nil
@@ -187,15 +187,15 @@ func (c *Counter) eachCase(
 }
 
 func (c *Counter) inScope(scope string, site identity.Site) bool {
-	code, alone := strings.CutSuffix(scope, "!")
+	code, siteOnly := strings.CutSuffix(scope, "!")
 	if code == site.String() {
 		return true
 	}
-	return !alone && c.Tree.Contains(identity.Site(code), site)
+	return !siteOnly && c.Tree.Contains(identity.Site(code), site)
 }
 
-// region returns the counts that a site contributes to. A site that has left the tree gets a row of its own.
-func (t *tally) region(site identity.Site) Counts {
+// regionCounts returns the counts that a site contributes to. A site that has left the tree gets a row of its own.
+func (t *tally) regionCounts(site identity.Site) Counts {
 	if i := slices.IndexFunc(t.Regions, func(r Row) bool { return t.inScope(r.Scope, site) }); i >= 0 {
 		return t.Regions[i].Counts
 	}
@@ -203,16 +203,16 @@ func (t *tally) region(site identity.Site) Counts {
 	return t.Regions[len(t.Regions)-1].Counts
 }
 
-func (t *tally) unit(name string) *Row {
+func (t *tally) unitRow(name string) *Row {
 	if t.units[name] == nil {
 		t.units[name] = &Row{Name: name, Counts: Counts{}}
 	}
 	return t.units[name]
 }
 
-// add counts a case in the total, its region and its unit, and updates the case lists and the mean times.
-func (t *tally) add(r *cases.Row, measures []string) {
-	for _, counts := range []Counts{t.Total, t.region(r.Site), t.unit(r.Unit.Name).Counts} {
+// addCase counts a case in the total, its region and its unit, and updates the case lists and the mean times.
+func (t *tally) addCase(r *cases.Row, measures []string) {
+	for _, counts := range []Counts{t.Total, t.regionCounts(r.Site), t.unitRow(r.Unit.Name).Counts} {
 		for _, m := range measures {
 			counts[m]++
 		}
@@ -223,11 +223,11 @@ func (t *tally) add(r *cases.Row, measures []string) {
 	case r.Kind == cases.KindIncident:
 		t.Incidents = insertItem(t.Incidents, r)
 		// Detect, Respond and Close are the mean times to detect, to respond and to close.
-		t.Detect.add(r.Occurred, r.Opened)
+		t.TimeToDetect.add(r.Occurred, r.Opened)
 	case r.Closed.IsZero():
-		t.Pending = insertItem(t.Pending, r)
+		t.OpenTickets = insertItem(t.OpenTickets, r)
 	}
-	t.Respond.add(r.Opened, r.Answered)
+	t.TimeToRespond.add(r.Opened, r.Answered)
 	t.Close.add(r.Opened, r.Closed)
 }
 
@@ -270,14 +270,14 @@ func (t *tally) countAlerts(ctx context.Context) error {
 		}
 		t.Total[measure] = int64(a.Matched)
 		for _, s := range a.Sites {
-			t.region(identity.Site(s.GetSite()))[measure] += int64(s.GetMatched())
+			t.regionCounts(identity.Site(s.GetSite()))[measure] += int64(s.GetMatched())
 		}
 		for _, v := range a.Figures.GetValues() {
 			names := []string{v.GetValue()}
 			// The value of unitField may be a JSON list of unit names. Any other value fails to parse, and is used as
 			// the name itself.
 			_ = json.Unmarshal([]byte(v.GetValue()), &names)
-			unit := t.unit(strings.Join(names, "、"))
+			unit := t.unitRow(strings.Join(names, "、"))
 			unit.Filter = fmt.Sprintf("%s:=%q", unitField, v.GetValue())
 			unit.Counts[measure] += int64(v.GetCount())
 		}
@@ -301,7 +301,7 @@ func (t *tally) countCategoriesAndPrevious(ctx context.Context) error {
 	}
 	for _, v := range a.Figures.GetValues() {
 		if v.GetValue() != "" {
-			t.Kinds = append(t.Kinds, Value{Name: v.GetValue(), Count: int64(v.GetCount())})
+			t.Categories = append(t.Categories, Value{Name: v.GetValue(), Count: int64(v.GetCount())})
 		}
 	}
 	// Compare only if the previous period is still fully retained. Otherwise expired alerts would look like an

@@ -23,7 +23,7 @@ func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until 
 // It uses the same query as the list of vulnerabilities, so that the two agree.
 func (t *tally) countVulnerabilities() error {
 	count := func(scope string, into Counts) error {
-		open, fixed, err := t.Findings(scope)
+		open, fixed, err := t.CountVulnerabilities(scope)
 		if err != nil {
 			return fmt.Errorf("count the vulnerabilities: %w", err)
 		}
@@ -40,15 +40,15 @@ func (t *tally) countVulnerabilities() error {
 		return err
 	}
 	// the total minus the sum of the regions; it comes from sites that have left the tree
-	rest := t.remainder(t.Regions)
+	unattributed := t.remainder(t.Regions)
 	// Keep only the two vulnerability measures, and only if they are positive. They get a row without a region, so that
 	// the rows add up to the total.
-	maps.DeleteFunc(rest, func(measure string, n int64) bool {
+	maps.DeleteFunc(unattributed, func(measure string, n int64) bool {
 		isVulnerabilityMeasure := measure == Findings || measure == Fixed
 		return !isVulnerabilityMeasure || n < 0
 	})
-	if len(rest) > 0 {
-		t.Regions = append(t.Regions, Row{Counts: rest})
+	if len(unattributed) > 0 {
+		t.Regions = append(t.Regions, Row{Counts: unattributed})
 	}
 	return nil
 }
@@ -71,12 +71,12 @@ func (c *Counter) Overview(ctx context.Context, scope string, p Period, until ti
 		return nil, err
 	}
 	from, to := p.previousRange(current.Until)
-	earlier := periodAt(p.Kind, from)
+	previousPeriod := periodAt(p.Kind, from)
 	if p.Kind == DayRange {
 		// A range of days is named FIRST_LAST. The previous range ends on the day before p begins.
-		earlier = periodNamed(from.Format(time.DateOnly)+"_"+p.From.Add(-day).Format(time.DateOnly), until)
+		previousPeriod = periodNamed(from.Format(time.DateOnly)+"_"+p.From.Add(-day).Format(time.DateOnly), until)
 	}
-	previous, err := c.newTally(scope, earlier, to)
+	previous, err := c.newTally(scope, previousPeriod, to)
 	if err != nil {
 		return nil, err
 	}
@@ -110,7 +110,7 @@ func (t *tally) countWorkload(ctx context.Context) (partial bool, err error) {
 	all, err := t.Workload(ctx, t.Scope, t.Period.From, t.Until)
 	for _, site := range slices.Sorted(maps.Keys(all.Sites)) {
 		w := all.Sites[site]
-		for _, counts := range []Counts{t.Total, t.region(site)} {
+		for _, counts := range []Counts{t.Total, t.regionCounts(site)} {
 			counts[Groups] += int64(w.Groups)
 			counts[Unassigned] += int64(w.Unassigned)
 			counts[Taken] += int64(w.ActedOn)

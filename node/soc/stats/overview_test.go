@@ -77,7 +77,7 @@ func tree(now time.Time) *Counter {
 		}
 		return all, nil
 	}
-	c.Findings = func(scope string) (open, fixed int, _ error) {
+	c.CountVulnerabilities = func(scope string) (open, fixed int, _ error) {
 		for _, n := range in(scope) {
 			open, fixed = open+n, fixed+2*n
 		}
@@ -130,8 +130,8 @@ func TestAScopeOutsideTheTreeIsRefused(t *testing.T) {
 func TestFindingsOfASiteThatLeftHaveARow(t *testing.T) {
 	now := wednesday()
 	c := tree(now)
-	known := c.Findings
-	c.Findings = func(scope string) (int, int, error) {
+	known := c.CountVulnerabilities
+	c.CountVulnerabilities = func(scope string) (int, int, error) {
 		open, fixed, err := known(scope)
 		return open + map[string]int{"": 7}[scope], fixed, err
 	}

@@ -80,12 +80,12 @@ func periodNamed(name string, now time.Time) Period {
 	}
 	// All other names begin with a year, so search that year's periods for the name. A parse error can be ignored,
 	// because no period will then match.
-	year, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing())
+	yearStart, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing())
 	for _, kind := range []string{Week, Month, Half, Year} {
 		if name == kind {
 			return periodAt(kind, now)
 		}
-		for p := periodAt(kind, year); p.Year <= year.Year(); p = periodAt(kind, p.To) {
+		for p := periodAt(kind, yearStart); p.Year <= yearStart.Year(); p = periodAt(kind, p.To) {
 			if p.Name == name {
 				return p
 			}
@@ -99,8 +99,8 @@ func periodAt(kind string, at time.Time) Period {
 	at = at.In(Beijing())
 	p := Period{Kind: kind, Year: at.Year()}
 	// date returns a midnight in the year of at. Values out of range roll over, so month 13 is the next January.
-	date := func(month, day int) time.Time {
-		return time.Date(at.Year(), time.Month(month), day, 0, 0, 0, 0, at.Location())
+	date := func(month, dayOfMonth int) time.Time {
+		return time.Date(at.Year(), time.Month(month), dayOfMonth, 0, 0, 0, 0, at.Location())
 	}
 	month := int(at.Month())
 	switch kind {

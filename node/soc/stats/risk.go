@@ -42,13 +42,13 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 		level int
 	}
 	found := map[findingKey]int64{}
-	if err := t.EachFinding(func(site identity.Site, unit string, level int) {
+	if err := t.EachOpenVulnerability(func(site identity.Site, unit string, level int) {
 		found[findingKey{site: site, unit: unit, level: level}]++
 	}); err != nil {
 		return nil, fmt.Errorf("count the vulnerabilities: %w", err)
 	}
 	for key := range found {
-		t.region(key.site) // adds a row to t.Regions if the site has left the tree of sites and so has none
+		t.regionCounts(key.site) // adds a row to t.Regions if the site has left the tree of sites and so has none
 	}
 	out := &Risk{Regions: make([]RiskRow, len(t.Regions))}
 	units := map[string]*RiskRow{}

@@ -105,11 +105,11 @@ type Summary struct {
 	Regions        []Row   `json:"regions"`
 	Units          []Row   `json:"units,omitempty" doc:"the most open weaknesses first; a last one without a name has the rest"`
 	Days           []Value `json:"days,omitempty" doc:"high and critical alerts"`
-	Kinds          []Value `json:"kinds,omitempty" doc:"the most frequent categories of alerts"`
+	Categories     []Value `json:"kinds,omitempty" doc:"the most frequent categories of alerts"`
 	Incidents      []Item  `json:"incidents,omitempty" doc:"the gravest first; at most 500"`
-	Pending        []Item  `json:"pending,omitempty" doc:"open tickets, late ones first; at most 500"`
-	Detect         Mean    `json:"detect" doc:"from the occurrence of an incident to its case"`
-	Respond        Mean    `json:"respond" doc:"from the opening of an incident or ticket to its first answer"`
+	OpenTickets    []Item  `json:"pending,omitempty" doc:"open tickets, late ones first; at most 500"`
+	TimeToDetect   Mean    `json:"detect" doc:"from the occurrence of an incident to its case"`
+	TimeToRespond  Mean    `json:"respond" doc:"from the opening of an incident or ticket to its first answer"`
 	// Close is the mean time from opening an incident or ticket to closing it.
 	Close         Mean     `json:"close" doc:"and to its closing"`
 	RetainedSince string   `json:"kept,omitempty" doc:"a day before which alerts of the period may have expired"`
@@ -188,8 +188,8 @@ func insertItem(list []Item, r *cases.Row) []Item {
 
 // Check is the result of comparing stored statistics with a new count.
 type Check struct {
-	Numbers     int          `json:"numbers" doc:"that were compared"`
-	Differ      []Difference `json:"differ,omitempty"`
+	Compared    int          `json:"numbers" doc:"that were compared"`
+	Differences []Difference `json:"differ,omitempty"`
 	TotalsAgree bool         `json:"ties" doc:"regions and units each add up to the total"`
 	Missing     []string     `json:"missing,omitempty" doc:"sites that did not answer this time"`
 }
@@ -203,24 +203,24 @@ type Difference struct {
 }
 
 // Compare compares every count with that of newer statistics.
-func (s *Summary) Compare(now *Summary) Check {
-	c := Check{TotalsAgree: s.addsUp(s.Regions) && s.addsUp(s.Units), Missing: now.Missing}
+func (s *Summary) Compare(newer *Summary) Check {
+	c := Check{TotalsAgree: s.addsUp(s.Regions) && s.addsUp(s.Units), Missing: newer.Missing}
 	compare := func(row string, was, is Counts) {
 		for _, m := range Measures() {
-			c.Numbers++
+			c.Compared++
 			if was[m] != is[m] {
-				c.Differ = append(c.Differ, Difference{row, m, was[m], is[m]})
+				c.Differences = append(c.Differences, Difference{row, m, was[m], is[m]})
 			}
 		}
 	}
-	compare("", s.Total, now.Total)
-	counts := map[string]Counts{}
-	for _, r := range slices.Concat(now.Regions, now.Units) {
-		counts[r.Scope+r.Name] = r.Counts
+	compare("", s.Total, newer.Total)
+	newerCounts := map[string]Counts{}
+	for _, r := range slices.Concat(newer.Regions, newer.Units) {
+		newerCounts[r.Scope+r.Name] = r.Counts
 	}
 	for _, r := range slices.Concat(s.Regions, s.Units) {
 		if r.Name != "" {
-			compare(r.Name, r.Counts, counts[r.Scope+r.Name])
+			compare(r.Name, r.Counts, newerCounts[r.Scope+r.Name])
 		}
 	}
 	return c

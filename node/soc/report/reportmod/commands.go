@@ -238,19 +238,19 @@ func reportCheckCommand() command.Command {
 					err = command.PrintJSON(f.Env.Stdout, check)
 				default:
 					lines := []any{
-						"equal", f.Sprintf("%d of %d numbers", check.Numbers-len(check.Differ), check.Numbers),
+						"equal", f.Sprintf("%d of %d numbers", check.Compared-len(check.Differences), check.Compared),
 						"totals tie", command.Word(fmt.Sprint(check.TotalsAgree)),
 					}
 					// Differ lists the numbers that have changed. Was is the value in the report, and Is is the value
 					// counted now. An empty Row stands for the total.
-					for _, d := range check.Differ {
+					for _, d := range check.Differences {
 						lines = append(lines, d.Measure,
 							f.Sprintf("%s: %d, now %d", cmp.Or(d.Row, f.T("total")), d.Was, d.Is))
 					}
 					err = command.PrintPairs(f.Env.Stdout,
 						append(lines, "no answer", cmp.Or(strings.Join(check.Missing, ", "), "-"))...)
 				}
-				if err == nil && (check.Differ != nil || !check.TotalsAgree) {
+				if err == nil && (check.Differences != nil || !check.TotalsAgree) {
 					return command.Exit(command.ExitFailed)
 				}
 				return err

@@ -111,15 +111,15 @@ func commands() []command.Command {
 func (m *Module) newService() *report.Service {
 	return &report.Service{
 		Counter: &stats.Counter{
-			Site:          m.Site,
-			Tree:          &m.Lineage,
-			RetentionDays: min(m.Config.History.Days, m.Config.Store.AlertDays),
-			Sites:         m.cases.Sites,
-			Cases:         m.cases.Engine.Each,
-			Workload:      m.triage.Service.Workloads,
-			Findings:      m.Hooks.Risk.Findings,
-			EachFinding:   m.Hooks.Risk.EachFinding,
-			Score:         m.Hooks.Risk.Score,
+			Site:                  m.Site,
+			Tree:                  &m.Lineage,
+			RetentionDays:         min(m.Config.History.Days, m.Config.Store.AlertDays),
+			Sites:                 m.cases.Sites,
+			Cases:                 m.cases.Engine.Each,
+			Workload:              m.triage.Service.Workloads,
+			CountVulnerabilities:  m.Hooks.Risk.Findings,
+			EachOpenVulnerability: m.Hooks.Risk.EachFinding,
+			Score:                 m.Hooks.Risk.Score,
 			Query: func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
 				q.User = m.ActorName(ctx)
 				return m.tree.Hub.Ask(ctx, q)
