@@ -21,6 +21,9 @@ import (
 
 // Counter computes statistics for a site and all sites below it. Counts are broken down by region (a site with its
 // subtree) and by unit (an organisation that a site oversees).
+//
+// A scope selects the sites to count. It is a site code, and includes the sites below unless it ends in "!". The empty
+// scope means this site and all below it.
 type Counter struct {
 	Site          identity.Site
 	Tree          *topology.Lineage
@@ -33,7 +36,7 @@ type Counter struct {
 	Workload              func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
 	CountVulnerabilities  func(scope string) (open, fixed int, err error)
 	EachOpenVulnerability func(yield func(site identity.Site, unit string, level int)) error
-	// returns nil if the scope has no assets
+	// Score returns the score of a scope, or nil if the scope has no assets.
 	Score func(ctx context.Context, scope string) (*int, error)
 }
 
@@ -44,6 +47,7 @@ type Site struct {
 }
 
 const (
+	// highFilter selects high and critical alerts. In queries, a higher severity is more severe, and 4 is critical.
 	highFilter    = "event.severity:>=3"
 	unitField     = "rule.metadata.fengsui_unit"
 	unitsMax      = 500
@@ -57,7 +61,8 @@ var ErrUncounted = errors.New("the alerts cannot be counted now")
 // ErrScope means that a scope is outside the tree.
 var ErrScope = errors.New("no such site here or below")
 
-// tally accumulates the statistics of a period.
+// tally accumulates the statistics of a period in its Summary. topOnly is set if the scope excludes the sites below
+// top. units holds the rows of the units, by name.
 type tally struct {
 	*Counter
 	Summary
@@ -77,8 +82,8 @@ func (c *Counter) Count(ctx context.Context, p Period, until time.Time) (*Summar
 	return &t.Summary, err
 }
 
-// newTally returns an empty tally with a region row for the top site of a scope and, unless the scope is that site
-// alone, a row for each of its children. A scope is a site code. It includes the sites below unless it ends in "!".
+// newTally returns an empty tally with a region row for the top site of a scope. Unless the scope is that site alone,
+// it also has a row for each of the site's children.
 func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, error) {
 	sites, err := c.Sites()
 	if err != nil {
@@ -174,6 +179,7 @@ func (c *Counter) CasesFor(ctx context.Context, selector Selector) (list CaseLis
 func (c *Counter) eachCase(
 	ctx context.Context, scope string, from, to time.Time, f func(r *cases.Row, measures []string),
 ) error {
+	// Read as a member of the site's staff, so that the cases of all units are included.
 	return c.Cases(ctx, cases.Caller{Staff: true}, cases.Filter{From: from, To: to}, func(r *cases.Row) bool {
 		if scope != "" && !c.inScope(scope, r.Site) {
 			return true
@@ -194,7 +200,8 @@ func (c *Counter) inScope(scope string, site identity.Site) bool {
 	return !siteOnly && c.Tree.Contains(identity.Site(code), site)
 }
 
-// regionCounts returns the counts that a site contributes to. A site that has left the tree gets a row of its own.
+// regionCounts returns the counts of the region that a site belongs to. A site that has left the tree gets a row of its
+// own.
 func (t *tally) regionCounts(site identity.Site) Counts {
 	if i := slices.IndexFunc(t.Regions, func(r Row) bool { return t.inScope(r.Scope, site) }); i >= 0 {
 		return t.Regions[i].Counts

@@ -19,8 +19,9 @@ func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until 
 	return &t.Summary, t.countVulnerabilities()
 }
 
-// countVulnerabilities sets the measures Findings (open vulnerabilities) and Fixed for each region and for the total.
-// It uses the same query as the list of vulnerabilities, so that the two agree.
+// countVulnerabilities sets the measures Findings (open vulnerabilities) and Fixed for each region and for the total. A
+// tally accumulates the statistics of one period. Its function t.Findings runs the same query as the list of
+// vulnerabilities, so that the two agree.
 func (t *tally) countVulnerabilities() error {
 	count := func(scope string, into Counts) error {
 		open, fixed, err := t.CountVulnerabilities(scope)
@@ -39,7 +40,8 @@ func (t *tally) countVulnerabilities() error {
 	if err := count(t.Scope, t.Total); err != nil {
 		return err
 	}
-	// the total minus the sum of the regions; it comes from sites that have left the tree
+	// The remainder is the total minus the sum of the regions, without zero values. It comes from sites that have left
+	// the tree.
 	unattributed := t.remainder(t.Regions)
 	// Keep only the two vulnerability measures, and only if they are positive. They get a row without a region, so that
 	// the rows add up to the total.
@@ -55,6 +57,10 @@ func (t *tally) countVulnerabilities() error {
 
 // Overview holds a period's statistics for managers. It compares them with the previous period, and shows for each
 // region how its alerts were handled and its security posture score.
+//
+// Now is the requested period. Its total and regions include the measures that countWorkload adds. Before covers the
+// same elapsed time of the previous period, and has no units or vulnerabilities. Score is the current posture score of
+// the whole scope, and is nil if the scope has no assets.
 type Overview struct {
 	Now    Summary `json:"now" doc:"total and regions also count groups, unassigned, taken and take_seconds"`
 	Before Summary `json:"before" doc:"as much of the period before as has passed of this one; without units and vulnerabilities"`
@@ -83,6 +89,7 @@ func (c *Counter) Overview(ctx context.Context, scope string, p Period, until ti
 	if err := previous.countTotals(ctx); err != nil {
 		return nil, err
 	}
+	// Missing lists the sites that did not answer in full.
 	slices.Sort(previous.Missing)
 	o := &Overview{Scores: map[string]int{}}
 	for _, t := range []*tally{current, previous} {

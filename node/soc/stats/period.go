@@ -15,17 +15,19 @@ const (
 	Month    = "month"
 	Half     = "half"
 	Year     = "year"
-	DayRange = "key" // any range of days, such as a key protection period (重保)
+	DayRange = "key" // any range of days, such as an official time of heightened protection (重保)
 )
 
-// Purposes of a report on a range of days.
+// These are the purposes of a report on a range of days. A range without a purpose is a time of heightened protection,
+// which the API calls a key period.
 const (
 	Daily         = "daily"  // one day, named 2026-12-26
-	FirstAnalysis = "first"  // a provider's first analysis of threats, named 2026-10-01_2026-10-07_first
-	Acceptance    = "accept" // the end of a contract, named in the same way
+	FirstAnalysis = "first"  // a service provider's first analysis of threats, named 2026-10-01_2026-10-07_first
+	Acceptance    = "accept" // the acceptance report at the end of a contract, named 2026-10-01_2026-10-07_accept
 )
 
-// Period is a range of whole days in Beijing time.
+// Period is a range of whole days in Beijing time, from From up to but not including To. Purpose is set only for the
+// kind DayRange. Number counts the week, month or half within its year, starting at 1.
 type Period struct {
 	Name    string    `json:"name" example:"2026-12"`
 	Kind    string    `json:"kind" enum:"week,month,half,year,key"`
@@ -36,7 +38,7 @@ type Period struct {
 	To      time.Time `json:"to" doc:"exclusive"`
 }
 
-// Beijing returns the time zone in which days are counted, so that all tiers agree on the bounds of a month.
+// Beijing returns the time zone in which days are counted, so that all sites agree on the bounds of a month.
 func Beijing() *time.Location { return chinatime.Zone() }
 
 const day = 24 * time.Hour
@@ -55,8 +57,9 @@ func ParsePeriod(name string, now time.Time) (Period, error) {
 	return p, nil
 }
 
-// periodNamed returns the period with the given name, or the zero Period. A name is a single day, a range FIRST_LAST
-// with an optional _PURPOSE, a kind (the current period of that kind), or a name that periodAt produces.
+// periodNamed returns the period with the given name, or the zero Period. A name has one of four forms: a single day; a
+// range FIRST_LAST with an optional _PURPOSE; a kind, which selects the current period of that kind; or a name that
+// periodAt produces, such as 2026-W51.
 func periodNamed(name string, now time.Time) Period {
 	if _, err := time.Parse(time.DateOnly, name); err == nil {
 		p := periodNamed(name+"_"+name, now)
@@ -78,8 +81,8 @@ func periodNamed(name string, now time.Time) Period {
 		}
 		return Period{Name: name, Kind: DayRange, Purpose: purpose, Year: from.Year(), From: from, To: to.Add(day)}
 	}
-	// All other names begin with a year, so search that year's periods for the name. A parse error can be ignored,
-	// because no period will then match.
+	// Two forms remain: a kind, and a name that begins with a year. For the latter, search that year's periods of each
+	// kind for the name. A parse error can be ignored, because no period will then match.
 	yearStart, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing())
 	for _, kind := range []string{Week, Month, Half, Year} {
 		if name == kind {
@@ -130,9 +133,12 @@ func periodAt(kind string, at time.Time) Period {
 	return p
 }
 
-// previousRange returns the range that p is compared with. That is normally the whole previous period. If p is still
-// running at the time until, it is only the start of the previous period, as long as the elapsed part of p.
+// previousRange returns the range that p is compared with, when p is counted up to the time until. If p has ended, that
+// is the whole previous period. If p is still running, it is the first part of the previous period, with the same
+// length as the elapsed part of p.
 func (p Period) previousRange(until time.Time) (from, to time.Time) {
+	// A range of days is preceded by a range of equal length. Any other period is preceded by the period of its kind
+	// that contains the day before.
 	from = p.From.Add(-p.To.Sub(p.From))
 	if p.Kind != DayRange {
 		from = periodAt(p.Kind, p.From.Add(-day)).From

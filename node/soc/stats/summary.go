@@ -1,8 +1,10 @@
-// Package stats counts a period's alerts, vulnerabilities, tickets, incidents and warnings, by region and unit.
+// Package stats counts a period's alerts, vulnerabilities, tickets, incidents and warnings, by region and by unit. A
+// unit is an organisation that a site looks after. Tickets, incidents and warnings are collectively called cases.
 //
-// It keeps no counters of its own. Alerts are counted with the same queries to the tree that a user runs in the search,
-// and cases by iterating over their list. Each number can therefore be drilled down, and the result names the sites
-// that did not answer. Drills and dismissed cases do not count. Package report writes the text about the numbers.
+// The package keeps no counters of its own. It counts alerts by querying this site and the sites below it, with the
+// same queries that a user runs in the search. It counts cases by iterating over their list. A user can therefore look
+// up the items behind each number, and the result names the sites that did not answer. Drills (exercises) and dismissed
+// cases do not count. Package report writes the text about the numbers.
 //
 // A Counter is safe for concurrent use.
 package stats
@@ -17,7 +19,7 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// Measures. The names are stored and must never change.
+// A measure is the name of a quantity that is counted. The names are stored and must never change.
 const (
 	Alerts          = "alerts"
 	High            = "high"       // alerts that are high or critical
@@ -40,7 +42,7 @@ const (
 	Groups      = "groups"       // alert groups
 	Unassigned  = "unassigned"   // alert groups without an assignee
 	Taken       = "taken"        // alert groups that a user has acted on
-	TakeSeconds = "take_seconds" // total waiting time of the taken groups
+	TakeSeconds = "take_seconds" // total time that the Taken groups waited for a user to act
 )
 
 func levelOf(r *cases.Row) string {
@@ -95,29 +97,38 @@ type Counts map[string]int64
 
 // Summary holds the statistics of a period. Cases belong to the period in which they were opened, and count with their
 // state at the time of counting.
+//
+// Scope is the requested selection of sites. Until is the end of the period, or the time of counting if the period had
+// not ended yet.
 type Summary struct {
 	Scope  string    `json:"scope,omitempty" doc:"as asked; absent: this site and all below it"`
 	Period Period    `json:"period"`
 	Until  time.Time `json:"until" doc:"the end of the period, or of what had passed of it"`
 	Total  Counts    `json:"total"`
 	// PreviousAlerts counts the alerts in an equally long part of the previous period. It is 0 if they have expired.
-	PreviousAlerts int64   `json:"before" doc:"alerts in as much of the period before; 0 where they have expired"`
-	Regions        []Row   `json:"regions"`
-	Units          []Row   `json:"units,omitempty" doc:"the most open weaknesses first; a last one without a name has the rest"`
-	Days           []Value `json:"days,omitempty" doc:"high and critical alerts"`
-	Categories     []Value `json:"kinds,omitempty" doc:"the most frequent categories of alerts"`
-	Incidents      []Item  `json:"incidents,omitempty" doc:"the gravest first; at most 500"`
-	OpenTickets    []Item  `json:"pending,omitempty" doc:"open tickets, late ones first; at most 500"`
-	TimeToDetect   Mean    `json:"detect" doc:"from the occurrence of an incident to its case"`
-	TimeToRespond  Mean    `json:"respond" doc:"from the opening of an incident or ticket to its first answer"`
+	PreviousAlerts int64 `json:"before" doc:"alerts in as much of the period before; 0 where they have expired"`
+	Regions        []Row `json:"regions"`
+	// Units is sorted by the number of open vulnerability tickets, highest first. A last row without a name holds the
+	// part of the total that belongs to no listed unit.
+	Units       []Row   `json:"units,omitempty" doc:"the most open weaknesses first; a last one without a name has the rest"`
+	Days        []Value `json:"days,omitempty" doc:"high and critical alerts"`
+	Categories  []Value `json:"kinds,omitempty" doc:"the most frequent categories of alerts"`
+	Incidents   []Item  `json:"incidents,omitempty" doc:"the gravest first; at most 500"`
+	OpenTickets []Item  `json:"pending,omitempty" doc:"open tickets, late ones first; at most 500"`
+	// TimeToDetect is the mean time from the occurrence of an incident to the opening of its case.
+	TimeToDetect  Mean `json:"detect" doc:"from the occurrence of an incident to its case"`
+	TimeToRespond Mean `json:"respond" doc:"from the opening of an incident or ticket to its first answer"`
 	// Close is the mean time from opening an incident or ticket to closing it.
-	Close         Mean     `json:"close" doc:"and to its closing"`
+	Close Mean `json:"close" doc:"and to its closing"`
+	// RetainedSince is the first day for which alerts are still retained. It is set only if the period begins earlier,
+	// in which case the alert counts may be too low.
 	RetainedSince string   `json:"kept,omitempty" doc:"a day before which alerts of the period may have expired"`
 	Missing       []string `json:"missing,omitempty" doc:"sites that did not answer in full: their alerts are not all counted"`
 	Risk          *Risk    `json:"risk,omitempty" doc:"only in reports, and not in those of earlier releases"`
 }
 
-// Row is a region or a unit.
+// Row holds the counts of a region or a unit. A region has a Scope and a unit has a Filter; either selects the row's
+// alerts in the search.
 type Row struct {
 	Name   string `json:"name"`
 	Scope  string `json:"scope,omitempty" doc:"of a region, for the search"`
@@ -186,7 +197,7 @@ func insertItem(list []Item, r *cases.Row) []Item {
 	return list[:min(len(list), itemsMax)]
 }
 
-// Check is the result of comparing stored statistics with a new count.
+// Check is the result of comparing stored statistics with a new count. Compared is how many counts were compared.
 type Check struct {
 	Compared    int          `json:"numbers" doc:"that were compared"`
 	Differences []Difference `json:"differ,omitempty"`
@@ -219,6 +230,7 @@ func (s *Summary) Compare(newer *Summary) Check {
 		newerCounts[r.Scope+r.Name] = r.Counts
 	}
 	for _, r := range slices.Concat(s.Regions, s.Units) {
+		// The row without a name is only the remainder of the total, and is not compared.
 		if r.Name != "" {
 			compare(r.Name, r.Counts, newerCounts[r.Scope+r.Name])
 		}
