@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	attacksMax = 20
-	stepsMax   = 50 // groups listed for one attack; an incident accepts the same number at once
+	attacksMax      = 20
+	maxListedGroups = 50 // groups listed for one attack; an incident accepts the same number at once
 )
 
 // Attack is a set of alert groups that are related by their hosts and attack stages. A group aggregates similar alerts.
@@ -64,7 +64,7 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 	if err != nil {
 		return Attacks{}, err
 	}
-	groups, period, err := svc.groupsInPeriod(ctx, &f, now)
+	groups, listing, err := svc.groupsInPeriod(ctx, &f, now)
 	if err != nil {
 		return Attacks{}, err
 	}
@@ -75,7 +75,7 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 	if f.Attack != "" {
 		groups = correlated.groupsInSameAttack(f.Attack)
 	}
-	out := Attacks{Attacks: []Attack{}, Partial: period.Partial}
+	out := Attacks{Attacks: []Attack{}, Partial: listing.Partial}
 	attackOf := map[*Group]*correlate.Attack{}
 	matchesFilter := map[*correlate.Attack]bool{}
 	for _, a := range correlated.attacks {
@@ -138,7 +138,7 @@ func (svc *Service) correlate(groups []*Group, now time.Time) (correlated correl
 	}
 	findings := make([]correlate.Finding, 0, len(groups))
 	// ahead holds how far each site's clock is ahead of this one's, so that all findings use the same clock.
-	ahead := svc.clockOffsets()
+	clockOffsets := svc.clockOffsets()
 	correlated.rows = make([]row, 0, len(groups))
 	for i, g := range groups {
 		if state := statuses[i].current(now, g).State; state != StateFalsePositive {
@@ -151,8 +151,8 @@ func (svc *Service) correlate(groups []*Group, now time.Time) (correlated correl
 				Entity: g.Entity,
 				Stage:  g.Stage,
 				Level:  alert.Level(g.Level),
-				First:  g.First.Add(-ahead[g.Origin]),
-				Last:   g.Last.Add(-ahead[g.Origin]),
+				First:  g.First.Add(-clockOffsets[g.Origin]),
+				Last:   g.Last.Add(-clockOffsets[g.Origin]),
 				ID:     string(g.ID),
 				Roles:  g.correlateRoles(),
 			})
@@ -190,7 +190,7 @@ func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 		Last:      a.Last,
 		Groups:    len(a.Findings),
 	}
-	shown := map[correlate.Stage]int{}
+	groupsPerStage := map[correlate.Stage]int{}
 	for _, i := range a.Findings {
 		g := *c.rows[i].group
 		g.Status = c.rows[i].status.current(now, &g)
@@ -208,10 +208,10 @@ func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 				out.Techniques = append(out.Techniques, technique)
 			}
 		}
-		shown[g.Stage]++
+		groupsPerStage[g.Stage]++
 		// If there are too many groups to list, each stage gets an equal share, so that a wide scan cannot crowd out
 		// the break-in. One extra share is for the groups whose stage is unknown.
-		if out.Groups <= stepsMax || shown[g.Stage] <= stepsMax/(len(a.Stages)+1) {
+		if out.Groups <= maxListedGroups || groupsPerStage[g.Stage] <= maxListedGroups/(len(a.Stages)+1) {
 			out.Steps = append(out.Steps, g)
 		}
 	}

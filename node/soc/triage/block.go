@@ -62,9 +62,9 @@ func (d *Decision) normalizeAddresses() error {
 //
 // That site recorded both facts when it raised the alerts. Config.Owner covers assets registered since, and alerts from
 // older releases. In doubt, the address counts as the site's own; the user then merely has to confirm the block.
-func (svc *Service) addressOwner(g *Group, address string) (asset string, own bool) {
+func (svc *Service) addressOwner(g *Group, address string) (asset string, belongsToSite bool) {
 	if svc.cfg.Owner != nil {
-		asset, own = svc.cfg.Owner(g.Origin, address)
+		asset, belongsToSite = svc.cfg.Owner(g.Origin, address)
 	}
 	switch {
 	case address == g.Attacker:
@@ -76,7 +76,7 @@ func (svc *Service) addressOwner(g *Group, address string) (asset string, own bo
 	markedInside := (address == g.Source && g.SourceInside) || (address == g.Target && g.TargetInside)
 	// An older release named an asset without saying whether it is the source or the target.
 	sideUnknown := g.Asset != "" && !g.SourceInside && !g.TargetInside
-	return asset, own || markedInside || sideUnknown || asset != "" || correlate.Private(a)
+	return asset, belongsToSite || markedInside || sideUnknown || asset != "" || correlate.Private(a)
 }
 
 // AddressIn returns the address in g that a block or an isolation applies to, or "" if the group does not determine
@@ -109,18 +109,18 @@ func (svc *Service) addressToBlock(decision *Decision, g *Group) (string, *Refus
 // checkConfirmation refuses an isolation, or a block of one of the site's own addresses, unless the decision lists the
 // address in Confirm. It returns nil if the decision may proceed.
 func (svc *Service) checkConfirmation(decision *Decision, g *Group, address string) (r *Refusal) {
-	asset, own := svc.addressOwner(g, address)
+	asset, belongsToSite := svc.addressOwner(g, address)
 	label := address
 	if asset != "" {
 		label += " (" + asset + ")"
 	}
 	switch {
 	// The site's own victim cannot be blocked even with a confirmation; it must be isolated instead.
-	case decision.Verb == Block && own && address == g.Victim && address != g.Attacker:
+	case decision.Verb == Block && belongsToSite && address == g.Victim && address != g.Attacker:
 		r = refuse("victim", "%s is the victim: to cut it off, isolate it", label)
 	case slices.Contains(decision.Confirm, address):
 		return nil
-	case decision.Verb == Block && !own:
+	case decision.Verb == Block && !belongsToSite:
 		return nil // blocking an outside address needs no confirmation
 	case decision.Verb == Isolate:
 		r = refuse("confirm", "isolating %s cuts the host off the network: confirm its address", label)

@@ -74,21 +74,21 @@ func bucketPredicate(id string) (func(*Group) bool, error) {
 	}, nil
 }
 
-// bucket accumulates a Bucket. It is kept small, because there may be one for every group.
-type bucket struct {
+// bucketTotals accumulates a Bucket. It is kept small, because there may be one for every group.
+type bucketTotals struct {
 	key                 bucketKey
 	groups, open, level int
 	alerts              uint64
 	outcome             alert.Outcome
 	newest              *row
-	at                  int64 // time of the newest group
+	newestAt            int64 // time of the newest group
 }
 
-func (b *bucket) add(r *row, at int64) {
+func (b *bucketTotals) add(r *row, lastAlertAt int64) {
 	g := r.group
-	if b.newest == nil || at > b.at || (at == b.at && g.ID < b.newest.group.ID) {
+	if b.newest == nil || lastAlertAt > b.newestAt || (lastAlertAt == b.newestAt && g.ID < b.newest.group.ID) {
 		b.newest = r
-		b.at = at
+		b.newestAt = lastAlertAt
 	}
 	if r.state == StateOpen {
 		b.open++
@@ -103,25 +103,25 @@ func (b *bucket) add(r *row, at int64) {
 // fillBuckets fills the listing with one page of buckets.
 func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
 	keyOf := groupings[q.By]
-	byKey := make(map[bucketKey]*bucket, len(rows)/2)
-	var buckets []*bucket // in allocation order, for memory locality
+	byKey := make(map[bucketKey]*bucketTotals, len(rows)/2)
+	var buckets []*bucketTotals // in allocation order, for memory locality
 	for i := range rows {
 		g := rows[i].group
 		key := keyOf(g)
 		b := byKey[key]
 		if b == nil {
-			b = &bucket{key: key, level: g.Level}
+			b = &bucketTotals{key: key, level: g.Level}
 			byKey[key] = b
 			buckets = append(buckets, b)
 		}
 		b.add(&rows[i], o.clockOffsets.lastAlertTime(g))
 	}
 	// Offer every bucket with its sort position. The page keeps those that belong on it.
-	page := newPage[*bucket](o, q.Limit)
+	page := newPage[*bucketTotals](o, q.Limit)
 	for _, b := range buckets {
 		page.offer(o.bucketPosition(b), b)
 	}
-	groupsShown := func(*bucket) int { return 1 } // a bucket shows only its newest group
+	groupsShown := func(*bucketTotals) int { return 1 } // a bucket shows only its newest group
 	shown, next := page.finish(groupsShown)
 	l.Groups = []Group{}
 	l.Next = next
@@ -135,7 +135,7 @@ func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
 			Alerts:  b.alerts,
 			Level:   b.level,
 			Outcome: b.outcome,
-			Newest:  b.newest.withStatus(now),
+			Newest:  b.newest.groupWithStatus(now),
 		}
 		// The scope of a rule is a detector. Every other scope is a site, or empty.
 		if q.By != "rule" {

@@ -137,17 +137,17 @@ func (svc *Service) normalizeDecision(decision *Decision) error {
 
 // evaluateDecision returns the action that a decision results in for one group, or a refusal. Both are nil if the group
 // is already in the requested state.
-func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s Status) (*Action, *Refusal) {
+func (svc *Service) evaluateDecision(by Person, decision *Decision, group *Group, status Status) (*Action, *Refusal) {
 	action := &Action{Verb: decision.Verb, By: by, Text: decision.Text, To: decision.To}
 	// Acting on a group that is assigned to someone else needs Override, except for notes, blocks and isolations. The
 	// Holder is the assignee. It covers a user if it is that user, or that user's whole site.
-	if s.Holder != nil && !s.Holder.covers(by) && decision.Verb != Note && !decision.Verb.blocksAddress() {
+	if status.Holder != nil && !status.Holder.covers(by) && decision.Verb != Note && !decision.Verb.blocksAddress() {
 		action.Override = decision.Override
 		if !decision.Override {
 			return nil, &Refusal{
 				Code:   "held",
-				Text:   fmt.Sprintf("%s was first: it is %s", s.Holder, s.State),
-				Holder: s.Holder,
+				Text:   fmt.Sprintf("%s was first: it is %s", status.Holder, status.State),
+				Holder: status.Holder,
 			}
 		}
 	}
@@ -157,43 +157,43 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, g *Group, s 
 	}
 	switch {
 	// The group is already in the requested state.
-	case decision.Verb == Take && s.State == StateTaken && !action.Override,
-		decision.Verb == Reopen && s.State == StateOpen,
-		decision.Verb == Close && s.State == StateDone:
+	case decision.Verb == Take && status.State == StateTaken && !action.Override,
+		decision.Verb == Reopen && status.State == StateOpen,
+		decision.Verb == Close && status.State == StateDone:
 		return nil, nil
-	case decision.Verb == HandOver && !svc.cfg.Log.Tree.Contains(decision.To.Site, g.Origin):
-		return nil, refuse("site", "%s does not see alerts of %s", decision.To.Site, g.Origin)
+	case decision.Verb == HandOver && !svc.cfg.Log.Tree.Contains(decision.To.Site, group.Origin):
+		return nil, refuse("site", "%s does not see alerts of %s", decision.To.Site, group.Origin)
 	case decision.Verb == Close:
-		action.UpTo = g.Last
-		action.Count = g.Count
+		action.UpTo = group.Last
+		action.Count = group.Count
 	case decision.Verb.blocksAddress():
-		address, refusal := svc.addressToBlock(decision, g)
+		address, refusal := svc.addressToBlock(decision, group)
 		if refusal != nil {
 			return nil, refusal
 		}
 		// The block or isolation is already in force, and no new duration was requested.
-		alreadyBlocked := decision.Verb == Block && s.BlockedAddress == address
-		alreadyIsolated := decision.Verb == Isolate && !s.IsolatedUntil.IsZero() && decision.Address == ""
+		alreadyBlocked := decision.Verb == Block && status.BlockedAddress == address
+		alreadyIsolated := decision.Verb == Isolate && !status.IsolatedUntil.IsZero() && decision.Address == ""
 		if decision.Hours == 0 && (alreadyBlocked || alreadyIsolated) {
 			return nil, nil
 		}
-		if refusal := svc.checkConfirmation(decision, g, address); refusal != nil {
+		if refusal := svc.checkConfirmation(decision, group, address); refusal != nil {
 			return nil, refusal
 		}
 		// An isolation is recorded as a Block with the Isolate flag.
 		action.Verb = Block
 		action.Isolate = decision.Verb == Isolate
 		action.Order = &Order{GroupKey: GroupKey{Source: address}, Until: expiry(BlockHours)}
-	case decision.Suppress != "" && g.Detector == "platform":
+	case decision.Suppress != "" && group.Detector == "platform":
 		return nil, refuse("foreign",
 			"a foreign platform has raised it, and takes no suppressions: change the rule there")
 	case decision.Suppress != "":
-		similarKey, ok := g.suppressionKey(decision.Suppress)
+		suppressedKey, ok := group.suppressionKey(decision.Suppress)
 		if !ok {
 			return nil, refuse("broad",
 				"it names no rule or no such end, so more than its like would be suppressed: change the rule instead")
 		}
-		action.Order = &Order{GroupKey: similarKey, Until: expiry(SuppressHours)}
+		action.Order = &Order{GroupKey: suppressedKey, Until: expiry(SuppressHours)}
 	}
 	return action, nil
 }
@@ -213,8 +213,8 @@ func (k GroupKey) suppressionKey(keep string) (GroupKey, bool) {
 		return strings.HasSuffix(s, truncationMark)
 	})
 	namesRule := k.Rule != "" || k.Indicator != ""
-	namesEnd := k.Source != "" || k.Target != "" || k.Entity != ""
-	return k, namesRule && namesEnd && !truncated
+	namesEndpoint := k.Source != "" || k.Target != "" || k.Entity != ""
+	return k, namesRule && namesEndpoint && !truncated
 }
 
 // Undo reverts acts: their groups get the status they would have without them, and their orders end.
@@ -286,7 +286,7 @@ func (svc *Service) draftActs(
 		// A group's acts are kept for actRetention from the start of the group's day. Refuse the action if they have
 		// expired, or would expire before the action's order ends.
 		// For an action without an order, the comparison is with the current time.
-		if action != nil && !expires.After(action.Order.endOrLater(time.Now())) {
+		if action != nil && !expires.After(action.Order.laterOfEndAnd(time.Now())) {
 			refusal = refuse("old", "what is decided about it is kept until %s only",
 				beijing.Format(expires, time.DateOnly))
 		}

@@ -14,12 +14,12 @@ import (
 )
 
 const (
-	// requestSpan is the maximum time between the packets of one request. Alerts carry no request ID, so a request is
+	// maxRequestDuration is the maximum time between the packets of one request. Alerts carry no request ID, so a request is
 	// identified by connection and time.
-	requestSpan = 100 * time.Millisecond
-	// signatureLag is how long after a web attack the signatures of its request may match, because an exploited server
+	maxRequestDuration = 100 * time.Millisecond
+	// maxSignatureLag is how long after a web attack the signatures of its request may match, because an exploited server
 	// can delay its response.
-	signatureLag = time.Minute
+	maxSignatureLag = time.Minute
 	// maxFoldedRows is the maximum number of rows that are folded into one. It equals the number of groups that can be
 	// added to an incident at once.
 	maxFoldedRows = 50
@@ -53,9 +53,9 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 			n := countSameRequest(sorted, rows)
 			if n > 1 {
 				requestRows := make([]row, n)
-				for i, t := range sorted[:n] {
-					requestRows[i] = rows[t.index]
-					folded[t.index] = true
+				for i, entry := range sorted[:n] {
+					requestRows[i] = rows[entry.rowIndex]
+					folded[entry.rowIndex] = true
 				}
 				slices.SortFunc(requestRows, mostInformativeFirst)
 				if !yield(requestRows) {
@@ -77,8 +77,8 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 type connectionRow struct {
 	// the connection's hash plus the index of the group's state, so that groups in different states are never folded
 	connection uint64
-	at         int64
-	index      int
+	packetTime int64
+	rowIndex   int
 }
 
 // byConnection returns the rows that may be folded, sorted by connection and then by time.
@@ -88,8 +88,8 @@ func byConnection(rows []row) []connectionRow {
 		if g := r.group; g.isPerRequest() {
 			sorted = append(sorted, connectionRow{
 				connection: g.keys.connection + uint64(slices.Index(stateOrder, r.state)),
-				at:         g.Packet.UnixNano(),
-				index:      i,
+				packetTime: g.Packet.UnixNano(),
+				rowIndex:   i,
 			})
 		}
 	}
@@ -97,31 +97,31 @@ func byConnection(rows []row) []connectionRow {
 		if a.connection != b.connection {
 			return cmp.Compare(a.connection, b.connection)
 		}
-		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(rows[a.index].group.ID, rows[b.index].group.ID))
+		return cmp.Or(cmp.Compare(a.packetTime, b.packetTime), cmp.Compare(rows[a.rowIndex].group.ID, rows[b.rowIndex].group.ID))
 	})
 	return sorted
 }
 
 // countSameRequest returns how many leading elements of sorted belong to one request.
 func countSameRequest(sorted []connectionRow, rows []row) (n int) {
-	windowStart := sorted[0].at
+	windowStart := sorted[0].packetTime
 	for n = 1; n < min(len(sorted), maxFoldedRows) && sorted[n].connection == sorted[0].connection; n++ {
-		previous := rows[sorted[n-1].index].group
-		g := rows[sorted[n].index].group
-		elapsed := time.Duration(sorted[n].at - windowStart)
+		previous := rows[sorted[n-1].rowIndex].group
+		g := rows[sorted[n].rowIndex].group
+		elapsed := time.Duration(sorted[n].packetTime - windowStart)
 		// Without a source port, connections cannot be distinguished, so only the same packet time qualifies.
-		withinWindow := elapsed == 0 || (g.SourcePort != 0 && elapsed <= requestSpan)
+		withinWindow := elapsed == 0 || (g.SourcePort != 0 && elapsed <= maxRequestDuration)
 		if withinWindow {
 			continue
 		}
 		// A later row still belongs to the request if it is a signature that matched the delayed response to a web
 		// attack. The window then restarts at this row, but only once per request.
 		followsWebAttack := previous.Detector == webattack.Name && g.Detector == alert.Signature
-		alreadyRestarted := windowStart != sorted[0].at
-		if !followsWebAttack || alreadyRestarted || elapsed > signatureLag {
+		alreadyRestarted := windowStart != sorted[0].packetTime
+		if !followsWebAttack || alreadyRestarted || elapsed > maxSignatureLag {
 			return n
 		}
-		windowStart = sorted[n].at
+		windowStart = sorted[n].packetTime
 	}
 	return n
 }

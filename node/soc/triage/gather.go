@@ -19,7 +19,7 @@ import (
 const (
 	recentSpan       = 7 * day
 	groupsMax        = 120_000 // under a kilobyte each
-	storedMax        = 100_000 // per query of the event store
+	storedPartsMax   = 100_000 // per query of the event store
 	storeCacheTTL    = time.Minute
 	maxCachedResults = 16
 	textMax          = 256 // bytes per text field of a group; the alert has the full text
@@ -66,7 +66,7 @@ type recentGroups struct {
 	mu         sync.Mutex
 	groups     map[ID]*Group
 	list       []*Group  // the same groups in allocation order; iterating in map order is several times slower
-	free       []int     // 1-based indexes of the empty slots in list, the lowest last
+	freeSlots  []int     // 1-based indexes of the empty slots in list, the lowest last
 	since      time.Time // start of the first day held
 	missedUpTo time.Time // alerts up to this time may have been dropped for lack of capacity
 }
@@ -90,9 +90,9 @@ func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 		if before, after := addPart(r.groups, part); before != nil {
 			r.list[before.listIndex-1] = after
 			after.listIndex = before.listIndex
-		} else if n := len(r.free); n > 0 {
-			after.listIndex = r.free[n-1]
-			r.free = r.free[:n-1]
+		} else if n := len(r.freeSlots); n > 0 {
+			after.listIndex = r.freeSlots[n-1]
+			r.freeSlots = r.freeSlots[:n-1]
 			r.list[after.listIndex-1] = after
 		} else {
 			r.list = append(r.list, after)
@@ -111,11 +111,11 @@ func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 // rebuildFreeList frees the slots of deleted groups. It does not compact the list: that would change Group.place in
 // groups that readers share.
 func (r *recentGroups) rebuildFreeList() {
-	r.free = r.free[:0]
+	r.freeSlots = r.freeSlots[:0]
 	for i, g := range slices.Backward(r.list) {
 		if g == nil || r.groups[g.ID] != g {
 			r.list[i] = nil
-			r.free = append(r.free, i+1)
+			r.freeSlots = append(r.freeSlots, i+1)
 		}
 	}
 }
@@ -185,11 +185,11 @@ type storeCache struct {
 }
 
 type cachedResult struct {
-	scope    Scope
-	from, to time.Time
-	at       time.Time
-	groups   map[ID]*Group
-	parts    int
+	scope     Scope
+	from, to  time.Time
+	loadedAt  time.Time
+	groups    map[ID]*Group
+	partCount int
 }
 
 // load returns the groups of the days that the period covers, and whether the result is complete.
@@ -198,42 +198,42 @@ func (c *storeCache) load(
 ) (groups map[ID]*Group, complete bool, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	fresh := cachedResult{scope: scope, from: dayOf(from), to: dayOf(to).Add(day), groups: map[ID]*Group{}}
+	loaded := cachedResult{scope: scope, from: dayOf(from), to: dayOf(to).Add(day), groups: map[ID]*Group{}}
 	c.results = slices.DeleteFunc(c.results, func(result cachedResult) bool {
-		return time.Since(result.at) > storeCacheTTL
+		return time.Since(result.loadedAt) > storeCacheTTL
 	})
 	// Look for a cached result, and count the partial groups in the cache so that the oldest results can be dropped.
-	held := 0
+	cachedParts := 0
 	for _, cached := range c.results {
-		if cached.scope == scope && cached.from.Equal(fresh.from) && cached.to.Equal(fresh.to) {
-			return cached.groups, cached.parts < storedMax, nil
+		if cached.scope == scope && cached.from.Equal(loaded.from) && cached.to.Equal(loaded.to) {
+			return cached.groups, cached.partCount < storedPartsMax, nil
 		}
-		held += cached.parts
+		cachedParts += cached.partCount
 	}
-	for held > storedMax || len(c.results) >= maxCachedResults {
-		held -= c.results[0].parts
+	for cachedParts > storedPartsMax || len(c.results) >= maxCachedResults {
+		cachedParts -= c.results[0].partCount
 		c.results = slices.Delete(c.results, 0, 1)
 	}
-	if err := c.alerts.Stored(ctx, scope, fresh.from, fresh.to, storedMax, func(part *Group) {
-		fresh.parts++
-		addPart(fresh.groups, part)
+	if err := c.alerts.Stored(ctx, scope, loaded.from, loaded.to, storedPartsMax, func(part *Group) {
+		loaded.partCount++
+		addPart(loaded.groups, part)
 	}); err != nil {
 		return nil, false, err
 	}
-	fresh.at = time.Now()
-	c.results = append(c.results, fresh)
-	return fresh.groups, fresh.parts < storedMax, nil
+	loaded.loadedAt = time.Now()
+	c.results = append(c.results, loaded)
+	return loaded.groups, loaded.partCount < storedPartsMax, nil
 }
 
 // mergeWithStored merges the in-memory and stored versions of a group; either may be nil. Memory has the newest alerts,
 // and the store the oldest.
-func mergeWithStored(fresh, stored *Group) *Group {
-	if fresh == nil || stored == nil {
-		return cmp.Or(fresh, stored)
+func mergeWithStored(inMemory, stored *Group) *Group {
+	if inMemory == nil || stored == nil {
+		return cmp.Or(inMemory, stored)
 	}
-	g := mergeGroups(stored, fresh)
+	g := mergeGroups(stored, inMemory)
 	// The two versions may cover the same alerts, so their counts must not be added.
-	g.Count = max(fresh.Count, stored.Count)
+	g.Count = max(inMemory.Count, stored.Count)
 	return g
 }
 
@@ -242,7 +242,7 @@ func mergeWithStored(fresh, stored *Group) *Group {
 // missing.
 func (svc *Service) gather(
 	ctx context.Context, scope Scope, from, to time.Time,
-) (groups []*Group, partial time.Time, err error) {
+) (groups []*Group, incompleteBefore time.Time, err error) {
 	groups, horizon, err := svc.recent.all(ctx)
 	if err != nil || !from.Before(horizon) {
 		return groups, time.Time{}, err
@@ -255,12 +255,12 @@ func (svc *Service) gather(
 		svc.cfg.Log.Logger.Warn("older alerts could not be read from the event store", "error", err)
 	}
 	if !complete {
-		partial = horizon
+		incompleteBefore = horizon
 	}
-	rest := maps.Clone(stored)
+	onlyStored := maps.Clone(stored)
 	for i, g := range groups {
-		groups[i] = mergeWithStored(g, rest[g.ID])
-		delete(rest, g.ID)
+		groups[i] = mergeWithStored(g, onlyStored[g.ID])
+		delete(onlyStored, g.ID)
 	}
-	return slices.AppendSeq(groups, maps.Values(rest)), partial, nil
+	return slices.AppendSeq(groups, maps.Values(onlyStored)), incompleteBefore, nil
 }

@@ -106,7 +106,7 @@ type Status struct {
 	IsolatedUntil  time.Time `json:"isolated,omitzero" doc:"until when its victim is to be cut off"`
 	// SuppressedUntil is the time until which similar alerts are suppressed.
 	SuppressedUntil time.Time `json:"suppressed,omitzero" doc:"until when its like is to be suppressed"`
-	Acts            int       `json:"acts,omitempty"`
+	ActCount        int       `json:"acts,omitempty"`
 
 	closedLastAlert time.Time
 	closedCount     uint64
@@ -165,7 +165,7 @@ func deriveHistory(list []acts.Act) (h history) {
 		}
 		h.acts = append(h.acts, a)
 	}
-	h.status = &Status{State: StateOpen, Acts: len(h.acts)}
+	h.status = &Status{State: StateOpen, ActCount: len(h.acts)}
 	for i := range h.acts {
 		if a := &h.acts[i]; !a.Undone {
 			h.status.apply(a)
@@ -203,7 +203,7 @@ func (s *Status) apply(a *Act) {
 		}
 	case MarkFalsePositive:
 		s.State, s.Holder = StateFalsePositive, &by
-		s.SuppressedUntil = a.Order.endOrLater(s.SuppressedUntil)
+		s.SuppressedUntil = a.Order.laterOfEndAnd(s.SuppressedUntil)
 	case Close:
 		s.State, s.Holder = StateDone, &by
 		s.closedLastAlert = a.UpTo
@@ -213,7 +213,7 @@ func (s *Status) apply(a *Act) {
 		s.Holder = nil
 	case Block:
 		if a.Isolate {
-			s.IsolatedUntil = a.Order.endOrLater(s.IsolatedUntil)
+			s.IsolatedUntil = a.Order.laterOfEndAnd(s.IsolatedUntil)
 		} else if a.Order != nil && !a.Order.Until.Before(s.BlockedUntil) {
 			s.BlockedUntil = a.Order.Until
 			s.BlockedAddress = a.Order.Source
@@ -224,8 +224,8 @@ func (s *Status) apply(a *Act) {
 	}
 }
 
-// endOrLater returns the later of t and the order's end.
-func (o *Order) endOrLater(t time.Time) time.Time {
+// laterOfEndAnd returns the later of t and the order's end.
+func (o *Order) laterOfEndAnd(t time.Time) time.Time {
 	if o != nil && o.Until.After(t) {
 		return o.Until
 	}

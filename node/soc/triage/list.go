@@ -133,7 +133,7 @@ func (svc *Service) List(ctx context.Context, me Person, f Filter) (Listing, err
 // that come from one network request share a row. With q.By, the page holds buckets instead of groups.
 func (svc *Service) Search(ctx context.Context, me Person, q Query) (Listing, error) {
 	now := time.Now().UTC()
-	order, err := newOrder(&q, svc.clockOffsets())
+	sortOrder, err := newOrder(&q, svc.clockOffsets())
 	if err != nil {
 		return Listing{}, err
 	}
@@ -142,9 +142,9 @@ func (svc *Service) Search(ctx context.Context, me Person, q Query) (Listing, er
 		return out, err
 	}
 	if q.By != "" {
-		out.fillBuckets(rows, &q, order, now)
+		out.fillBuckets(rows, &q, sortOrder, now)
 	} else {
-		out.fillRows(rows, &q, order, now)
+		out.fillRows(rows, &q, sortOrder, now)
 	}
 	return out, nil
 }
@@ -156,8 +156,8 @@ type row struct {
 	state  State
 }
 
-// withStatus returns a copy of the group with its current status.
-func (r row) withStatus(now time.Time) Group {
+// groupWithStatus returns a copy of the group with its current status.
+func (r row) groupWithStatus(now time.Time) Group {
 	g := *r.group
 	g.Status = r.status.current(now, r.group)
 	return g
@@ -165,7 +165,7 @@ func (r row) withStatus(now time.Time) Group {
 
 // selectRows returns the groups that match a filter, and a listing with their statistics.
 func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now time.Time) ([]row, Listing, error) {
-	m, err := newMatcher(me, f)
+	matcher, err := newMatcher(me, f)
 	if err != nil {
 		return nil, Listing{}, err
 	}
@@ -186,39 +186,39 @@ func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now ti
 	for i := range min(histogramBars, (span+step-1)/step) {
 		out.Bars = append(out.Bars, Bar{At: out.From.Add(i * step)})
 	}
-	rows, err := svc.filterGroups(m, groups, now, func(g *Group) { out.addToHistogram(g, step) })
-	out.Total, out.Facets = len(rows), m.facets.tallies()
+	rows, err := svc.filterGroups(matcher, groups, now, func(g *Group) { out.addToHistogram(g, step) })
+	out.Total, out.Facets = len(rows), matcher.facets.tallies()
 	return rows, out, err
 }
 
 // fillRows fills the listing with one page of groups.
-func (l *Listing) fillRows(rows []row, q *Query, o *order, now time.Time) {
-	page := newPage[[]row](o, q.Limit)
-	count := 0
+func (l *Listing) fillRows(rows []row, q *Query, sortOrder *order, now time.Time) {
+	page := newPage[[]row](sortOrder, q.Limit)
+	lineCount := 0
 	// A line is one displayed row: a single group or, with Fold, all groups of one request.
 	lines := slices.Chunk(rows, 1)
 	if q.Fold {
 		lines = foldRequests(rows)
 	}
 	for line := range lines {
-		count++
-		page.offer(o.rowPosition(line), line)
+		lineCount++
+		page.offer(sortOrder.rowPosition(line), line)
 	}
 	var shown [][]row
 	// The callback returns the number of groups in a line, because a page also limits its total number of groups.
 	shown, l.Next = page.finish(func(line []row) int { return len(line) })
 	l.Groups = make([]Group, len(shown))
 	for i, line := range shown {
-		l.Groups[i] = line[0].withStatus(now)
+		l.Groups[i] = line[0].groupWithStatus(now)
 		for _, r := range line[1:] {
 			if l.Folded == nil {
 				l.Folded = map[ID][]Group{}
 			}
-			l.Folded[line[0].group.ID] = append(l.Folded[line[0].group.ID], r.withStatus(now))
+			l.Folded[line[0].group.ID] = append(l.Folded[line[0].group.ID], r.groupWithStatus(now))
 		}
 	}
 	if q.Fold {
-		l.Rows = count
+		l.Rows = lineCount
 	}
 }
 
@@ -278,11 +278,11 @@ func (l *Listing) addToHistogram(g *Group, step time.Duration) {
 	lastBar := -1
 	from := l.From.UnixNano()
 	to := l.To.UnixNano()
-	for at := range g.alertTimes {
-		if at < from || at > to {
+	for alertTime := range g.alertTimes {
+		if alertTime < from || alertTime > to {
 			continue
 		}
-		if bar := min(int((at-from)/int64(step)), len(l.Bars)-1); bar > lastBar {
+		if bar := min(int((alertTime-from)/int64(step)), len(l.Bars)-1); bar > lastBar {
 			l.Bars[bar].Levels[g.Level-1]++
 			lastBar = bar
 		}

@@ -15,18 +15,18 @@ import (
 // for whose values the list shows counts. Three conditions of the filter are left to the caller: the scope, the time
 // range and the restriction to one correlated attack.
 type matcher struct {
-	user   Person
-	filter *Filter
-	terms  []termMatcher
-	bucket func(*Group) bool // selects the groups of one rule, attacker, victim or asset; nil: any
-	source netip.Prefix      // zero: any
-	target netip.Prefix
-	facets *facets
-	text   []byte // buffer reused for each group
+	user     Person
+	filter   *Filter
+	terms    []termMatcher
+	inBucket func(*Group) bool // selects the groups of one rule, attacker, victim or asset; nil: any
+	source   netip.Prefix      // zero: any
+	target   netip.Prefix
+	facets   *facets
+	text     []byte // buffer reused for each group
 }
 
-func newMatcher(me Person, f *Filter) (m *matcher, err error) {
-	m = &matcher{user: me, filter: f, terms: parseTerms(f.Text), facets: newFacets(f)}
+func newMatcher(user Person, f *Filter) (m *matcher, err error) {
+	m = &matcher{user: user, filter: f, terms: parseTerms(f.Text), facets: newFacets(f)}
 	m.source, err = parseNetwork("source", f.Source)
 	if err != nil {
 		return m, err
@@ -36,7 +36,7 @@ func newMatcher(me Person, f *Filter) (m *matcher, err error) {
 		return m, err
 	}
 	if f.Bucket != "" {
-		m.bucket, err = bucketPredicate(f.Bucket)
+		m.inBucket, err = bucketPredicate(f.Bucket)
 	}
 	return m, err
 }
@@ -73,7 +73,7 @@ func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onM
 			inNetwork(m.source, g.Source) &&
 			inNetwork(m.target, g.Target) &&
 			(len(f.IDs) == 0 || slices.Contains(f.IDs, string(g.ID))) &&
-			(m.bucket == nil || m.bucket(g)) &&
+			(m.inBucket == nil || m.inBucket(g)) &&
 			m.matchesText(g) &&
 			(f.System == "" || systemOf(g) == f.System)
 		return !keep
@@ -84,13 +84,13 @@ func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onM
 	}
 	rows := make([]row, 0, len(groups))
 	for i, g := range groups {
-		s := statuses[i].current(now, g)
+		current := statuses[i].current(now, g)
 		// Mine selects the groups that are assigned to this user, or to everyone at the user's site.
-		if f.Mine && (s.Holder == nil || !s.Holder.covers(m.user)) {
+		if f.Mine && (current.Holder == nil || !current.Holder.covers(m.user)) {
 			continue
 		}
-		if m.facets.countAndMatch(g, s.State) {
-			rows = append(rows, row{group: g, status: statuses[i], state: s.State})
+		if m.facets.countAndMatch(g, current.State) {
+			rows = append(rows, row{group: g, status: statuses[i], state: current.State})
 			onMatch(g)
 		}
 	}

@@ -42,7 +42,7 @@ type Orders struct {
 	IsLeader  func() bool // only the leader issues documents
 
 	logPosition     uint64
-	stale           map[ID]bool  // alert groups whose acts must be read again
+	staleGroups     map[ID]bool  // alert groups whose acts must be read again
 	active          map[ID][]Act // by alert group: the acts whose orders are in force
 	issued          map[Document]string
 	issuedReadAt    time.Time          // when issued was last read; zero means that it is stale
@@ -57,12 +57,12 @@ const ordersPollInterval = 5 * time.Second
 // site below holds other orders than this site has issued, in which case the document is issued again.
 const compareInterval = time.Minute
 
-const documentHead = "# Written from what people have decided about alerts. Change it there, not here.\n"
+const documentHeader = "# Written from what people have decided about alerts. Change it there, not here.\n"
 
 // Run keeps the documents current until ctx ends.
 func (o *Orders) Run(ctx context.Context) error {
 	o.logPosition = 0
-	o.stale = map[ID]bool{}
+	o.staleGroups = map[ID]bool{}
 	o.active = map[ID][]Act{}
 	o.issued = map[Document]string{}
 	o.issuedReadAt = time.Time{}
@@ -97,11 +97,11 @@ func (o *Orders) publish(ctx context.Context) error {
 	if err := o.refreshActive(); err != nil {
 		return err
 	}
-	lines := map[Document][]string{}
+	linesByDocument := map[Document][]string{}
 	// Start with the documents already issued, so that one whose orders have all ended is reissued empty.
 	for d := range o.issued {
 		if o.tree.Contains(o.Log.Site, d.Site) {
-			lines[d] = nil
+			linesByDocument[d] = nil
 		}
 	}
 	for id, list := range o.active {
@@ -113,12 +113,12 @@ func (o *Orders) publish(ctx context.Context) error {
 			if d.Kind == policy.KindBlocklist {
 				line += policy.Until(a.Order.Until)
 			}
-			lines[d] = append(lines[d], line+"\n")
+			linesByDocument[d] = append(linesByDocument[d], line+"\n")
 		}
 	}
-	for d, list := range lines {
+	for d, list := range linesByDocument {
 		slices.Sort(list)
-		if body := documentHead + strings.Join(slices.Compact(list), ""); body != o.issued[d] {
+		if body := documentHeader + strings.Join(slices.Compact(list), ""); body != o.issued[d] {
 			if err := o.Publisher.Issue(ctx, d, body); err != nil {
 				return fmt.Errorf("issue %s for %s: %w", d.Kind, d.Site, err)
 			}
@@ -143,7 +143,7 @@ func (o *Orders) refreshActive() (err error) {
 	o.logPosition, err = o.Log.Changes(o.logPosition, func(c acts.Case, origin identity.Site) {
 		// Ignore acts from sites of a lower tier, which can neither give nor undo this site's orders.
 		if c.Topic == topic && !topology.Outranks(o.Log.Site, origin) {
-			o.stale[idOf(c)] = true
+			o.staleGroups[idOf(c)] = true
 		}
 	})
 	if err != nil {
@@ -162,14 +162,14 @@ func (o *Orders) refreshActive() (err error) {
 	for id, list := range o.active {
 		o.active[id] = slices.DeleteFunc(list, isInactive)
 	}
-	for id := range o.stale {
+	for id := range o.staleGroups {
 		read, err := o.Log.Read(id.asCase())
 		if err != nil {
 			return err
 		}
 		// Read returns one list of acts for each case, so read[0] holds the acts of this group.
 		o.active[id] = slices.DeleteFunc(deriveHistory(read[0]).acts, isInactive)
-		delete(o.stale, id)
+		delete(o.staleGroups, id)
 	}
 	maps.DeleteFunc(o.active, func(id ID, list []Act) bool {
 		return len(list) == 0 || !o.tree.Contains(o.Log.Site, id.asCase().Home)
@@ -179,18 +179,18 @@ func (o *Orders) refreshActive() (err error) {
 
 // lineOf returns the document that an act's order belongs in, and the order's line in it.
 func lineOf(site identity.Site, a *Act) (Document, string) {
-	o := a.Order
+	order := a.Order
 	if a.Verb == Block {
-		return Document{Kind: policy.KindBlocklist, Site: site}, o.Source + " at " + site.String()
+		return Document{Kind: policy.KindBlocklist, Site: site}, order.Source + " at " + site.String()
 	}
 	return Document{Kind: policy.KindSuppress, Site: site}, policy.Suppression{
 		Site:      site.String(),
-		Detector:  o.Detector,
-		Rule:      o.Rule,
-		Indicator: o.Indicator,
-		Entity:    o.Entity,
-		Source:    o.Source,
-		Target:    o.Target,
-		Until:     o.Until,
+		Detector:  order.Detector,
+		Rule:      order.Rule,
+		Indicator: order.Indicator,
+		Entity:    order.Entity,
+		Source:    order.Source,
+		Target:    order.Target,
+		Until:     order.Until,
 	}.String()
 }

@@ -14,7 +14,7 @@ type topN[T any] struct {
 	compare func(a, b *T) int
 	limit   int
 	items   []T
-	more    bool // some items were dropped; once it is set, the first limit items are in sorted order
+	dropped bool // some items were dropped; once it is set, the first limit items are in sorted order
 }
 
 // offer adds an item, unless it is already known to sort after the first limit items. It trims only when the buffer
@@ -23,7 +23,7 @@ func (t *topN[T]) offer(item T) {
 	t.items = append(t.items, item)
 	// The item is appended before it is compared, because passing &item to compare would move it to the heap.
 	newIndex := len(t.items) - 1
-	sortsAfterKept := t.more && t.compare(&t.items[newIndex], &t.items[t.limit-1]) > 0
+	sortsAfterKept := t.dropped && t.compare(&t.items[newIndex], &t.items[t.limit-1]) > 0
 	if sortsAfterKept {
 		t.items = t.items[:newIndex]
 	} else if len(t.items) > 2*t.limit {
@@ -39,7 +39,7 @@ func (t *topN[T]) trim() {
 	})
 	if len(t.items) > t.limit {
 		t.items = t.items[:t.limit]
-		t.more = true
+		t.dropped = true
 	}
 }
 
@@ -81,17 +81,17 @@ func (p *page[T]) offer(pos position, item T) {
 
 // finish returns the page's items and the cursor of the next page, which is "" on the last page. size returns the
 // number of groups in an item.
-func (p *page[T]) finish(size func(T) int) (items []T, next string) {
+func (p *page[T]) finish(groupCount func(T) int) (items []T, next string) {
 	p.top.trim()
 	groups := 0
 	for _, it := range p.top.items {
-		groups += size(it.item)
+		groups += groupCount(it.item)
 		if groups > max(pageGroupsMax, p.top.limit) {
 			break
 		}
 		items = append(items, it.item)
 	}
-	if p.top.more || len(items) < len(p.top.items) {
+	if p.top.dropped || len(items) < len(p.top.items) {
 		next = p.order.cursor(&p.top.items[len(items)-1].position)
 	}
 	return items, next
@@ -103,17 +103,17 @@ const defaultOrder = "-time-desc"
 // cursor encodes a position as a page token: TIME.ID for the default order, and otherwise the order's name, a dot, and
 // the position in base64.
 func (o *order) cursor(p *position) string {
-	if o.name == defaultOrder {
-		return fmt.Sprintf("%d.%s", p.at, p.id)
+	if o.cursorTag == defaultOrder {
+		return fmt.Sprintf("%d.%s", p.lastAlertAt, p.id)
 	}
-	head := cursorHead{Missing: p.missing, High: p.high, Low: p.low, At: p.at, Text: uint16(len(p.text))}
-	b, _ := binary.Append(nil, binary.BigEndian, head) // encoding a fixed-size value cannot fail
-	return o.name + "." + base64.RawURLEncoding.EncodeToString(append(b, p.text+p.id...))
+	header := cursorHeader{Missing: p.missing, High: p.high, Low: p.low, At: p.lastAlertAt, Text: uint16(len(p.text))}
+	b, _ := binary.Append(nil, binary.BigEndian, header) // encoding a fixed-size value cannot fail
+	return o.cursorTag + "." + base64.RawURLEncoding.EncodeToString(append(b, p.text+p.id...))
 }
 
-// cursorHead is the fixed-size start of a cursor. Missing, High and Low are the fields of the sort key, and At is the
+// cursorHeader is the fixed-size start of a cursor. Missing, High and Low are the fields of the sort key, and At is the
 // position's time. Text is the length of the sort key's text, which follows the head. The ID comes last.
-type cursorHead struct {
+type cursorHeader struct {
 	Missing   bool
 	High, Low uint64
 	At        int64
@@ -123,24 +123,24 @@ type cursorHead struct {
 var errCursor = fmt.Errorf("%w: after is not the \"next\" of a page", ErrInvalid)
 
 func (o *order) readCursor(cursor string) (*position, error) {
-	head, rest, _ := strings.Cut(cursor, ".")
-	if o.name == defaultOrder {
-		at, err := strconv.ParseInt(head, 10, 64)
+	prefix, rest, _ := strings.Cut(cursor, ".")
+	if o.cursorTag == defaultOrder {
+		at, err := strconv.ParseInt(prefix, 10, 64)
 		if err != nil {
 			return nil, errCursor
 		}
-		return &position{sortKey: numberKey(at), at: at, id: rest}, nil
+		return &position{sortKey: numberKey(at), lastAlertAt: at, id: rest}, nil
 	}
 	b, err := base64.RawURLEncoding.DecodeString(rest)
-	if err != nil || head != o.name {
+	if err != nil || prefix != o.cursorTag {
 		return nil, errCursor
 	}
-	var h cursorHead
-	n, err := binary.Decode(b, binary.BigEndian, &h)
-	if err != nil || n+int(h.Text) > len(b) {
+	var header cursorHeader
+	headerLen, err := binary.Decode(b, binary.BigEndian, &header)
+	if err != nil || headerLen+int(header.Text) > len(b) {
 		return nil, errCursor
 	}
-	textEnd := n + int(h.Text)
-	key := sortKey{missing: h.Missing, high: h.High, low: h.Low, text: string(b[n:textEnd])}
-	return &position{sortKey: key, at: h.At, id: string(b[textEnd:])}, nil
+	textEnd := headerLen + int(header.Text)
+	key := sortKey{missing: header.Missing, high: header.High, low: header.Low, text: string(b[headerLen:textEnd])}
+	return &position{sortKey: key, lastAlertAt: header.At, id: string(b[textEnd:])}, nil
 }

@@ -71,20 +71,20 @@ func (g *Group) provesCompromise() bool {
 // a group for which provesCompromise is true; the earliest one is recorded. Without such a proof it returns g itself. g
 // is never modified, because groups are shared among readers.
 func (g *Group) withOutcomeFrom(proofs []*Group) *Group {
-	var found *Group
+	var earliestProof *Group
 	for _, p := range proofs {
 		follows := p.ID != g.ID && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followUpWindow
-		if follows && (found == nil || p.First.Before(found.First)) {
-			found = p
+		if follows && (earliestProof == nil || p.First.Before(earliestProof.First)) {
+			earliestProof = p
 		}
 	}
-	if found == nil {
+	if earliestProof == nil {
 		return g
 	}
-	raised := *g
-	raised.Outcome = alert.OutcomeSucceeded
-	raised.OutcomeFrom = found.ID
-	return &raised
+	upgraded := *g
+	upgraded.Outcome = alert.OutcomeSucceeded
+	upgraded.OutcomeFrom = earliestProof.ID
+	return &upgraded
 }
 
 // proofsMax limits the proofs that are examined for one pair.
@@ -92,22 +92,22 @@ const proofsMax = 64
 
 // upgradeOutcomes looks in searched for groups that prove a compromise. Each attempt in groups that is followed by such
 // a proof is replaced with a copy marked as succeeded. Groups marked as false positives do not count as proof.
-func (svc *Service) upgradeOutcomes(groups, searched []*Group) error {
-	var candidates []*Group
-	for _, g := range searched {
+func (svc *Service) upgradeOutcomes(groups, proofCandidates []*Group) error {
+	var compromises []*Group
+	for _, g := range proofCandidates {
 		if g.provesCompromise() {
-			candidates = append(candidates, g)
+			compromises = append(compromises, g)
 		}
 	}
-	if len(candidates) == 0 {
+	if len(compromises) == 0 {
 		return nil
 	}
-	statuses, err := svc.statusesOf(candidates)
+	statuses, err := svc.statusesOf(compromises)
 	if err != nil {
 		return err
 	}
 	proofs := map[pair][]*Group{}
-	for i, g := range candidates {
+	for i, g := range compromises {
 		if s := statuses[i]; (s == nil || s.State != StateFalsePositive) && len(proofs[g.pair()]) < proofsMax {
 			proofs[g.pair()] = append(proofs[g.pair()], g)
 		}

@@ -311,7 +311,7 @@ func TestTheAuditNamesWhatIsBlocked(t *testing.T) {
 func FuzzCursor(f *testing.F) {
 	o := must(newOrder(&Query{Sort: "title"}, nil))
 	f.Add(o.cursor(&position{textKey("a.b"), -1, "id"}))
-	f.Add(o.name + ".AAAA")
+	f.Add(o.cursorTag + ".AAAA")
 	f.Fuzz(func(t *testing.T, cursor string) {
 		if p, err := o.readCursor(cursor); err == nil && *must(o.readCursor(o.cursor(p))) != *p {
 			t.Errorf("%+v", p)

@@ -87,15 +87,15 @@ func (svc *Service) Group(ctx context.Context, id ID) (Group, []Act, error) {
 	}
 	// Another group between the same attacker and victim may show that this attempt succeeded.
 	if found.canStillSucceed() {
-		one := []*Group{found} // upgradeOutcomes returns its result by replacing slice elements
+		single := []*Group{found} // upgradeOutcomes returns its result by replacing slice elements
 		candidates, err := svc.possibleProofs(ctx, found)
 		if err == nil {
-			err = svc.upgradeOutcomes(one, candidates)
+			err = svc.upgradeOutcomes(single, candidates)
 		}
 		if err != nil {
 			return Group{}, nil, err
 		}
-		found = one[0]
+		found = single[0]
 	}
 	// The log files acts by case, and each group is one case. Read returns one list of acts per requested case.
 	read, err := svc.cfg.Log.Read(id.asCase())

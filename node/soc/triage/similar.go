@@ -132,38 +132,38 @@ func (r resemblance) compare(b resemblance) int {
 
 // bestMatches returns the most similar group of each other actor, best first.
 func bestMatches(g *Group, rows []row) []resemblance {
-	self := g.actor()
-	byTitle := map[string]string{}
+	ownActor := g.actor()
+	toolByTitle := map[string]string{}
 	best := map[actor]resemblance{}
-	tool := g.tool(byTitle)
-	byRules := ruleOverlaps(self, rows)
-	var payload, theirs correlate.Sketch
+	tool := g.tool(toolByTitle)
+	overlapByActor := ruleOverlaps(ownActor, rows)
+	var payload, otherPayload correlate.Sketch
 	payload.Set(g.Payload)
 	for _, r := range rows {
 		otherActor := r.group.actor()
 		found := resemblance{row: r}
-		if otherActor == self || otherActor.name == "" {
+		if otherActor == ownActor || otherActor.name == "" {
 			continue
 		}
 		if g.Payload != "" && r.group.Payload != "" {
-			theirs.Set(r.group.Payload)
-			found.similarity = payload.Similarity(&theirs)
+			otherPayload.Set(r.group.Payload)
+			found.similarity = payload.Similarity(&otherPayload)
 		}
 		switch {
 		// SimilarFrom is the lowest percentage that counts as similar.
 		case found.similarity >= correlate.SimilarFrom:
 			found.reason = ByPayload
-		case tool != "" && r.group.tool(byTitle) == tool:
+		case tool != "" && r.group.tool(toolByTitle) == tool:
 			found.reason = ByTool
 			found.similarity = 100
 			found.tool = tool
-		case byRules[otherActor] > 0 && r.group.Detector == g.Detector && r.group.Rule == g.Rule:
+		case overlapByActor[otherActor] > 0 && r.group.Detector == g.Detector && r.group.Rule == g.Rule:
 			found.reason = ByRules
-			found.similarity = byRules[otherActor]
+			found.similarity = overlapByActor[otherActor]
 		default:
 			continue
 		}
-		if before, ok := best[otherActor]; !ok || found.compare(before) < 0 {
+		if previousBest, ok := best[otherActor]; !ok || found.compare(previousBest) < 0 {
 			best[otherActor] = found
 		}
 	}
@@ -172,7 +172,7 @@ func bestMatches(g *Group, rows []row) []resemblance {
 
 // ruleOverlaps returns the actors that triggered nearly the same signatures and Sigma rules as self, as two runs of one
 // tool do, with the overlap in percent. Other detectors have too few rules to distinguish tools.
-func ruleOverlaps(self actor, rows []row) map[actor]int {
+func ruleOverlaps(ownActor actor, rows []row) map[actor]int {
 	type hit struct {
 		actor
 		rule string
@@ -189,13 +189,13 @@ func ruleOverlaps(self actor, rows []row) map[actor]int {
 	for h := range hits {
 		t := tallies[h.actor]
 		t.all++
-		if hits[hit{self, h.rule}] {
+		if hits[hit{ownActor, h.rule}] {
 			t.common++
 		}
 		tallies[h.actor] = t
 	}
 	for otherActor, t := range tallies {
-		overlap := correlate.Overlap(t.common, t.all, tallies[self].all)
+		overlap := correlate.Overlap(t.common, t.all, tallies[ownActor].all)
 		if t.common >= commonRulesMin && overlap >= correlate.SimilarFrom {
 			out[otherActor] = overlap
 		}

@@ -76,15 +76,15 @@ func outcomeKey(o alert.Outcome) sortKey {
 // request. A bucket sums up the groups that share a rule, an attacker, a victim or an asset.
 type position struct {
 	sortKey
-	at int64
-	id string
+	lastAlertAt int64
+	id          string
 }
 
 // order holds the sort order of a query and the position at which its page begins.
 type order struct {
-	name         string // identifies the order in a paging cursor
+	cursorTag    string // identifies the order in a paging cursor
 	by           string // the attribute by which groups are put into buckets; "" for a list of rows
-	sort         string // the sorted column
+	column       string // the sorted column
 	descending   bool
 	clockOffsets ClockOffsets
 	after        *position // the page begins after this position; nil for the first page
@@ -101,27 +101,27 @@ var (
 )
 
 func newOrder(q *Query, offsets ClockOffsets) (o *order, err error) {
-	o = &order{by: q.By, sort: cmp.Or(string(q.Sort), "time"), clockOffsets: offsets}
+	o = &order{by: q.By, column: cmp.Or(string(q.Sort), "time"), clockOffsets: offsets}
 	sorts := rowSorts
 	if q.By != "" {
 		sorts = bucketSorts
-		o.sort = cmp.Or(string(q.Sort), "level")
+		o.column = cmp.Or(string(q.Sort), "level")
 	}
 	switch {
 	case q.By != "" && groupings[q.By] == nil:
 		return nil, fmt.Errorf("%w: by must be rule, attacker, victim or asset", ErrInvalid)
 	case q.By != "" && q.Fold:
 		return nil, fmt.Errorf("%w: fold and by exclude each other", ErrInvalid)
-	case !slices.Contains(sorts, o.sort):
+	case !slices.Contains(sorts, o.column):
 		return nil, fmt.Errorf("%w: this list sorts by one of %s", ErrInvalid, strings.Join(sorts, ", "))
 	}
 	o.descending = q.Order == "desc"
 	if q.Order == "" {
-		o.descending = slices.Contains(descendingByDefault, o.sort)
+		o.descending = slices.Contains(descendingByDefault, o.column)
 	}
-	o.name = q.By + "-" + o.sort + "-asc"
+	o.cursorTag = q.By + "-" + o.column + "-asc"
 	if o.descending {
-		o.name = q.By + "-" + o.sort + "-desc"
+		o.cursorTag = q.By + "-" + o.column + "-desc"
 	}
 	if q.After != "" {
 		o.after, err = o.readCursor(q.After)
@@ -142,8 +142,8 @@ func (o *order) compare(a, b *position) int {
 		return -c
 	case c != 0:
 		return c
-	case a.at != b.at:
-		return cmp.Compare(b.at, a.at)
+	case a.lastAlertAt != b.lastAlertAt:
+		return cmp.Compare(b.lastAlertAt, a.lastAlertAt)
 	}
 	return strings.Compare(a.id, b.id)
 }
@@ -180,10 +180,10 @@ func (g *Group) titleKey(chinese bool) sortKey {
 // that the outcome is the most severe one of all groups.
 func (o *order) rowPosition(foldedGroups []row) position {
 	g := foldedGroups[0].group
-	p := position{at: o.clockOffsets.lastAlertTime(g), id: string(g.ID)}
-	switch o.sort {
+	p := position{lastAlertAt: o.clockOffsets.lastAlertTime(g), id: string(g.ID)}
+	switch o.column {
 	case "time":
-		p.sortKey = numberKey(p.at)
+		p.sortKey = numberKey(p.lastAlertAt)
 	case "level":
 		p.sortKey = levelKey(g.Level)
 	case "count":
@@ -195,16 +195,16 @@ func (o *order) rowPosition(foldedGroups []row) position {
 		}
 		p.sortKey = outcomeKey(mostSevere)
 	case "title", "title_zh":
-		p.sortKey = g.titleKey(o.sort == "title_zh")
+		p.sortKey = g.titleKey(o.column == "title_zh")
 	case "rule":
 		p.sortKey = ruleKey(g)
 	case "attacker":
-		from, _ := g.Parties()
-		p.sortKey = addressKey(from)
+		attacker, _ := g.Parties()
+		p.sortKey = addressKey(attacker)
 		p.missing = g.Attacker == ""
 	case "victim":
-		_, to := g.Parties()
-		p.sortKey = addressKey(cmp.Or(to, g.Entity))
+		_, victim := g.Parties()
+		p.sortKey = addressKey(cmp.Or(victim, g.Entity))
 		p.missing = g.victim() == ""
 	case "asset":
 		p.sortKey = textKey(g.Asset)
@@ -224,11 +224,11 @@ func ruleKey(g *Group) sortKey {
 	return sortKey{missing: g.Rule == "", high: 1 << 32, text: g.Rule}
 }
 
-func (o *order) bucketPosition(b *bucket) position {
-	p := position{at: b.at, id: b.key.scope + ":" + b.key.value}
-	switch o.sort {
+func (o *order) bucketPosition(b *bucketTotals) position {
+	p := position{lastAlertAt: b.newestAt, id: b.key.scope + ":" + b.key.value}
+	switch o.column {
 	case "time":
-		p.sortKey = numberKey(b.at)
+		p.sortKey = numberKey(b.newestAt)
 	case "level": // within a level, the largest first
 		p.sortKey = levelKey(b.level)
 		p.low = uint64(b.groups)
@@ -244,7 +244,7 @@ func (o *order) bucketPosition(b *bucket) position {
 		// The sort is "name" or "name_zh".
 		switch o.by {
 		case "rule":
-			p.sortKey = b.newest.group.titleKey(o.sort == "name_zh")
+			p.sortKey = b.newest.group.titleKey(o.column == "name_zh")
 		case "asset":
 			p.sortKey = textKey(b.key.value)
 		default:

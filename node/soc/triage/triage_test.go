@@ -186,7 +186,7 @@ func TestOrdersComeAndGo(t *testing.T) {
 		expect := func(kind, want string) {
 			t.Helper()
 			synctest.Wait()
-			if got, _, _ := strings.Cut(strings.TrimPrefix(must(o.Issued(ctx))[Document{kind, county}], documentHead),
+			if got, _, _ := strings.Cut(strings.TrimPrefix(must(o.Issued(ctx))[Document{kind, county}], documentHeader),
 				" #"); got != want {
 				t.Errorf("%s is %q, want %q", kind, got, want)
 			}

@@ -82,7 +82,7 @@ func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waitin
 	topGroups.trim()
 	out.First = make([]Group, len(topGroups.items))
 	for i, r := range topGroups.items {
-		out.First[i] = r.withStatus(now)
+		out.First[i] = r.groupWithStatus(now)
 	}
 	return out, nil
 }
