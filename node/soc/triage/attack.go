@@ -13,20 +13,23 @@ import (
 
 const (
 	attacksMax      = 20
-	maxListedGroups = 50 // groups listed for one attack; an incident accepts the same number at once
+	maxListedGroups = 50 // limit on the groups that are listed for one attack; as many groups can be added to an incident at once
 )
 
 // Attack is a set of alert groups that are related by their hosts and attack stages. A group aggregates similar alerts.
 // A stage, such as reconnaissance or exfiltration, is how far the attack has advanced. An Attack has no state of its
 // own: analysts' actions apply to its groups.
 type Attack struct {
+	// ID is the ID of the attack's first group.
 	ID ID `json:"id" doc:"that of its first group"`
-	// Level is that of the most severe group (1 is critical, 4 is low), unless the attack is a breach (see Breached). A
-	// breach has at least the severity of level 2, and has level 1 once it spans four stages.
-	Level     int  `json:"level" doc:"of its gravest group; a breach is at least 2, and 1 from four stages on"`
+	// Level is the level of the most severe group, from 1 (critical) to 4 (low). A breach (see Breached) can be more
+	// severe than its groups: its level is 2 or 1, and always 1 once it spans four stages.
+	Level int `json:"level" doc:"of its gravest group; a breach is at least 2, and 1 from four stages on"`
+	// Escalated reports whether Level is more severe than the level of every group.
 	Escalated bool `json:"raised,omitempty" doc:"the level is graver than that of any of its groups"`
 	// Breached reports whether the attack reached a stage beyond mere attempts.
-	Breached   bool              `json:"breached" doc:"some stage lies beyond trying"`
+	Breached bool `json:"breached" doc:"some stage lies beyond trying"`
+	// Outcome is the most serious outcome among the groups.
 	Outcome    alert.Outcome     `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded" doc:"the gravest of its groups"`
 	Stages     []correlate.Stage `json:"stages" doc:"in the order in which they were reached"`
 	Attackers  []string          `json:"attackers,omitempty" doc:"the first 32"`
@@ -36,12 +39,16 @@ type Attack struct {
 	Last       time.Time         `json:"last"`
 	Alerts     uint64            `json:"alerts"`
 	Groups     int               `json:"groups"`
-	Open       int               `json:"open" doc:"groups that nobody has"`
-	Steps      []Group           `json:"steps" doc:"its groups by their first alert: at most 50, with some of every stage"`
+	// Open counts the groups that no analyst has taken or closed.
+	Open int `json:"open" doc:"groups that nobody has"`
+	// Steps lists the attack's groups in the order of their first alerts. It holds at most maxListedGroups, including
+	// some of every stage.
+	Steps []Group `json:"steps" doc:"its groups by their first alert: at most 50, with some of every stage"`
 }
 
-// Attacks lists the attacks in a time range. Its counts show how many alerts and groups were condensed into them. If
-// Partial is not zero, groups before that time are missing.
+// Attacks lists the most urgent attacks in a time range. Total counts all matching attacks, listed or not, and Breaches
+// counts the breaches among them. Groups counts the groups that match the filter, and Alerts counts the alerts in those
+// groups. If Partial is not zero, groups before that time are missing.
 type Attacks struct {
 	Attacks      []Attack  `json:"attacks" doc:"at most 20: breaches first, then by level, then the newest"`
 	Total        int       `json:"total"`
@@ -56,6 +63,7 @@ type Attacks struct {
 // select among these attacks: an attack is returned, with all its groups, if at least one of them matches. me is the
 // requesting user.
 func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, error) {
+	// After is a cursor for paging, which this list does not support.
 	if f.After != "" {
 		return Attacks{}, errNoPages
 	}
@@ -72,6 +80,7 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 	if err != nil {
 		return Attacks{}, err
 	}
+	// f.Attack is the ID of a group, and selects the attack that contains that group.
 	if f.Attack != "" {
 		groups = correlated.groupsInSameAttack(f.Attack)
 	}
@@ -122,8 +131,8 @@ func urgency(a *correlate.Attack) alert.Level {
 	return a.Level + alert.Low
 }
 
-// correlation is the result of joining groups into attacks. The Findings of each attack are indexes into rows, which
-// holds the groups with their status.
+// correlation is the result of joining groups into attacks. rows holds the groups with their status. Package correlate
+// calls a group a finding, so the Findings of each attack are indexes into rows.
 type correlation struct {
 	attacks []*correlate.Attack
 	rows    []row
@@ -137,7 +146,8 @@ func (svc *Service) correlate(groups []*Group, now time.Time) (correlated correl
 		return correlated, err
 	}
 	findings := make([]correlate.Finding, 0, len(groups))
-	// ahead holds how far each site's clock is ahead of this one's, so that all findings use the same clock.
+	// clockOffsets holds how far each site's clock is ahead of this one's. It is subtracted, so that all findings use
+	// the same clock.
 	clockOffsets := svc.clockOffsets()
 	correlated.rows = make([]row, 0, len(groups))
 	for i, g := range groups {
@@ -209,8 +219,9 @@ func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 			}
 		}
 		groupsPerStage[g.Stage]++
-		// If there are too many groups to list, each stage gets an equal share, so that a wide scan cannot crowd out
-		// the break-in. One extra share is for the groups whose stage is unknown.
+		// If there are too many groups to list, each stage gets an equal share of the list. The many groups of a wide
+		// scan then cannot displace the few groups of the intrusion itself. One extra share is for the groups whose
+		// stage is unknown.
 		if out.Groups <= maxListedGroups || groupsPerStage[g.Stage] <= maxListedGroups/(len(a.Stages)+1) {
 			out.Steps = append(out.Steps, g)
 		}

@@ -57,11 +57,12 @@ func (d *Decision) normalizeAddresses() error {
 	return nil
 }
 
-// addressOwner returns the name of the asset at address, which is the source or the target of g. It also reports
-// whether the address belongs to the site that raised the alerts (g.Origin).
+// addressOwner returns the name of the asset at address, which is the source or the target of the alert group g. It
+// also reports whether the address belongs to the site that raised the alerts (g.Origin).
 //
-// That site recorded both facts when it raised the alerts. Config.Owner covers assets registered since, and alerts from
-// older releases. In doubt, the address counts as the site's own; the user then merely has to confirm the block.
+// That site recorded the asset and the ownership in the alerts. Config.Owner is consulted too, to cover assets
+// registered since then and alerts from older releases. In doubt, the address counts as the site's own; the user then
+// merely has to confirm the block.
 func (svc *Service) addressOwner(g *Group, address string) (asset string, belongsToSite bool) {
 	if svc.cfg.Owner != nil {
 		asset, belongsToSite = svc.cfg.Owner(g.Origin, address)
@@ -80,7 +81,8 @@ func (svc *Service) addressOwner(g *Group, address string) (asset string, belong
 }
 
 // AddressIn returns the address in g that a block or an isolation applies to, or "" if the group does not determine
-// one.
+// one. An address that the decision names takes precedence. Otherwise a block applies to the attacker, or to the source
+// if the roles are unknown. An isolation applies to the site's own host.
 func (d *Decision) AddressIn(g *Group) string {
 	address, _ := g.Parties()
 	if d.Verb == Isolate {

@@ -11,9 +11,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Bucket aggregates the alert groups of one rule, attacker, victim or asset. Its ID can be passed as the query
-// parameter "bucket" to list those groups. Open counts the groups that no analyst has taken. Level and Outcome are the
-// most severe ones among the groups.
+// Bucket aggregates the alert groups of one rule, attacker, victim or asset. An alert group combines similar alerts.
+//
+// ID can be passed as the query parameter "bucket" to list the bucket's groups. Value is the rule, address or name that
+// they share. Site is set if Value is unique only within one site, as an asset, a name or a private address is. Open
+// counts the groups that no analyst has claimed. Level and Outcome are the most severe ones among the groups.
 type Bucket struct {
 	ID      string        `json:"id" doc:"as the parameter bucket, it lists these groups"`
 	Value   string        `json:"value" doc:"the rule, address or name; empty for the groups that have none"`
@@ -84,6 +86,8 @@ type bucketTotals struct {
 	newestAt            int64 // time of the newest group
 }
 
+// add counts a row, which is a group together with its triage status. lastAlertAt is the time of the group's newest
+// alert. Of two groups with the same time, the one with the lower ID counts as the newest.
 func (b *bucketTotals) add(r *row, lastAlertAt int64) {
 	g := r.group
 	if b.newest == nil || lastAlertAt > b.newestAt || (lastAlertAt == b.newestAt && g.ID < b.newest.group.ID) {
@@ -97,10 +101,12 @@ func (b *bucketTotals) add(r *row, lastAlertAt int64) {
 	b.alerts += g.Count
 	// A lower level is more severe.
 	b.level = min(b.level, g.Level)
+	// Graver returns the more severe of two outcomes.
 	b.outcome = b.outcome.Graver(g.Outcome)
 }
 
-// fillBuckets fills the listing with one page of buckets.
+// fillBuckets fills the listing with one page of buckets. It leaves l.Groups empty, and sets l.Rows to the number of
+// buckets on all pages.
 func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
 	keyOf := groupings[q.By]
 	byKey := make(map[bucketKey]*bucketTotals, len(rows)/2)
@@ -114,6 +120,7 @@ func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
 			byKey[key] = b
 			buckets = append(buckets, b)
 		}
+		// A group may come from another site. lastAlertTime converts its time to this site's clock.
 		b.add(&rows[i], o.clockOffsets.lastAlertTime(g))
 	}
 	// Offer every bucket with its sort position. The page keeps those that belong on it.

@@ -18,23 +18,30 @@ import (
 // ErrInvalid is wrapped by errors that reject a request as a whole.
 var ErrInvalid = errors.New("that cannot be done")
 
-// Decision is a user's request to apply an action to groups of alerts.
+// Decision is a user's request to do something with groups of alerts. Verb says what: take a group (assign it to
+// oneself), hand it over, mark it as a false positive, close or reopen it, block or isolate an address, or add a note.
+//
+// A decision results in one Action for each group that it changes. Once an Action is stored in the group's log, it has
+// an ID and is called an act. An Action may carry an Order, which is a block or a suppression to be enforced.
 type Decision struct {
-	Verb   Verb   `json:"verb" enum:"take,hand,false,close,reopen,block,isolate,note"`
-	Groups []ID   `json:"groups" minItems:"1" maxItems:"500"`
-	Text   string `json:"text,omitempty" maxLength:"1000" doc:"the note, or the reason; false needs one"`
+	Verb   Verb `json:"verb" enum:"take,hand,false,close,reopen,block,isolate,note"`
+	Groups []ID `json:"groups" minItems:"1" maxItems:"500"`
+	// Text is the note, or the reason for the decision. MarkFalsePositive and Note require it.
+	Text string `json:"text,omitempty" maxLength:"1000" doc:"the note, or the reason; false needs one"`
 	// To is the recipient for HandOver: a user of this site, or a site that can see the group.
 	To *Person `json:"to,omitempty" doc:"hand: somebody of this site, or a site that has the group"`
 	// Suppress applies to MarkFalsePositive. If it is set, the rule is also silenced at the group's site: for this
 	// source and target together ("pair"), for this source ("source"), or for this target ("target").
 	Suppress string `json:"suppress,omitempty" enum:"pair,source,target" doc:"false: also silence the rule at the group's site, for both its ends or for one"`
-	Hours    int    `json:"hours,omitempty" minimum:"1" maximum:"2160" doc:"how long a block (24) or a suppression (720) lasts"`
-	Override bool   `json:"over,omitempty" doc:"also where somebody else has the group, or has ended it"`
+	// Hours is the duration of a block or a suppression. The defaults are BlockHours and SuppressHours.
+	Hours int `json:"hours,omitempty" minimum:"1" maximum:"2160" doc:"how long a block (24) or a suppression (720) lasts"`
+	// Override applies the decision even to groups that someone else has taken or closed.
+	Override bool `json:"over,omitempty" doc:"also where somebody else has the group, or has ended it"`
 	// Address is the source or target address to block or isolate. It defaults to the attacker for Block and the victim
 	// for Isolate.
 	Address string `json:"address,omitempty" maxLength:"64" doc:"block, isolate: this end of the groups; without it, the attacker or the victim"`
-	// Confirm lists those of the site's own addresses that the user agrees to block or isolate. A request for an own
-	// address that is not listed is refused with the code "confirm".
+	// Confirm lists those of the site's own addresses that the user agrees to block or isolate. A request for another
+	// of the site's own addresses is refused with the code "confirm".
 	Confirm []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the site's own addresses that may be dropped; any other is refused with the code confirm"`
 }
 
@@ -55,8 +62,9 @@ type Outcome struct {
 
 // Receipt identifies an act (a recorded action on one group), so that it can be undone.
 type Receipt struct {
-	Group   ID     `json:"group" maxLength:"64"`
-	Act     string `json:"act" maxLength:"32"`
+	Group ID     `json:"group" maxLength:"64"`
+	Act   string `json:"act" maxLength:"32"`
+	// Address is the address that the act blocks or isolates, or whose block it undoes.
 	Address string `json:"address,omitempty" maxLength:"64" doc:"that is blocked or isolated, or whose block is undone"`
 }
 
@@ -67,7 +75,8 @@ type Refusal struct {
 	Text  string `json:"text"`
 	// Holder is the current assignee, for the code "held".
 	Holder *Person `json:"holder,omitempty" doc:"held: by whom"`
-	// Address and Asset identify the host concerned, for the codes "confirm" and "victim".
+	// Address and Asset identify the host concerned, for the codes "confirm" and "victim". Asset is the machine at that
+	// address.
 	Address string `json:"address,omitempty" doc:"confirm, victim: which"`
 	Asset   string `json:"asset,omitempty" doc:"and what stands there"`
 }
@@ -90,6 +99,7 @@ func (svc *Service) Decide(ctx context.Context, by Person, decision Decision) (O
 			return Outcome{}, err
 		}
 	}
+	// h is the history of group i. Its current status takes expired orders and newer alerts into account.
 	return svc.commitActions(ctx, decision.Verb, ids, func(i int, h history) (*Action, *Refusal) {
 		if groups[i] == nil {
 			return nil, refuse("unknown", "%v", ErrUnknown)
@@ -114,6 +124,7 @@ func (svc *Service) normalizeDecision(decision *Decision) error {
 		return fmt.Errorf("%w: %q requires a recipient, and no other action takes one", ErrInvalid, HandOver)
 	case decision.To == nil:
 		return nil
+	// A recipient without a name stands for a whole site.
 	case decision.To.Name == "":
 		site, err := identity.ParseSite(decision.To.Site.String())
 		if err != nil {
@@ -127,6 +138,7 @@ func (svc *Service) normalizeDecision(decision *Decision) error {
 		return err
 	}
 	recipient := Person{Site: cmp.Or(decision.To.Site, svc.cfg.Log.Site), Name: decision.To.Name}
+	// Find the user with this site and name.
 	i := slices.IndexFunc(people, recipient.covers)
 	if i < 0 {
 		return fmt.Errorf("%w: nobody named %q handles alerts at this site", ErrInvalid, decision.To.Name)
@@ -139,8 +151,8 @@ func (svc *Service) normalizeDecision(decision *Decision) error {
 // is already in the requested state.
 func (svc *Service) evaluateDecision(by Person, decision *Decision, group *Group, status Status) (*Action, *Refusal) {
 	action := &Action{Verb: decision.Verb, By: by, Text: decision.Text, To: decision.To}
-	// Acting on a group that is assigned to someone else needs Override, except for notes, blocks and isolations. The
-	// Holder is the assignee. It covers a user if it is that user, or that user's whole site.
+	// Acting on a group that is assigned to someone else needs Override, except for notes, blocks and isolations.
+	// Holder is the assignee. covers reports whether the assignee is the acting user, or that user's whole site.
 	if status.Holder != nil && !status.Holder.covers(by) && decision.Verb != Note && !decision.Verb.blocksAddress() {
 		action.Override = decision.Override
 		if !decision.Override {
@@ -164,6 +176,7 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, group *Group
 	case decision.Verb == HandOver && !svc.cfg.Log.Tree.Contains(decision.To.Site, group.Origin):
 		return nil, refuse("site", "%s does not see alerts of %s", decision.To.Site, group.Origin)
 	case decision.Verb == Close:
+		// Record how far the group had got. A later alert or a higher count reopens it.
 		action.UpTo = group.Last
 		action.Count = group.Count
 	case decision.Verb.blocksAddress():
@@ -180,10 +193,12 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, group *Group
 		if refusal := svc.checkConfirmation(decision, group, address); refusal != nil {
 			return nil, refusal
 		}
-		// An isolation is recorded as a Block with the Isolate flag.
+		// An isolation is recorded as a Block with the Isolate flag. The order's Source is the address to block, even
+		// if it was the target of the alerts.
 		action.Verb = Block
 		action.Isolate = decision.Verb == Isolate
 		action.Order = &Order{GroupKey: GroupKey{Source: address}, Until: expiry(BlockHours)}
+	// The alerts of the detector "platform" come from a third-party platform, whose rules this site cannot suppress.
 	case decision.Suppress != "" && group.Detector == "platform":
 		return nil, refuse("foreign",
 			"a foreign platform has raised it, and takes no suppressions: change the rule there")
@@ -230,6 +245,7 @@ func (svc *Service) Undo(ctx context.Context, by Person, receipts []Receipt) (Ou
 		switch a := h.find(receipts[i].Act); {
 		case a == nil || a.Verb == Undo:
 			return nil, refuse("unknown", "it has no such act that could be undone")
+		// A site cannot undo the act of a site at a higher tier.
 		case !canUndo(svc.cfg.Log.Site, a):
 			return nil, refuse("above", "that was done at %s: ask there", a.By.Site)
 		case a.Undone:
@@ -275,6 +291,7 @@ func (svc *Service) draftActs(
 ) (out Outcome, drafts []acts.Draft, err error) {
 	out = Outcome{Done: []Receipt{}, Refused: []Refusal{}}
 	for i, id := range ids {
+		// The log keeps acts by case, and each group is one case. Read returns one list for each case that it is given.
 		actLists, err := svc.cfg.Log.Read(id.asCase())
 		if err != nil {
 			return out, nil, err
@@ -306,6 +323,8 @@ func (svc *Service) draftActs(
 				receipt.Address = undone.Order.Source
 			}
 			out.Done = append(out.Done, receipt)
+			// Seen lists the acts on which the draft is based. The commit fails with ErrChanged if they have changed
+			// since.
 			drafts = append(drafts, acts.Draft{Case: id.asCase(), Seen: actLists[0], Body: body, Expires: expires})
 		}
 	}

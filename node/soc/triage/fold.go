@@ -14,14 +14,14 @@ import (
 )
 
 const (
-	// maxRequestDuration is the maximum time between the packets of one request. Alerts carry no request ID, so a request is
-	// identified by connection and time.
+	// maxRequestDuration is the maximum time between the packets of one network request. Alerts carry no request ID, so
+	// a request is identified by connection and time.
 	maxRequestDuration = 100 * time.Millisecond
-	// maxSignatureLag is how long after a web attack the signatures of its request may match, because an exploited server
-	// can delay its response.
+	// maxSignatureLag is how long after a web attack alert a signature alert can still belong to the same request. The
+	// signature may match only on the response, which an exploited server can delay.
 	maxSignatureLag = time.Minute
-	// maxFoldedRows is the maximum number of rows that are folded into one. It equals the number of groups that can be
-	// added to an incident at once.
+	// maxFoldedRows is the maximum number of rows that are folded, that is, displayed together as one line. A row is a
+	// group of alerts with its status. The limit equals the number of groups that can be added to an incident at once.
 	maxFoldedRows = 50
 )
 
@@ -43,9 +43,8 @@ func (g *Group) isPerRequest() bool {
 	return g.Source != "" && g.Target != "" && (g.Detector == alert.Signature || g.Detector == webattack.Name)
 }
 
-// foldRequests yields all rows. A row is a group of alerts with its status. Rows whose newest alerts come from the same
-// network request are folded: they are yielded in one slice, with the most informative row first. Every other row is
-// yielded alone.
+// foldRequests yields all rows. Rows whose newest alerts come from the same network request are folded: they are
+// yielded in one slice, with the most informative row first. Every other row is yielded alone.
 func foldRequests(rows []row) iter.Seq[[]row] {
 	return func(yield func([]row) bool) {
 		folded := make([]bool, len(rows))
@@ -75,7 +74,8 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 // connectionRow is the key for sorting a row by connection and time. It is kept small, because there may be a hundred
 // thousand to sort.
 type connectionRow struct {
-	// the connection's hash plus the index of the group's state, so that groups in different states are never folded
+	// connection is the group's connectionHash plus the index of its triage state. Groups in different states thus get
+	// different values, and are never folded together.
 	connection uint64
 	packetTime int64
 	rowIndex   int
@@ -87,6 +87,8 @@ func byConnection(rows []row) []connectionRow {
 	for i, r := range rows {
 		if g := r.group; g.isPerRequest() {
 			sorted = append(sorted, connectionRow{
+				// g.keys caches connectionHash and specificity. g.Packet is the packet time of the group's newest
+				// alert.
 				connection: g.keys.connection + uint64(slices.Index(stateOrder, r.state)),
 				packetTime: g.Packet.UnixNano(),
 				rowIndex:   i,
@@ -126,6 +128,7 @@ func countSameRequest(sorted []connectionRow, rows []row) (n int) {
 	return n
 }
 
+// mostInformativeFirst orders rows by severity, where a lower Level is more severe, and then by descending specificity.
 func mostInformativeFirst(x, y row) int {
 	a, b := x.group, y.group
 	if c := cmp.Or(cmp.Compare(a.Level, b.Level), cmp.Compare(b.keys.specificity, a.keys.specificity)); c != 0 {

@@ -19,7 +19,7 @@ import (
 const (
 	recentSpan       = 7 * day
 	groupsMax        = 120_000 // under a kilobyte each
-	storedPartsMax   = 100_000 // per query of the event store
+	storedPartsMax   = 100_000 // partial groups per query of the event store
 	storeCacheTTL    = time.Minute
 	maxCachedResults = 16
 	textMax          = 256 // bytes per text field of a group; the alert has the full text
@@ -55,7 +55,7 @@ func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 const truncationMark = "…"
 
 // recentGroups holds the groups of the last days in memory. It reads new alerts from the ledger lazily, when it is
-// queried.
+// queried. Its horizon is the time from which on it is complete. Older alerts have to be read from the event store.
 type recentGroups struct {
 	alerts    Alerts
 	maxGroups int
@@ -71,7 +71,7 @@ type recentGroups struct {
 	missedUpTo time.Time // alerts up to this time may have been dropped for lack of capacity
 }
 
-// catchUp reads new alerts and returns the horizon: groups may lack alerts older than that.
+// catchUp reads new alerts and returns the horizon. The caller holds mu.
 func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 	// The extra hour covers a browser that computes "the last 7 days" with a slower clock.
 	if since := dayOf(time.Now().Add(-recentSpan - time.Hour)); since.After(r.since) {
@@ -85,8 +85,8 @@ func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 		r.rebuildFreeList()
 	}
 	missed, err := r.alerts.ReadNew(ctx, r.since, func(part *Group) {
-		// Put the merged group in its old slot, or else in a free slot, or else at the end. Group.place is the 1-based
-		// slot index.
+		// Put the merged group in its old slot, or else in a free slot, or else at the end. Group.listIndex is the
+		// 1-based index of the slot.
 		if before, after := addPart(r.groups, part); before != nil {
 			r.list[before.listIndex-1] = after
 			after.listIndex = before.listIndex
@@ -108,8 +108,8 @@ func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 	return later(r.since, r.missedUpTo), err
 }
 
-// rebuildFreeList frees the slots of deleted groups. It does not compact the list: that would change Group.place in
-// groups that readers share.
+// rebuildFreeList frees the slots of deleted groups. It does not compact the list, because that would change
+// Group.listIndex in groups that readers share.
 func (r *recentGroups) rebuildFreeList() {
 	r.freeSlots = r.freeSlots[:0]
 	for i, g := range slices.Backward(r.list) {
@@ -150,6 +150,7 @@ func (r *recentGroups) evict() {
 		}
 		ranks[n] = append(ranks[n], g)
 	}
+	// Order the groups by rank, keep nine tenths of maxGroups, and remove the others.
 	for _, g := range slices.Concat(ranks...)[r.maxGroups*9/10:] {
 		delete(r.groups, g.ID)
 		r.evicted.Add(1)
@@ -176,7 +177,8 @@ func (r *recentGroups) find(ctx context.Context, id ID) (g *Group, horizon time.
 	return r.groups[id], horizon, err
 }
 
-// storeCache queries the event store and caches the results briefly, because facets and paging repeat the same query.
+// storeCache queries the event store and caches the results briefly, because the console repeats the same query for its
+// filter counts and for each page.
 type storeCache struct {
 	alerts Alerts
 
@@ -192,7 +194,8 @@ type cachedResult struct {
 	partCount int
 }
 
-// load returns the groups of the days that the period covers, and whether the result is complete.
+// load returns the groups of the days that the period covers. The result is incomplete if the query has reached
+// storedPartsMax.
 func (c *storeCache) load(
 	ctx context.Context, scope Scope, from, to time.Time,
 ) (groups map[ID]*Group, complete bool, err error) {
@@ -238,8 +241,8 @@ func mergeWithStored(inMemory, stored *Group) *Group {
 }
 
 // gather returns a superset of the groups in a scope between the times from and to. It reads the event store only for
-// the time before the horizon of the in-memory groups. If partial is not zero, some groups before that time are
-// missing.
+// the time before the horizon of the in-memory groups. If incompleteBefore is not zero, some groups before that time
+// are missing.
 func (svc *Service) gather(
 	ctx context.Context, scope Scope, from, to time.Time,
 ) (groups []*Group, incompleteBefore time.Time, err error) {

@@ -16,6 +16,7 @@ import (
 )
 
 const (
+	// topic is the subject under which analyst actions on alert groups are logged.
 	topic = "triage"
 	day   = 24 * time.Hour
 	// DayOffset is the UTC offset at which the days of groups begin. It is Beijing time and not configurable, because
@@ -42,8 +43,8 @@ type GroupKey struct {
 }
 
 // Group aggregates the alerts of one site and one day that have the same key. Its descriptive fields come from the
-// newest alert. A group is built either from the alerts in the ledger, or from the event store, which supplies fewer
-// details.
+// newest alert. A group is built from one of two sources: the alerts in the ledger (the site's replicated state), or
+// the event store (the searchable archive of events), which supplies fewer details.
 type Group struct {
 	ID     ID            `json:"id" doc:"the same at every tier"`
 	Origin identity.Site `json:"origin"`
@@ -65,7 +66,8 @@ type Group struct {
 	First time.Time `json:"first"`
 	Last  time.Time `json:"last"`
 	// Received is when this site committed the newest alert. It is zero for groups from the event store.
-	Received         time.Time     `json:"-"`
+	Received time.Time `json:"-"`
+	// ReplicationDelay is the time from the detection of the newest alert until this site committed it.
 	ReplicationDelay time.Duration `json:"climb_ns,omitempty" doc:"from the detection of the newest to its commit here; absent for groups from the event store"`
 	Status
 
@@ -77,7 +79,7 @@ type Group struct {
 	Family  string `json:"-"` // malware family, if the rule names one
 
 	Newest        uint64    `json:"-"` // number of the newest alert in this site's ledger
-	Packet        time.Time `json:"-"` // the time in the newest alert; Last may be its detection time instead
+	Packet        time.Time `json:"-"` // timestamp of the newest alert; Last may instead be when it was detected
 	listIndex     int       // 1-based index in recentGroups.list; 0 for groups from the event store
 	activeMinutes minuteBitmap
 	keys          derivedKeys
@@ -86,7 +88,8 @@ type Group struct {
 // ID identifies a group by site, day and a digest of its key, as in 440106-20261225-9f2c41d07be3a6558c10.
 type ID string
 
-// ComputeID returns the ID of the group that g is, or is a part of.
+// ComputeID returns the ID for g's site, day and key. Groups with the same ID are parts of one group, and mergeGroups
+// combines them.
 func (g *Group) ComputeID() ID {
 	sum := gmcrypto.SM3(fmt.Appendf(nil, "%q%q%q%q%q%q", g.Detector, g.Rule, g.Indicator, g.Entity, g.Source, g.Target))
 	return ID(fmt.Sprintf("%s-%s-%x", g.Origin, g.Last.UTC().Add(DayOffset).Format(dayLayout), sum[:hashBytes]))
@@ -97,6 +100,7 @@ func mergeGroups(a, b *Group) *Group {
 	if a == nil {
 		return b
 	}
+	// Make b the newer part.
 	if b.Last.Before(a.Last) {
 		a, b = b, a
 	}
@@ -105,10 +109,11 @@ func mergeGroups(a, b *Group) *Group {
 		merged.activeMinutes[i] |= word
 	}
 	merged.Count = a.Count + b.Count
+	// A lower level is more severe.
 	merged.Level = min(a.Level, b.Level)
 	merged.Payload = cmp.Or(b.Payload, a.Payload)
-	// Known reports whether the attacker and victim (Roles) are identified. If the newer part does not identify them,
-	// keep those of the older part.
+	// Known reports whether the attacker and victim, which the field Roles holds, are identified. If the newer part
+	// does not identify them, keep those of the older part.
 	if !b.Known() {
 		merged.Roles = a.Roles
 	}
@@ -142,6 +147,7 @@ func (id ID) dayStart() (time.Time, bool) {
 	return t.Add(-DayOffset), err == nil && len(hash) == 2*hashBytes
 }
 
+// dayOf returns the start of t's day in Beijing time.
 func dayOf(t time.Time) time.Time { return t.Add(DayOffset).Truncate(day).Add(-DayOffset).UTC() }
 
 // minuteBitmap has a bit for each minute of the day in which a group is known to have had an alert. For a group from
@@ -153,7 +159,8 @@ func (m *minuteBitmap) set(t time.Time) {
 	m[n/64] |= 1 << (n % 64)
 }
 
-// alertTimes yields the times of a group's alerts, oldest first, in Unix nanoseconds with a resolution of one minute.
+// alertTimes yields the times of a group's alerts in Unix nanoseconds, oldest first. It yields the start of each minute
+// that had an alert, but never a time before g.First, and finally g.Last.
 func (g *Group) alertTimes(yield func(int64) bool) {
 	first := g.First.UnixNano()
 	last := g.Last.UnixNano()

@@ -10,8 +10,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Verb is the type of an act, which is a recorded analyst action on a group of alerts. The values are exchanged between
-// sites and must never change.
+// Verb is the type of an act. An act is one recorded step that an analyst has taken on a group, and a group holds the
+// similar alerts of one site and one day. The values are exchanged between sites and must never change.
 type Verb string
 
 // Verbs.
@@ -61,14 +61,18 @@ func (p Person) covers(other Person) bool {
 	return p.Site == other.Site && (p.Name == "" || p.Name == other.Name)
 }
 
-// Order is a block or a suppression, enforced at the group's site. For a block, the embedded Source field is the
-// address to block, even if that address was the destination of the alerts.
+// Order is an instruction to block an address, isolate a host or suppress alerts until a given time. It is enforced at
+// the group's site. For a block, GroupKey.Source is the address to block, even if that address was the destination of
+// the alerts.
 type Order struct {
 	GroupKey
 	Until time.Time `json:"until"`
 }
 
 // Action is the content of an act. It is exchanged between sites as JSON, so fields may only be added.
+//
+// To is the recipient of a HandOver. Override makes a Take succeed even though somebody else has the group. Isolate
+// turns a Block into the isolation of the victim. Undoes is the ID of the act that an Undo reverts.
 type Action struct {
 	Verb     Verb    `json:"verb"`
 	By       Person  `json:"by"`
@@ -84,7 +88,8 @@ type Action struct {
 	Count uint64    `json:"count,omitempty" doc:"and how many matches were"`
 }
 
-// Act is an action as recorded in the history of its group.
+// Act is an Action as recorded in the history of its group, with an ID and a time. Unsigned is set if the act arrived
+// without the signature of its site.
 type Act struct {
 	ID string    `json:"id"`
 	At time.Time `json:"at"`
@@ -112,8 +117,8 @@ type Status struct {
 	closedCount     uint64
 }
 
-// current returns the status at now, given the group's latest alerts: orders expire, and a closed group with new alerts
-// is open again.
+// current returns the status at the time now. It clears the orders that have expired, and reopens a closed group if g
+// has new alerts. A nil status, that of a group without acts, is open.
 func (s *Status) current(now time.Time, g *Group) Status {
 	if s == nil {
 		return Status{State: StateOpen}
@@ -224,7 +229,7 @@ func (s *Status) apply(a *Act) {
 	}
 }
 
-// laterOfEndAnd returns the later of t and the order's end.
+// laterOfEndAnd returns the later of t and the order's end. It returns t for a nil order.
 func (o *Order) laterOfEndAnd(t time.Time) time.Time {
 	if o != nil && o.Until.After(t) {
 		return o.Until

@@ -31,8 +31,17 @@ func (s Scope) covers(tree *topology.Lineage, origin identity.Site) bool {
 	return !alone && tree.Contains(site, origin)
 }
 
-// Filter selects groups. A group aggregates the alerts that have the same key, and is the unit of triage. A list
+// Filter selects groups. A group aggregates the alerts that have the same key, and is the unit of triage. A list field
 // matches if any of its values does. Empty fields do not filter.
+//
+// From and To bound the event time. To defaults to now, and From to 24 hours before To. Levels are severities, where 1
+// is critical. Kinds are alert categories, and Sites are the sites at which the alerts were raised. Attack names any
+// one group, and selects all groups of the same attack. Mine selects the groups that the caller has claimed or been
+// assigned. After is the paging cursor from Listing.Next.
+//
+// Bucket selects the groups of one bucket; see SortBy. MinCount is the minimum number of matches in a group. Source and
+// Target are each an address or a network. System is a business system from the site's directory, or "-" for groups
+// that concern none.
 type Filter struct {
 	Scope  Scope     `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	From   time.Time `query:"from" doc:"by event time; without it, 24 hours before the end"`
@@ -79,7 +88,9 @@ func (sortByValues) Values() []string {
 	}
 }
 
-// Query is a filter with options for sorting and grouping the result.
+// Query is a filter with options for sorting and grouping the result. Fold displays the groups whose newest alerts come
+// from one network request as a single line. By returns buckets instead of groups, and names the attribute by which
+// they are formed.
 type Query struct {
 	Filter
 	// Sort defaults to time for groups, and to level for buckets. The allowed values are in rowSorts and bucketSorts.
@@ -90,7 +101,15 @@ type Query struct {
 	By    string `query:"by" enum:"rule,attacker,victim,asset" doc:"answer with buckets in place of groups"`
 }
 
-// Listing is a page of groups, with statistics about all groups that match the filter.
+// Listing is a page of groups, with statistics about all groups that match the filter. Next is the cursor of the next
+// page, and Total is the number of matching groups.
+//
+// Facets holds, for each filterable attribute, the number of groups with each value. An attribute is counted with all
+// filters applied except its own. Bars is a histogram of the groups over time. If Partial is set, groups before that
+// time may be missing.
+//
+// With Query.Fold, Groups holds the first group of each line, and Folded holds the others under the first group's ID.
+// With Query.By, Buckets replaces Groups. In both cases, Rows is the number of lines or buckets on all pages together.
 type Listing struct {
 	Groups  []Group            `json:"groups" doc:"in the order asked for; with fold, the first of each row"`
 	Next    string             `json:"next,omitempty"`
@@ -112,7 +131,8 @@ type Tally struct {
 	Count int    `json:"count"`
 }
 
-// Bar is one histogram interval, which lasts until the next one begins.
+// Bar is one histogram interval, which lasts from At until the next bar begins. Levels counts the groups that had
+// alerts in the interval, by severity, critical first.
 type Bar struct {
 	At     time.Time `json:"at"`
 	Levels [4]int    `json:"levels" doc:"critical first"`
@@ -156,7 +176,7 @@ type row struct {
 	state  State
 }
 
-// groupWithStatus returns a copy of the group with its current status.
+// groupWithStatus returns a copy of the row's group with its current status filled in.
 func (r row) groupWithStatus(now time.Time) Group {
 	g := *r.group
 	g.Status = r.status.current(now, r.group)
@@ -186,6 +206,7 @@ func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now ti
 	for i := range min(histogramBars, (span+step-1)/step) {
 		out.Bars = append(out.Bars, Bar{At: out.From.Add(i * step)})
 	}
+	// filterGroups also counts the facets, and calls the function to add groups to the histogram.
 	rows, err := svc.filterGroups(matcher, groups, now, func(g *Group) { out.addToHistogram(g, step) })
 	out.Total, out.Facets = len(rows), matcher.facets.tallies()
 	return rows, out, err
@@ -228,6 +249,7 @@ func (l *Listing) fillRows(rows []row, q *Query, sortOrder *order, now time.Time
 const MatchesMax = 5000
 
 // Matches lists all groups that match a filter, so that a bulk action applies to exactly the groups that were counted.
+// Groups is empty if Total exceeds Limit. Partial is as in Listing.
 type Matches struct {
 	Groups  []ID      `json:"groups" doc:"none when there are more than the limit"`
 	Total   int       `json:"total"`
@@ -268,6 +290,8 @@ func (svc *Service) groupsInPeriod(
 		// accordingly. The same list supplies both the attempts and the evidence.
 		err = svc.upgradeOutcomes(groups, groups)
 	}
+	// gather returns a superset, so drop the groups outside the period or the scope. This passes f.To rather than
+	// out.To, because hasAlertsIn treats a period without an end differently.
 	return slices.DeleteFunc(groups, func(g *Group) bool {
 		return !g.hasAlertsIn(out.From, f.To) || !f.Scope.covers(svc.cfg.Log.Tree, g.Origin)
 	}), out, err
@@ -282,6 +306,7 @@ func (l *Listing) addToHistogram(g *Group, step time.Duration) {
 		if alertTime < from || alertTime > to {
 			continue
 		}
+		// The times come in ascending order, so comparing with lastBar counts each bar once.
 		if bar := min(int((alertTime-from)/int64(step)), len(l.Bars)-1); bar > lastBar {
 			l.Bars[bar].Levels[g.Level-1]++
 			lastBar = bar

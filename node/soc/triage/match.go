@@ -18,11 +18,11 @@ type matcher struct {
 	user     Person
 	filter   *Filter
 	terms    []termMatcher
-	inBucket func(*Group) bool // selects the groups of one rule, attacker, victim or asset; nil: any
+	inBucket func(*Group) bool // reports whether a group is in the filter's bucket: one rule, attacker, victim or asset; nil: any
 	source   netip.Prefix      // zero: any
 	target   netip.Prefix
 	facets   *facets
-	text     []byte // buffer reused for each group
+	text     []byte // the searchable text of a group; reused for each group
 }
 
 func newMatcher(user Person, f *Filter) (m *matcher, err error) {
@@ -53,6 +53,7 @@ func parseNetwork(name, text string) (netip.Prefix, error) {
 	return network, nil
 }
 
+// inNetwork reports whether address is in network. The zero network matches every address.
 func inNetwork(network netip.Prefix, address string) bool {
 	if !network.IsValid() {
 		return true
@@ -84,6 +85,7 @@ func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onM
 	}
 	rows := make([]row, 0, len(groups))
 	for i, g := range groups {
+		// Bring the stored triage status up to date. For example, a closed group with new alerts is open again.
 		current := statuses[i].current(now, g)
 		// Mine selects the groups that are assigned to this user, or to everyone at the user's site.
 		if f.Mine && (current.Holder == nil || !current.Holder.covers(m.user)) {
@@ -97,6 +99,7 @@ func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onM
 	return rows, nil
 }
 
+// matchesText reports whether the group matches every search term.
 func (m *matcher) matchesText(g *Group) bool {
 	if len(m.terms) == 0 {
 		return true
@@ -135,9 +138,11 @@ func appendLower(b []byte, s string) []byte {
 type facets [10]facet
 
 type facet struct {
-	name     string
+	name string
+	// selected holds the values that the filter accepts. If it is empty, every value is accepted.
 	selected []string
-	// counts of the first few distinct values; most facets have no more, and comparing is faster than hashing
+	// firstValues counts the first few distinct values, and counts holds the rest. Few facets have more values, and
+	// comparing is faster than hashing.
 	firstValues []Tally
 	counts      map[string]int
 }
@@ -203,6 +208,7 @@ func (f *facets) countAndMatch(g *Group, state State) bool {
 	return rejectingFacet < 0
 }
 
+// tallies returns the most frequent values of each facet with their counts, by the facet's name.
 func (f *facets) tallies() map[string][]Tally {
 	out := map[string][]Tally{}
 	for _, facet := range f {

@@ -15,7 +15,8 @@ import (
 )
 
 // DocumentPrefix, followed by a site code, is the name of the policy documents that hold the orders for that site. An
-// order is a block of an address, or a suppression of alerts, that an analyst has requested for a group of alerts.
+// order is an instruction that an analyst has given for a group of alerts: either to block an address, or to suppress
+// further alerts. To issue a document is to publish it to the site that enforces it.
 const DocumentPrefix = policy.TriagePrefix
 
 // Document identifies the policy document with the orders of one kind for one site.
@@ -33,9 +34,11 @@ type Publisher interface {
 }
 
 // Orders issues the blocks and suppressions that were ordered at this site, and withdraws those that were undone or
-// have expired. It derives the documents in the background from the log of acts (recorded analyst actions). An
-// analyst's action therefore needs only the one commit that records it, and a crash after that commit leaves nothing
-// half done.
+// have expired.
+//
+// Each action of an analyst is recorded as an act in Log. Orders derives the documents from that log in the background.
+// An action therefore needs only the one commit that records it, and a crash after that commit leaves nothing half
+// done.
 type Orders struct {
 	Log       *acts.Log
 	Publisher Publisher
@@ -47,14 +50,15 @@ type Orders struct {
 	issued          map[Document]string
 	issuedReadAt    time.Time          // when issued was last read; zero means that it is stale
 	lastExpiryCheck int64              // Unix time at which orders were last checked for expiry
-	tree            *topology.Document // the topology with which the active orders were selected
+	tree            *topology.Document // the hierarchy of sites when the active orders were selected
 }
 
 // ordersPollInterval is how often Run checks for expired orders and for leadership, and retries a failed issue.
 const ordersPollInterval = 5 * time.Second
 
-// compareInterval is how often Run reads the issued documents again through Publisher.Issued. This reveals whether a
-// site below holds other orders than this site has issued, in which case the document is issued again.
+// compareInterval is how often Run reads the issued documents again through Publisher.Issued. After this site was
+// restored from a backup, a site below may hold a version that this site no longer has. Reading the documents reveals
+// that, and the document is then issued again.
 const compareInterval = time.Minute
 
 const documentHeader = "# Written from what people have decided about alerts. Change it there, not here.\n"
@@ -67,6 +71,8 @@ func (o *Orders) Run(ctx context.Context) error {
 	o.issued = map[Document]string{}
 	o.issuedReadAt = time.Time{}
 	for {
+		// The ledger is the site's replicated state, which holds the log. Watch it before reading, so that no change is
+		// missed.
 		changed := o.Log.Ledger.Watch()
 		if !o.IsLeader() {
 			o.issuedReadAt = time.Time{}
@@ -106,9 +112,11 @@ func (o *Orders) publish(ctx context.Context) error {
 	}
 	for id, list := range o.active {
 		for _, a := range list {
-			// The log calls an alert group a case. Its Home is the site that raised the alerts, where the order is
-			// enforced.
+			// asCase converts the ID of the alert group to its key in the log. Home is the site that raised the alerts,
+			// where the order is enforced.
 			d, line := lineOf(id.asCase().Home, &a)
+			// A comment on the line names the alert group. For a block it also holds the end time, at which nodes lift
+			// the block.
 			line += " # " + string(id)
 			if d.Kind == policy.KindBlocklist {
 				line += policy.Until(a.Order.Until)
@@ -135,6 +143,7 @@ func (o *Orders) refreshActive() (err error) {
 	if now.Unix() < o.lastExpiryCheck {
 		o.logPosition = 0
 	}
+	// The hierarchy has changed, so orders for other sites may apply now. Read the log again from its start.
 	if tree := o.Log.Tree.Document(); tree != o.tree {
 		o.tree = tree
 		o.logPosition = 0
@@ -149,13 +158,15 @@ func (o *Orders) refreshActive() (err error) {
 	if err != nil {
 		return err
 	}
-	// An order counts only if it was given at a site of this site's tier (province, city or county). Site codes of the
-	// same tier have prefixes of equal length. The tier is compared rather than the site, because a county can be moved
-	// to another city. The new city then keeps the orders that the previous city gave for that county.
+	// An order is inactive once it is undone or has expired. It is also inactive unless the analyst's site is of the
+	// same tier (province, city or county) as this site. The tier is compared rather than the site itself, because a
+	// county can be moved to another city. The new city then keeps the orders that the previous city gave for that
+	// county.
 	isInactive := func(a Act) bool {
 		if a.Order == nil || a.Undone {
 			return true
 		}
+		// Prefix is the site code without its trailing pairs of zeros, so its length identifies the tier.
 		sameTier := len(a.By.Site.Prefix()) == len(o.Log.Site.Prefix())
 		return !sameTier || !a.Order.Until.After(now)
 	}
@@ -171,6 +182,7 @@ func (o *Orders) refreshActive() (err error) {
 		o.active[id] = slices.DeleteFunc(deriveHistory(read[0]).acts, isInactive)
 		delete(o.staleGroups, id)
 	}
+	// Forget the groups without active orders, and the groups of sites outside this site's subtree.
 	maps.DeleteFunc(o.active, func(id ID, list []Act) bool {
 		return len(list) == 0 || !o.tree.Contains(o.Log.Site, id.asCase().Home)
 	})

@@ -14,11 +14,11 @@ type topN[T any] struct {
 	compare func(a, b *T) int
 	limit   int
 	items   []T
-	dropped bool // some items were dropped; once it is set, the first limit items are in sorted order
+	dropped bool // some items were dropped; items[:limit] is then in sorted order
 }
 
-// offer adds an item, unless it is already known to sort after the first limit items. It trims only when the buffer
-// exceeds twice the limit.
+// offer adds an item, unless it is already known to sort after the first limit items. To keep sorting rare, it trims
+// only when the buffer exceeds twice the limit.
 func (t *topN[T]) offer(item T) {
 	t.items = append(t.items, item)
 	// The item is appended before it is compared, because passing &item to compare would move it to the heap.
@@ -31,8 +31,9 @@ func (t *topN[T]) offer(item T) {
 	}
 }
 
+// trim sorts the items, and drops those beyond the limit.
 func (t *topN[T]) trim() {
-	var x, y T // one pair for all calls, because the arguments of compare escape to the heap
+	var x, y T // reused for every comparison, because &a and &b would be allocated each time
 	slices.SortFunc(t.items, func(a, b T) int {
 		x, y = a, b
 		return t.compare(&x, &y)
@@ -47,11 +48,12 @@ func (t *topN[T]) trim() {
 // groups.
 const pageGroupsMax = 10_000
 
-// page collects the items of one page of a list of alert groups. An item is a row of groups, or a bucket, which
-// aggregates the groups of one rule, attacker, victim or asset.
+// page collects the items of one page of a list of alert groups. An alert group combines similar alerts. An item is
+// either a row or a bucket. A row shows one group, or several groups whose newest alerts come from one request. A
+// bucket aggregates the groups of one rule, attacker, victim or asset.
 //
-// The page begins after a position, which consists of an item's sort key, time and ID. With this keyset pagination,
-// items that arrive between two pages do not shift the results.
+// The page begins after the position order.after. A position consists of an item's sort key, its time (at) and its ID.
+// With this keyset pagination, items that arrive between two pages do not shift the results.
 type page[T any] struct {
 	order *order
 	top   topN[positioned[T]]
@@ -79,8 +81,8 @@ func (p *page[T]) offer(pos position, item T) {
 	}
 }
 
-// finish returns the page's items and the cursor of the next page, which is "" on the last page. size returns the
-// number of groups in an item.
+// finish returns the page's items and the cursor of the next page, which is "" on the last page. groupCount returns the
+// number of groups in an item. The page ends early if its items hold too many groups.
 func (p *page[T]) finish(groupCount func(T) int) (items []T, next string) {
 	p.top.trim()
 	groups := 0
@@ -97,7 +99,8 @@ func (p *page[T]) finish(groupCount func(T) int) (items []T, next string) {
 	return items, next
 }
 
-// defaultOrder is the name of the order of a list without parameters. Its cursors have the form TIME.ID.
+// defaultOrder is the name of the order of a list without parameters: rows, newest first. An order's name has the form
+// BY-COLUMN-DIRECTION, where BY is the attribute that forms buckets, and is empty for rows.
 const defaultOrder = "-time-desc"
 
 // cursor encodes a position as a page token: TIME.ID for the default order, and otherwise the order's name, a dot, and
@@ -111,8 +114,11 @@ func (o *order) cursor(p *position) string {
 	return o.cursorTag + "." + base64.RawURLEncoding.EncodeToString(append(b, p.text+p.id...))
 }
 
-// cursorHeader is the fixed-size start of a cursor. Missing, High and Low are the fields of the sort key, and At is the
-// position's time. Text is the length of the sort key's text, which follows the head. The ID comes last.
+// cursorHeader is the fixed-size start of an encoded position. It is followed by the sort key's text, and then by the
+// ID. The field Text is the length of that text in bytes.
+//
+// A sort key compares by the numbers High and Low, and then by its text. Missing means that the item has no value in
+// the sorted column. At is the position's time.
 type cursorHeader struct {
 	Missing   bool
 	High, Low uint64
@@ -122,6 +128,7 @@ type cursorHeader struct {
 
 var errCursor = fmt.Errorf("%w: after is not the \"next\" of a page", ErrInvalid)
 
+// readCursor decodes a token that cursor has made for the same order.
 func (o *order) readCursor(cursor string) (*position, error) {
 	prefix, rest, _ := strings.Cut(cursor, ".")
 	if o.cursorTag == defaultOrder {

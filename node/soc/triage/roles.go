@@ -73,6 +73,7 @@ func (g *Group) provesCompromise() bool {
 func (g *Group) withOutcomeFrom(proofs []*Group) *Group {
 	var earliestProof *Group
 	for _, p := range proofs {
+		// The proof must not end before the attempt begins, and must begin within followUpWindow of the attempt's end.
 		follows := p.ID != g.ID && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followUpWindow
 		if follows && (earliestProof == nil || p.First.Before(earliestProof.First)) {
 			earliestProof = p
@@ -90,8 +91,8 @@ func (g *Group) withOutcomeFrom(proofs []*Group) *Group {
 // proofsMax limits the proofs that are examined for one pair.
 const proofsMax = 64
 
-// upgradeOutcomes looks in searched for groups that prove a compromise. Each attempt in groups that is followed by such
-// a proof is replaced with a copy marked as succeeded. Groups marked as false positives do not count as proof.
+// upgradeOutcomes looks in proofCandidates for groups that prove a compromise. Each attempt in groups that is followed
+// by such a proof is replaced with a copy marked as succeeded. Groups marked as false positives do not count as proof.
 func (svc *Service) upgradeOutcomes(groups, proofCandidates []*Group) error {
 	var compromises []*Group
 	for _, g := range proofCandidates {
@@ -122,7 +123,8 @@ func (svc *Service) upgradeOutcomes(groups, proofCandidates []*Group) error {
 
 // possibleProofs returns a superset of the groups that may prove that g succeeded.
 func (svc *Service) possibleProofs(ctx context.Context, g *Group) ([]*Group, error) {
-	// The suffix "!" limits the scope to the site itself, without the sites below it.
+	// Search from the start of the day of g's last alert until followUpWindow after that alert. The suffix "!" limits
+	// the scope to the site itself, without the sites below it.
 	groups, _, err := svc.gather(ctx, Scope(g.Origin+"!"), dayOf(g.Last), g.Last.Add(followUpWindow))
 	return slices.DeleteFunc(groups, func(other *Group) bool { return other.pair() != g.pair() }), err
 }

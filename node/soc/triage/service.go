@@ -15,12 +15,12 @@ import (
 // ErrUnknown means that this site has no alert of the group.
 var ErrUnknown = errors.New("there is no such group of alerts at this site")
 
-// Alerts provides the alerts of a site and its subtree. Both methods pass partial groups, without ID and status, to a
-// callback, which takes ownership of them.
+// Alerts provides the alerts of a site and its subtree. Both methods pass groups of alerts to a callback, which takes
+// ownership of them. These groups have no ID and no status yet.
 type Alerts interface {
 	// ReadNew reports each alert that was committed after the last call and not before since. If there are too many, it
-	// skips the oldest and returns the time up to which it skipped. If since moves back, it starts over. Calls are
-	// never concurrent.
+	// skips the oldest, and returns in missed the time up to which it skipped. If since is earlier than in the last
+	// call, it starts over. Calls are never concurrent.
 	ReadNew(ctx context.Context, since time.Time, visit func(*Group)) (missed time.Time, err error)
 	// Stored reports up to limit of the newest groups that were raised within a scope. The period covers whole days.
 	Stored(ctx context.Context, scope Scope, from, to time.Time, limit int, visit func(*Group)) error
@@ -57,7 +57,8 @@ type Service struct {
 
 	mu       sync.Mutex
 	statuses map[ID]*Status // cache for groups that were read; nil for those without acts
-	// the same cache by Group.place, a group's index in the recent list; faster for full lists
+	// statusByIndex holds the same statuses by Group.listIndex, a group's index in the list of recent groups. It is
+	// faster than the map when a full list is read. An entry is valid only if its id matches the group's.
 	statusByIndex []cachedStatus
 	logPosition   uint64 // the caches are valid up to this position in the log
 }
@@ -85,7 +86,8 @@ func (svc *Service) Group(ctx context.Context, id ID) (Group, []Act, error) {
 	if err != nil {
 		return Group{}, nil, err
 	}
-	// Another group between the same attacker and victim may show that this attempt succeeded.
+	// Another group between the same attacker and victim may show that this attempt succeeded. upgradeOutcomes then
+	// replaces the group with one whose outcome says so.
 	if found.canStillSucceed() {
 		single := []*Group{found} // upgradeOutcomes returns its result by replacing slice elements
 		candidates, err := svc.possibleProofs(ctx, found)
@@ -103,6 +105,7 @@ func (svc *Service) Group(ctx context.Context, id ID) (Group, []Act, error) {
 		return Group{}, nil, err
 	}
 	g, hist := *found, deriveHistory(read[0])
+	// hist.status is nil for a group without acts. current then returns the open state.
 	g.Status = hist.status.current(time.Now(), found)
 	return g, append([]Act{}, hist.acts...), nil
 }
@@ -113,7 +116,8 @@ func (svc *Service) find(ctx context.Context, id ID) (*Group, error) {
 		return nil, ErrUnknown
 	}
 	// The groups in memory may lack alerts from before horizon. In that case, also query the event store for the
-	// group's day. The suffix "!" limits the scope to the group's home site, without the sites below it.
+	// group's day. load covers whole days, so the range (from, from) is that one day. The suffix "!" limits the scope
+	// to the group's home site, without the sites below it.
 	g, horizon, err := svc.recent.find(ctx, id)
 	if err == nil && from.Before(horizon) {
 		var stored map[ID]*Group
@@ -129,8 +133,8 @@ func (svc *Service) find(ctx context.Context, id ID) (*Group, error) {
 	return nil, ErrUnknown
 }
 
-// statusesOf returns the status of each group. It reads the ledger only for groups that are not cached or have a new
-// act.
+// statusesOf returns the status of each group, or nil for a group without acts. It reads the log of acts only for
+// groups that are not cached or have a new act.
 func (svc *Service) statusesOf(groups []*Group) (list []*Status, err error) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()

@@ -28,7 +28,8 @@ const (
 	ByRules   = "rules"
 )
 
-// SimilarGroup is a group of another source that resembles the queried group.
+// SimilarGroup is a group of alerts that resembles the queried group, but has another source. The source of a group is
+// its attacker or, if none is known, its source address or entity.
 type SimilarGroup struct {
 	Group      Group  `json:"group"`
 	Source     string `json:"source" doc:"its attacker; where none is known, its source or entity"`
@@ -37,13 +38,14 @@ type SimilarGroup struct {
 	Tool       string `json:"tool,omitempty"`
 }
 
-// Similar lists the groups of other sources that resemble a group.
+// Similar lists the groups of other sources that resemble a group. Groups has the best match of each source, for at
+// most similarMax sources. Sources counts all sources that have a match.
 type Similar struct {
 	Groups  []SimilarGroup `json:"groups" doc:"the best of each source, at most 20"`
 	Sources int            `json:"sources" doc:"how many there are in all"`
 }
 
-// actor identifies the host behind a group. It includes the site for a private address or a host name, which is unique
+// actor identifies the source of a group. It includes the site for a private address or a host name, which is unique
 // only within a site.
 type actor struct {
 	site identity.Site
@@ -61,8 +63,8 @@ func (g *Group) actor() actor {
 // toolIndicators are the indicator kinds that identify a file or a client program rather than an address.
 var toolIndicators = []string{"yara", "md5", "sha1", "sha256", "sha512", "sm3", "ja3", "ja4", "hassh"}
 
-// tool returns the attacker's tool: a tool indicator, or else the name in the rule's metadata or title. byTitle caches
-// the lookups by title.
+// tool returns the attacker's tool. That is the group's indicator if it identifies a tool, or else the malware family
+// that the rule names, or else a tool that the rule's title (Msg) mentions. byTitle caches the lookups by title.
 func (g *Group) tool(byTitle map[string]string) string {
 	if kind, _, _ := strings.Cut(g.Indicator, ":"); slices.Contains(toolIndicators, kind) {
 		return g.Indicator
@@ -78,8 +80,8 @@ func (g *Group) tool(byTitle map[string]string) string {
 	return name
 }
 
-// Similar finds the in-memory groups of other sources that resemble the given group. It makes two passes and compares
-// each group only with the given one.
+// Similar finds the groups of other sources that resemble the given group. It searches the recent groups, which are in
+// memory, except for false positives. Each group is compared only with the given one, so the time is linear.
 func (svc *Service) Similar(ctx context.Context, id ID) (Similar, error) {
 	g, err := svc.find(ctx, id)
 	if err != nil {
@@ -116,12 +118,14 @@ func (svc *Service) Similar(ctx context.Context, id ID) (Similar, error) {
 	return out, nil
 }
 
+// resemblance is a group that matches the queried one, with the reason and the similarity in percent.
 type resemblance struct {
 	row
 	reason, tool string
 	similarity   int
 }
 
+// compare sorts the better match first: by the strength of the reason, then by similarity, and then the newest.
 func (r resemblance) compare(b resemblance) int {
 	reasons := []string{ByPayload, ByTool, ByRules}
 	return cmp.Or(
@@ -137,6 +141,7 @@ func bestMatches(g *Group, rows []row) []resemblance {
 	best := map[actor]resemblance{}
 	tool := g.tool(toolByTitle)
 	overlapByActor := ruleOverlaps(ownActor, rows)
+	// A Sketch is a fingerprint of a payload, from which the similarity of two payloads is estimated.
 	var payload, otherPayload correlate.Sketch
 	payload.Set(g.Payload)
 	for _, r := range rows {
@@ -157,6 +162,7 @@ func bestMatches(g *Group, rows []row) []resemblance {
 			found.reason = ByTool
 			found.similarity = 100
 			found.tool = tool
+		// The other actor has triggered nearly the same rules. Of its groups, choose one with the same rule as g.
 		case overlapByActor[otherActor] > 0 && r.group.Detector == g.Detector && r.group.Rule == g.Rule:
 			found.reason = ByRules
 			found.similarity = overlapByActor[otherActor]
@@ -170,8 +176,8 @@ func bestMatches(g *Group, rows []row) []resemblance {
 	return slices.SortedFunc(maps.Values(best), resemblance.compare)
 }
 
-// ruleOverlaps returns the actors that triggered nearly the same signatures and Sigma rules as self, as two runs of one
-// tool do, with the overlap in percent. Other detectors have too few rules to distinguish tools.
+// ruleOverlaps returns the actors that triggered nearly the same signatures and Sigma rules as ownActor, each with the
+// overlap in percent. Two runs of one tool overlap like that. Other detectors have too few rules to distinguish tools.
 func ruleOverlaps(ownActor actor, rows []row) map[actor]int {
 	type hit struct {
 		actor

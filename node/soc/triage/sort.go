@@ -37,7 +37,8 @@ func (c ClockOffsets) lastAlertTime(g *Group) int64 {
 	return at
 }
 
-// sortKey is the value of the sorted column. Keys compare by high, then low, then text.
+// sortKey is the value of the sorted column. Keys compare by high, then low, then text. An unsigned number, such as a
+// count, is stored directly in high. An IP address takes both high and low.
 type sortKey struct {
 	missing   bool // sorts last in both directions
 	high, low uint64
@@ -70,7 +71,8 @@ func outcomeKey(o alert.Outcome) sortKey {
 	return sortKey{missing: rank < 0, high: uint64(rank + 1)}
 }
 
-// position is the place of a row or a bucket in a sorted list. Positions compare by key, then newest first, then by id.
+// position is the place of a row or a bucket in a sorted list. Positions compare by key, then by the time of the last
+// alert (newest first), then by id.
 //
 // A row shows one alert group, or several groups that are folded together because their newest alerts come from one
 // request. A bucket sums up the groups that share a rule, an attacker, a victim or an asset.
@@ -100,6 +102,8 @@ var (
 	stateOrder          = []State{StateOpen, StateHanded, StateTaken, StateDone, StateFalsePositive}
 )
 
+// newOrder validates the sorting parameters of a query. q.Sort names the column, and q.Order the direction. q.By asks
+// for buckets instead of rows, and q.Fold for folded rows. q.After is the paging cursor.
 func newOrder(q *Query, offsets ClockOffsets) (o *order, err error) {
 	o = &order{by: q.By, column: cmp.Or(string(q.Sort), "time"), clockOffsets: offsets}
 	sorts := rowSorts
@@ -159,6 +163,7 @@ type derivedKeys struct {
 func keysOf(g *Group) derivedKeys {
 	name := func(title string) string {
 		_, name := guidance.SplitTitle(title)
+		// Intern the title, because many groups share it.
 		return unique.Make(strings.ToLower(name)).Value()
 	}
 	k := derivedKeys{title: name(g.Msg), specificity: g.specificity(), connection: g.connectionHash()}
@@ -199,10 +204,13 @@ func (o *order) rowPosition(foldedGroups []row) position {
 	case "rule":
 		p.sortKey = ruleKey(g)
 	case "attacker":
+		// Parties returns the source and the target if the attacker and the victim are unknown. Such rows count as
+		// missing: they sort last, and by that address among themselves.
 		attacker, _ := g.Parties()
 		p.sortKey = addressKey(attacker)
 		p.missing = g.Attacker == ""
 	case "victim":
+		// Entity is a host or user that is not identified by an address.
 		_, victim := g.Parties()
 		p.sortKey = addressKey(cmp.Or(victim, g.Entity))
 		p.missing = g.victim() == ""
@@ -216,7 +224,8 @@ func (o *order) rowPosition(foldedGroups []row) position {
 	return p
 }
 
-// ruleKey sorts numeric signature IDs (sids) by value, and named rules after them.
+// ruleKey sorts numeric signature IDs (sids) by value. Named rules come after them, because their high is above every
+// 32-bit sid.
 func ruleKey(g *Group) sortKey {
 	if sid, err := strconv.ParseUint(g.Rule, 10, 32); err == nil {
 		return sortKey{high: sid}
@@ -229,7 +238,7 @@ func (o *order) bucketPosition(b *bucketTotals) position {
 	switch o.column {
 	case "time":
 		p.sortKey = numberKey(b.newestAt)
-	case "level": // within a level, the largest first
+	case "level": // within a level, sort by the number of groups
 		p.sortKey = levelKey(b.level)
 		p.low = uint64(b.groups)
 	case "count":
