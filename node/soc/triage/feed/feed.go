@@ -51,11 +51,11 @@ type Feed struct {
 
 	BacklogMax int // alerts that ReadNew reads at once; 0: the default
 
-	next  records.Position
-	since time.Time
+	readPosition records.Position
+	lastSince    time.Time
 
-	reading atomic.Int64
-	skipped atomic.Uint64
+	alertsBeingRead atomic.Int64
+	alertsSkipped   atomic.Uint64
 }
 
 // PartialGroup converts one alert to a group that holds only that alert. The caller merges it with the other alerts of
@@ -101,7 +101,7 @@ func PartialGroup(a *api.Alert) *triage.Group {
 		g.Rule = strconv.FormatUint(uint64(a.SID), 10)
 	}
 	// Use the alert's own time if it precedes the detection by a plausible delay.
-	if late := a.Detected.Sub(a.When()); late > 0 && late < maxDetectionDelay {
+	if detectionDelay := a.Detected.Sub(a.When()); detectionDelay > 0 && detectionDelay < maxDetectionDelay {
 		g.Last = a.Time
 	}
 	g.First = g.Last
@@ -147,60 +147,60 @@ func fairShare(waiting map[quotaKey]int, capacity int) int {
 
 // skipExcess advances the read position until at most countedMax alerts remain in each journal. missed is the arrival
 // time up to which it skipped alerts, or zero if it skipped none.
-func (f *Feed) skipExcess(ctx context.Context, end records.Position) (missed time.Time, err error) {
+func (f *Feed) skipExcess(ctx context.Context, end records.Position) (skippedUntil time.Time, err error) {
 	// A Position holds one position for each of the two journals of alerts. Positions start at 1.
 	for journalIndex := range end {
-		f.next[journalIndex] = max(f.next[journalIndex], 1)
-		if end[journalIndex] <= f.next[journalIndex]+countedMax {
+		f.readPosition[journalIndex] = max(f.readPosition[journalIndex], 1)
+		if end[journalIndex] <= f.readPosition[journalIndex]+countedMax {
 			continue
 		}
 		// An alert's number is its position shifted left by one, with the index of its journal in the lowest bit.
 		position := end[journalIndex] - countedMax
 		first, err := f.Records.ByNumber(ctx, position<<1|uint64(journalIndex))
 		if err != nil {
-			return missed, err
+			return skippedUntil, err
 		}
-		f.next[journalIndex] = position
-		if first != nil && first.Received.After(missed) {
-			missed = first.Received
+		f.readPosition[journalIndex] = position
+		if first != nil && first.Received.After(skippedUntil) {
+			skippedUntil = first.Received
 		}
 	}
-	return missed, nil
+	return skippedUntil, nil
 }
 
 // ReadNew implements triage.Alerts. It counts the backlog before decoding any of it, so that a flood drops only its own
 // sender's oldest alerts.
-func (f *Feed) ReadNew(ctx context.Context, since time.Time, visit func(*triage.Group)) (missed time.Time, err error) {
+func (f *Feed) ReadNew(ctx context.Context, since time.Time, emit func(*triage.Group)) (skippedUntil time.Time, err error) {
 	// The caller now wants older alerts too, so start over.
-	if since.Before(f.since) {
-		f.next = records.Position{}
+	if since.Before(f.lastSince) {
+		f.readPosition = records.Position{}
 	}
-	f.since = since
+	f.lastSince = since
 	end, err := f.Records.EndPosition()
-	if err != nil || end == f.next {
-		return missed, err
+	if err != nil || end == f.readPosition {
+		return skippedUntil, err
 	}
-	missed, err = f.skipExcess(ctx, end)
+	skippedUntil, err = f.skipExcess(ctx, end)
 	if err != nil {
-		return missed, err
+		return skippedUntil, err
 	}
 	// The first pass only counts: it declines every batch, so nothing is decoded.
 	waiting := map[quotaKey]int{}
-	if _, err := f.Records.Each(ctx, f.next, func(e *journal.Entry) bool {
+	if _, err := f.Records.Each(ctx, f.readPosition, func(e *journal.Entry) bool {
 		if e.Received >= since.UnixNano() {
 			waiting[quotaKeyOf(e)] += e.Records
 		}
 		return false
 	}, nil); err != nil {
-		return missed, err
+		return skippedUntil, err
 	}
 	limit := cmp.Or(f.BacklogMax, backlogMax)
-	all := 0
+	total := 0
 	for _, n := range waiting {
-		all += n
+		total += n
 	}
-	f.reading.Store(int64(min(all, limit)))
-	defer f.reading.Store(0)
+	f.alertsBeingRead.Store(int64(min(total, limit)))
+	defer f.alertsBeingRead.Store(0)
 	share := fairShare(waiting, limit)
 	// The second pass reads about the newest share alerts of each sender. It skips a batch if at least share newer
 	// alerts of the same sender follow it.
@@ -209,16 +209,16 @@ func (f *Feed) ReadNew(ctx context.Context, since time.Time, visit func(*triage.
 			return false
 		}
 		waiting[quotaKeyOf(e)] -= e.Records
-		over := waiting[quotaKeyOf(e)] >= share
-		if over {
-			f.skipped.Add(uint64(e.Records))
-			if e.ReceivedTime().After(missed) {
-				missed = e.ReceivedTime().UTC()
+		exceedsShare := waiting[quotaKeyOf(e)] >= share
+		if exceedsShare {
+			f.alertsSkipped.Add(uint64(e.Records))
+			if e.ReceivedTime().After(skippedUntil) {
+				skippedUntil = e.ReceivedTime().UTC()
 			}
 		}
-		return !over
+		return !exceedsShare
 	}
-	f.next, err = f.Records.Each(ctx, f.next, wanted, func(w *wire.Alert, entry *journal.Entry, number uint64) {
+	f.readPosition, err = f.Records.Each(ctx, f.readPosition, wanted, func(w *wire.Alert, entry *journal.Entry, number uint64) {
 		a := alertcodec.ToAPI(w, entry.Origin.String(), nil)
 		a.Received = entry.ReceivedTime().UTC()
 		if a.Detected.IsZero() {
@@ -226,14 +226,16 @@ func (f *Feed) ReadNew(ctx context.Context, since time.Time, visit func(*triage.
 		}
 		g := PartialGroup(&a)
 		g.Newest = number
-		visit(g)
+		emit(g)
 	})
-	return missed, err
+	return skippedUntil, err
 }
 
 // Backlog returns how many alerts ReadNew is reading, and how many it has skipped and left to the event store. It is
 // safe for concurrent use.
-func (f *Feed) Backlog() (reading int64, skipped uint64) { return f.reading.Load(), f.skipped.Load() }
+func (f *Feed) Backlog() (reading int64, skipped uint64) {
+	return f.alertsBeingRead.Load(), f.alertsSkipped.Load()
+}
 
 // groupingQuery aggregates alerts by group key, outcome and day, and keeps the fields of each group's newest alert. Its
 // arguments are the UTC offset at which days begin, the name of the entity field, and the maximum number of groups.
@@ -247,13 +249,13 @@ const groupingQuery = `| math floor((_time + %s) / 1d) as day
 
 // Stored implements triage.Alerts.
 func (f *Feed) Stored(
-	ctx context.Context, scope triage.Scope, from, to time.Time, limit int, visit func(*triage.Group),
+	ctx context.Context, scope triage.Scope, from, to time.Time, limit int, emit func(*triage.Group),
 ) error {
 	if f.Store == nil {
 		return triage.ErrNoStore
 	}
 	query := fmt.Sprintf("{event.dataset=%q,%s=%q} ", alertcodec.KindAlert, event.Node, f.Node)
-	if site, alone := scope.Site(); alone {
+	if site, excludesSubtree := scope.Site(); excludesSubtree {
 		query += fmt.Sprintf("%s:=%q ", event.Site, site)
 	} else if site != "" {
 		query += fmt.Sprintf("(%s:=%q*", event.Site, site.Prefix())
@@ -277,7 +279,7 @@ func (f *Feed) Stored(
 			for name, text := range row {
 				row[name] = f.Unseal(text)
 			}
-			visit(row.partialGroup())
+			emit(row.partialGroup())
 			return nil
 		})
 }
