@@ -33,15 +33,17 @@ const (
 	// backlogMax is the default limit on alerts read at once, so that the first query after a flood takes seconds
 	// rather than minutes.
 	backlogMax = 300_000
-	// countedMax limits how many alerts of each journal (an append-only log of alerts in the ledger) are counted as
-	// backlog. Older alerts are skipped without being counted.
+	// countedMax limits how many alerts of each journal are examined when the backlog is measured. A journal is an
+	// append-only log of alerts in the ledger, the site's replicated state. Older alerts are skipped unread, and are
+	// not included in the statistics of Backlog.
 	countedMax = 3_000_000
 	// maxDetectionDelay is how far an alert's own time may precede its detection and still be trusted. Beyond that, a
 	// device's clock is wrong or an old capture is being replayed.
 	maxDetectionDelay = 7 * 24 * time.Hour
 )
 
-// Feed implements triage.Alerts.
+// Feed implements triage.Alerts. It supplies triage with new alerts from the ledger, and with older ones from the event
+// store.
 type Feed struct {
 	Tree    *topology.Lineage
 	Records *records.Reader
@@ -51,6 +53,7 @@ type Feed struct {
 
 	BacklogMax int // alerts that ReadNew reads at once; 0: the default
 
+	// readPosition is where the next call of ReadNew continues. lastSince is the since argument of the previous call.
 	readPosition records.Position
 	lastSince    time.Time
 
@@ -71,14 +74,15 @@ func PartialGroup(a *api.Alert) *triage.Group {
 			Source:    a.SrcIP,
 			Target:    a.DestIP,
 		},
-		Level:      min(max(a.Level, 1), 4),
-		Msg:        a.Msg,
-		Category:   a.Category,
-		Port:       a.DestPort,
-		Zone:       a.Zone,
-		Asset:      a.Asset,
-		Count:      max(a.Count, 1),
-		TitleZH:    strings.Join(a.Metadata["title_zh"], " "),
+		Level:    min(max(a.Level, 1), 4),
+		Msg:      a.Msg,
+		Category: a.Category,
+		Port:     a.DestPort,
+		Zone:     a.Zone,
+		Asset:    a.Asset,
+		Count:    max(a.Count, 1),
+		TitleZH:  strings.Join(a.Metadata["title_zh"], " "),
+		// Last is the detection time unless it is replaced below. Packet is always the time in the alert itself.
 		Last:       a.Detected,
 		Received:   a.Received,
 		SourcePort: a.SrcPort,
@@ -125,7 +129,8 @@ func stageOf(a *api.Alert) correlate.Stage {
 }
 
 // quotaKey identifies a sender, which gets its own share of the backlog. A sender is one county's alerts in one
-// journal. All sites of a county share the quota, so that a county gains nothing by adding sites.
+// journal. The county is the administrative region given by the first six digits of a site's code. All sites of a
+// county share the quota, so that a county gains nothing by adding sites.
 type quotaKey struct {
 	county identity.Site
 	class  wire.Class
@@ -145,8 +150,8 @@ func fairShare(waiting map[quotaKey]int, capacity int) int {
 	return math.MaxInt
 }
 
-// skipExcess advances the read position until at most countedMax alerts remain in each journal. missed is the arrival
-// time up to which it skipped alerts, or zero if it skipped none.
+// skipExcess advances the read position until at most countedMax alerts remain in each journal. skippedUntil is the
+// arrival time up to which it skipped alerts, or zero if it skipped none.
 func (f *Feed) skipExcess(ctx context.Context, end records.Position) (skippedUntil time.Time, err error) {
 	// A Position holds one position for each of the two journals of alerts. Positions start at 1.
 	for journalIndex := range end {
@@ -168,8 +173,11 @@ func (f *Feed) skipExcess(ctx context.Context, end records.Position) (skippedUnt
 	return skippedUntil, nil
 }
 
-// ReadNew implements triage.Alerts. It counts the backlog before decoding any of it, so that a flood drops only its own
-// sender's oldest alerts.
+// ReadNew implements triage.Alerts. It calls emit for each alert that has arrived after the last call and not before
+// since. If there are too many, it skips some and returns the arrival time up to which it skipped.
+//
+// It counts the backlog before decoding any of it, so that a flood drops only the oldest alerts of the sender that
+// floods.
 func (f *Feed) ReadNew(ctx context.Context, since time.Time, emit func(*triage.Group)) (skippedUntil time.Time, err error) {
 	// The caller now wants older alerts too, so start over.
 	if since.Before(f.lastSince) {
@@ -202,8 +210,8 @@ func (f *Feed) ReadNew(ctx context.Context, since time.Time, emit func(*triage.G
 	f.alertsBeingRead.Store(int64(min(total, limit)))
 	defer f.alertsBeingRead.Store(0)
 	share := fairShare(waiting, limit)
-	// The second pass reads about the newest share alerts of each sender. It skips a batch if at least share newer
-	// alerts of the same sender follow it.
+	// The second pass skips a batch if the same sender has enough newer alerts to fill its share. After the
+	// subtraction, waiting holds the number of those newer alerts.
 	wanted := func(e *journal.Entry) bool {
 		if e.Received < since.UnixNano() {
 			return false
@@ -247,7 +255,8 @@ const groupingQuery = `| math floor((_time + %s) / 1d) as day
 		rule.metadata.attack_target, rule.metadata.outcome, rule.metadata.source_zone, rule.metadata.destination_zone) newest
 | sort by (latest desc) limit %d`
 
-// Stored implements triage.Alerts.
+// Stored implements triage.Alerts. It calls emit for up to limit of the newest alert groups that the event store holds
+// for a scope and a period.
 func (f *Feed) Stored(
 	ctx context.Context, scope triage.Scope, from, to time.Time, limit int, emit func(*triage.Group),
 ) error {
@@ -270,6 +279,8 @@ func (f *Feed) Stored(
 	return f.Store.Query(ctx, event.ClassAlert, victorialogs.Query{Query: query, Start: from, End: to},
 		func(r victorialogs.Row) error {
 			row := storedRow{}
+			// The column "newest" holds the fields of the group's newest alert, as JSON. The other columns are merged
+			// over them.
 			if err := json.Unmarshal([]byte(r.Get("newest")), &row); err != nil {
 				return fmt.Errorf("read a group from the event store: %w", err)
 			}
