@@ -34,7 +34,7 @@ func OfSigma(title, text string) Guidance { return Guidance{References: sigmaRef
 func topicOf(msg, class string) *topic {
 	prefix, _ := SplitTitle(msg)
 	_, category, _ := strings.Cut(prefix, " ")
-	return cmp.Or(byClass[class], byCategory[category], byBroadClass[class], &other)
+	return cmp.Or(byClass[class], byCategory[category], byBroadClass[class], &unclassified)
 }
 
 // SplitTitle splits a vendor's prefix, such as "ET EXPLOIT" or Snort's "SERVER-WEBAPP", from a message. The console's

@@ -14,12 +14,12 @@ func TestClassOrCategoryWhicheverSaysMore(t *testing.T) {
 		want       *topic
 	}{
 		{"ET WEB_SERVER SELECT in URI", "Web Application Attack", &webAttack},
-		{"ET WEB_SPECIFIC_APPS A shop", "Web Application Attack", &webApp},
-		{"ET ATTACK_RESPONSE id output", "Potentially Bad Traffic", &success},
+		{"ET WEB_SPECIFIC_APPS A shop", "Web Application Attack", &specificWebApp},
+		{"ET ATTACK_RESPONSE id output", "Potentially Bad Traffic", &attackSuccess},
 		{"ET PHISHING Sent", "Successful Credential Theft Detected", &credentials},
-		{"ETPRO INFO A domain", "A Network Trojan was detected", &information},
+		{"ETPRO INFO A domain", "A Network Trojan was detected", &informational},
 		{"MALWARE-CNC Win.Trojan", "A Network Trojan was detected", &malware},
-		{"our own", "a class of our own", &other},
+		{"our own", "a class of our own", &unclassified},
 	} {
 		if got := OfSignature(c.msg, c.class, ""); got.Class != c.want.name || got.Advice != c.want.advice ||
 			got.Meaning != c.want.meaning {

@@ -28,7 +28,7 @@ var (
 				"Block an outside address that persists, and have the application's owner fix the parameter.",
 		},
 	}
-	webApp = topic{
+	specificWebApp = topic{
 		Text{"特定 Web 应用漏洞攻击", "Attack on a specific web application"},
 		Text{
 			"请求针对告警名称所指 Web 产品的已知漏洞。扫描器常不区分目标批量发送此类请求。",
@@ -50,7 +50,7 @@ var (
 			"Check whether the source is an administrator, and look at the status. If the page exists, remove it or restrict who may reach it.",
 		},
 	}
-	success = topic{
+	attackSuccess = topic{
 		Text{"攻击成功迹象", "Sign of a successful attack"},
 		Text{
 			"主机的响应中出现命令输出、系统文件、数据库报错、后门页面或恶意脚本，通常见于攻击得手之后。",
@@ -84,7 +84,7 @@ var (
 				"block the outside address, and check other hosts with the same alert.",
 		},
 	}
-	control = topic{
+	commandAndControl = topic{
 		Text{"远程控制通信", "Command and control"},
 		Text{
 			"内网主机与已知的控制服务器或域名通信，可能已被远程控制。",
@@ -118,7 +118,7 @@ var (
 			"Find the device and its user in the Wi-Fi or DHCP records. Take it off the network, remove the app, and change the passwords used on it.",
 		},
 	}
-	client = topic{
+	clientAttack = topic{
 		Text{"针对终端的漏洞利用", "Attack on a client"},
 		Text{
 			"终端访问的网页或下载的文件含有攻击浏览器、插件或办公软件的内容，或属于挂马、虚假更新的跳转链。",
@@ -185,7 +185,7 @@ var (
 			"Read the evidence to see what went to whom. Close the leak and change any passwords and keys in it. Report it if personal or important data is involved.",
 		},
 	}
-	denial = topic{
+	denialOfService = topic{
 		Text{"拒绝服务", "Denial of service"},
 		Text{
 			"流量可能使服务崩溃或耗尽资源，或正利用本单位主机进行反射放大。",
@@ -285,7 +285,7 @@ var (
 			"Read what matched, and look at the host's alerts before and after. Close it if nothing else is wrong, and suppress it if it keeps being false.",
 		},
 	}
-	information = topic{
+	informational = topic{
 		Text{"提示信息", "Informational"},
 		Text{
 			"规则记录了值得留意的网络行为，如访问动态域名、网盘或下载程序，本身不表示攻击。",
@@ -296,7 +296,7 @@ var (
 			"It rarely needs action alone; use it as context for the host's other alerts. Suppress or disable the rule if it is noisy.",
 		},
 	}
-	other = topic{
+	unclassified = topic{
 		Text{"未分类规则", "Unclassified rule"},
 		Text{
 			"流量命中了一条未注明已知类别的规则，含义请参见告警名称和规则原文。",
