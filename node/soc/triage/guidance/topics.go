@@ -1,6 +1,10 @@
 package guidance
 
-// topic is a kind of rule, at the granularity of classtypes and categories.
+// topic is the guidance that an analyst sees for a broad kind of detection rule, such as exploits or scans. Rules are
+// assigned to a topic by their classtype or category.
+//
+// The literals below give the three fields in order: the topic's name, the meaning of an alert, and advice on how to
+// respond. Each Text holds the Chinese wording, and then the English.
 type topic struct{ name, meaning, advice Text }
 
 var (
