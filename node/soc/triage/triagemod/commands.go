@@ -202,7 +202,7 @@ func triageShowCommand() command.Command {
 				"source", g.Source, "target", cmp.Or(g.Target, g.Entity),
 				"attacker", cmp.Or(command.WithAssetName(g.Attacker, g.AttackerAsset), e.T("unknown")),
 				"victim", cmp.Or(command.WithAssetName(g.Victim, g.VictimAsset), e.T("unknown")),
-				"outcome", cmp.Or(groupOutcome(e, g), e.T("unknown")),
+				"outcome", cmp.Or(describeAttackOutcome(e, g), e.T("unknown")),
 				"matches",
 				e.Sprintf("%d from %s to %s", g.Count, command.FormatTime(g.First), command.FormatTime(g.Last)),
 				"state", formatStatus(e, g.Status)); err != nil {
@@ -325,7 +325,7 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 			if blocked := addressesOf(out.Done); blocked != "" {
 				e.Notef("the block is ordered for %s; a site that does not enforce refuses it, which `fengsui triage show` tells\n", terminal.Clean(blocked))
 			}
-			return printOutcome(e, f, out)
+			return printDecisionResult(e, f, out)
 		},
 	}
 }
@@ -347,12 +347,12 @@ func triageUndoCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return printOutcome(e, f, out)
+			return printDecisionResult(e, f, out)
 		},
 	}
 }
 
-func printOutcome(e command.Env, f *command.Flags, out triage.Outcome) error {
+func printDecisionResult(e command.Env, f *command.Flags, out triage.Outcome) error {
 	for _, r := range out.Refused {
 		r.Text = e.Message(r.Text)
 		if r.Code == "confirm" {
@@ -431,9 +431,9 @@ The audit logs of both sites record who asked, and why.
 	}
 }
 
-// groupOutcome describes whether the attack succeeded, and names the later activity from which that was inferred, if
+// describeAttackOutcome describes whether the attack succeeded, and names the later activity from which that was inferred, if
 // any.
-func groupOutcome(e command.Env, g triage.Group) string {
+func describeAttackOutcome(e command.Env, g triage.Group) string {
 	g.Outcome = alert.Outcome(e.T(string(g.Outcome)))
 	if g.OutcomeFrom != "" {
 		return e.Sprintf("%s (followed by %s)", g.Outcome, g.OutcomeFrom)

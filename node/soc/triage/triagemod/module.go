@@ -98,7 +98,7 @@ func (m *Module) open(h *module.Host) error {
 		Name:    "orders",
 		Order:   220,
 		Budget:  3 * time.Second,
-		Run:     m.runOrders,
+		Run:     m.issueBlocksAndSuppressions,
 		Restart: true,
 		Why:     "it issues policies",
 	})

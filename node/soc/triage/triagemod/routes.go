@@ -65,14 +65,14 @@ type UndoRequest struct {
 
 // triageRoutes registers all triage routes. Operations that are passed by name, such as AlertGroups, are declared in
 // endpoints.go.
-func triageRoutes(router *api.Router, builtins *builtin.Service, svc *Adapter) {
+func triageRoutes(router *api.Router, builtins *builtin.Service, adapter *Adapter) {
 	const tag = "triage"
 	// A scope is a site code. It includes the sites below, unless it ends in "!".
 	type scopeParam struct {
 		Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$"`
 	}
 	list := func(ctx context.Context, q *triage.Query) (triage.Listing, error) {
-		return MapError(svc.Search(ctx, svc.Caller(ctx), *q))
+		return MapError(adapter.Search(ctx, adapter.Caller(ctx), *q))
 	}
 	api.Handle(router, tag, AlertGroups, list)
 	// The export returns the same list as AlertGroups, for the client to save as a file. The call is audited.
@@ -86,7 +86,7 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, svc *Adapter) {
 	}, list)
 	api.Handle(router, tag, Attacks,
 		func(ctx context.Context, f *triage.Filter) (triage.Attacks, error) {
-			return MapError(svc.Attacks(ctx, svc.Caller(ctx), *f))
+			return MapError(adapter.Attacks(ctx, adapter.Caller(ctx), *f))
 		})
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
@@ -96,7 +96,7 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, svc *Adapter) {
 		Summary: "The alerts that pass a filter, by business system",
 	},
 		func(ctx context.Context, f *triage.Filter) (triage.Distribution, error) {
-			return MapError(svc.BySystem(ctx, svc.Caller(ctx), *f))
+			return MapError(adapter.BySystem(ctx, adapter.Caller(ctx), *f))
 		})
 	// This route returns the IDs of all matching groups, so that the client can apply one decision to all of them.
 	api.Handle(router, tag, api.Operation{
@@ -107,11 +107,11 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, svc *Adapter) {
 		Summary: "The ids of all groups that pass a filter, to act on them",
 	},
 		func(ctx context.Context, f *triage.Filter) (triage.Matches, error) {
-			return MapError(svc.Matches(ctx, svc.Caller(ctx), *f))
+			return MapError(adapter.Matches(ctx, adapter.Caller(ctx), *f))
 		})
 	api.Handle(router, tag, Guidance,
 		func(ctx context.Context, in *IDInput) (guidance.Guidance, error) {
-			return MapError(svc.guidance(ctx, in.ID, func(g *triage.Group) bool {
+			return MapError(adapter.guidance(ctx, in.ID, func(g *triage.Group) bool {
 				return builtinOf(router, builtins, g) != nil
 			}))
 		})
@@ -125,7 +125,7 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, svc *Adapter) {
 		Summary: "What waits for a person; who may not read alerts gets the numbers",
 	},
 		func(ctx context.Context, in *scopeParam) (triage.Waiting, error) {
-			waiting, err := svc.Waiting(ctx, svc.Caller(ctx), in.Scope)
+			waiting, err := adapter.Waiting(ctx, adapter.Caller(ctx), in.Scope)
 			if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
 				// A caller who may not read alerts gets only the counts, without the listed groups.
 				waiting.First = []triage.Group{}
@@ -134,7 +134,7 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, svc *Adapter) {
 		})
 	api.Handle(router, tag, GetAlertGroup,
 		func(ctx context.Context, in *IDInput) (AlertGroup, error) {
-			found, err := MapError(svc.Open(ctx, in.ID))
+			found, err := MapError(adapter.Open(ctx, in.ID))
 			if err == nil {
 				found.Builtin = builtinOf(router, builtins, &found.Group)
 			}
@@ -148,7 +148,7 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, svc *Adapter) {
 		Need:    user.RightPolicies,
 		Summary: "The rule that raised it",
 	},
-		func(ctx context.Context, in *IDInput) (AlertRule, error) { return MapError(svc.Rule(ctx, in.ID)) })
+		func(ctx context.Context, in *IDInput) (AlertRule, error) { return MapError(adapter.Rule(ctx, in.ID)) })
 	// This route lists the users of this site to whom a group can be assigned.
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
@@ -157,12 +157,12 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, svc *Adapter) {
 		Need:    user.RightTriage,
 		Summary: "Who at this site may be handed a group",
 	},
-		func(context.Context, *api.NoInput) ([]triage.Person, error) { return svc.People() })
-	decisionRoutes(router, svc)
+		func(context.Context, *api.NoInput) ([]triage.Person, error) { return adapter.People() })
+	decisionRoutes(router, adapter)
 }
 
 // decisionRoutes registers the routes that record and undo triage decisions.
-func decisionRoutes(router *api.Router, svc *Adapter) {
+func decisionRoutes(router *api.Router, adapter *Adapter) {
 	const tag = "triage"
 	// decide returns the handler for RouteOrders if wantOrder is set, and otherwise the one for RouteActs. An order is
 	// a block, an isolation or a suppression. Orders have their own route because they may need approval.
@@ -172,14 +172,14 @@ func decisionRoutes(router *api.Router, svc *Adapter) {
 				return triage.Outcome{}, api.Problemf(api.CodeBadRequest,
 					"", "blocks, isolations and suppressions go to %s, all else to %s", RouteOrders, RouteActs)
 			}
-			return MapError(svc.Decide(ctx, svc.Caller(ctx), in.Body))
+			return MapError(adapter.Decide(ctx, adapter.Caller(ctx), in.Body))
 		}
 	}
 	api.Handle(router, tag, Triage, decide(false))
 	api.Handle(router, tag, OrderTriage, decide(true))
 	api.Handle(router, tag, UndoTriage,
 		func(ctx context.Context, in *api.Body[UndoRequest]) (triage.Outcome, error) {
-			return MapError(svc.Undo(ctx, svc.Caller(ctx), in.Body.Acts))
+			return MapError(adapter.Undo(ctx, adapter.Caller(ctx), in.Body.Acts))
 		})
 }
 

@@ -24,7 +24,7 @@ func evidenceRoutes(router *api.Router, svc *Adapter) {
 // FetchEvidence fetches an alert's evidence. It returns it only after both this site and the alert's origin have
 // audited the access.
 func (ad *Adapter) FetchEvidence(ctx context.Context, id, reason string) (forensics.Evidence, error) {
-	a, err := ad.alert(ctx, id)
+	a, err := ad.alertByID(ctx, id)
 	if err != nil {
 		return forensics.Evidence{}, err
 	}

@@ -171,8 +171,8 @@ func (ad *Adapter) lookUpAsset(site identity.Site, address string) (asset string
 	return asset, own
 }
 
-// runOrders issues blocks and suppressions until ctx ends.
-func (m *Module) runOrders(ctx context.Context) error {
+// issueBlocksAndSuppressions issues blocks and suppressions until ctx ends.
+func (m *Module) issueBlocksAndSuppressions(ctx context.Context) error {
 	orders := triage.Orders{Log: m.Service.actLog, IsLeader: m.Cluster.IsLeader, Publisher: &triage.Policies{
 		Site:      m.Site,
 		Ledger:    m.Table(schema.TableIssue),
@@ -209,7 +209,7 @@ func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err err
 	return out, err
 }
 
-func (ad *Adapter) alert(ctx context.Context, id string) (*api.Alert, error) {
+func (ad *Adapter) alertByID(ctx context.Context, id string) (*api.Alert, error) {
 	g, err := ad.Open(ctx, id)
 	if err != nil {
 		return nil, err
@@ -222,7 +222,7 @@ func (ad *Adapter) alert(ctx context.Context, id string) (*api.Alert, error) {
 
 // Rule returns the text of an alert's rule from this site's policies.
 func (ad *Adapter) Rule(ctx context.Context, id string) (out AlertRule, err error) {
-	a, err := ad.alert(ctx, id)
+	a, err := ad.alertByID(ctx, id)
 	if err == nil {
 		out.Text, err = ad.rules.Text(ctx, forensics.RuleOf(a))
 	}
