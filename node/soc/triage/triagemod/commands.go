@@ -244,6 +244,7 @@ func describeAction(e command.Env, a *triage.Act) string {
 	switch {
 	case a.Undone:
 		s += e.T(" (undone)")
+	// The analyst tried to claim a group that another analyst had claimed first.
 	case a.Preempted:
 		s += e.T(" (somebody else was first)")
 	}
@@ -260,7 +261,8 @@ func blockRefusalNote(ctx context.Context, e command.Env, c *api.Client, g *tria
 		return ""
 	}
 	// A block is distributed as a blocklist policy, which is named after the site that raised the alerts (Origin). The
-	// error is ignored, because a site above the one that ordered the block has no such policy.
+	// status is requested for the policy that the analyst's site issued. If this site is above the analyst's site, it
+	// does not know that policy and the call fails. The error is therefore ignored, and no note is shown.
 	st, _ := c.PolicyStatus(ctx, a.By.Site.String(), "blocklist", triage.DocumentPrefix+string(g.Origin))
 	for _, n := range st.Nodes {
 		if n.State == "refused" && n.Site == string(g.Origin) {
@@ -291,6 +293,7 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 			f.Func("duration", "how long a block or suppression lasts", parseHoursFlag(&d.Hours))
 			f.Hide("hours")
 			f.StringVar(&d.Text, "reason", "", "why it is done")
+			// --over acts on a group even if it is assigned to another analyst or has already been closed.
 			f.BoolVar(&d.Override, "over", false, "also what somebody else has")
 			f.StringVar(&d.Address, "address", "", "the end to block or isolate, instead of the attacker or the victim")
 			confirm := f.String("confirm", "", "addresses of the site's own that may be dropped")
@@ -352,9 +355,12 @@ func triageUndoCommand() command.Command {
 	}
 }
 
+// printDecisionResult prints the actions that were recorded and the groups for which the action was refused. It returns
+// an error if there was a refusal.
 func printDecisionResult(e command.Env, f *command.Flags, out triage.Outcome) error {
 	for _, r := range out.Refused {
 		r.Text = e.Message(r.Text)
+		// Blocking one of the site's own addresses needs confirmation, so show the flag that gives it.
 		if r.Code == "confirm" {
 			r.Text += " (--confirm " + r.Address + ")"
 		}
@@ -431,9 +437,11 @@ The audit logs of both sites record who asked, and why.
 	}
 }
 
-// describeAttackOutcome describes whether the attack succeeded, and names the later activity from which that was inferred, if
-// any.
+// describeAttackOutcome describes whether the attack succeeded. If the success was inferred from a later alert group
+// (OutcomeFrom), the text names that group.
 func describeAttackOutcome(e command.Env, g triage.Group) string {
+	// Translate the outcome in this copy of the group. It is a field of the embedded g.Roles, so OutcomeText below
+	// prints the translation too.
 	g.Outcome = alert.Outcome(e.T(string(g.Outcome)))
 	if g.OutcomeFrom != "" {
 		return e.Sprintf("%s (followed by %s)", g.Outcome, g.OutcomeFrom)

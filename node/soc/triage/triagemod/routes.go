@@ -12,8 +12,8 @@ import (
 	"fengsui/node/soc/triage/guidance"
 )
 
-// builtinOf returns the built-in detection that raised an alert group, or nil. A rule from a policy may use the same
-// ID, so the title must match too.
+// builtinOf returns the built-in detection that raised an alert group (a group of similar alerts), or nil. A rule from
+// a policy may use the same ID, so the title must match too.
 func builtinOf(router *api.Router, builtins *builtin.Service, g *triage.Group) *api.BuiltinDetection {
 	d, err := builtins.Detection(g.Rule)
 	if err != nil || d.Title.ZH != g.TitleZH {
@@ -43,22 +43,24 @@ const (
 // AlertGroup is a group of similar alerts, with the actions taken on it.
 type AlertGroup struct {
 	Group triage.Group `json:"group"`
-	// Acts are the analysts' actions on the group at every level of the site tree, oldest first.
+	// Acts are the analysts' triage decisions on the group, from sites at every level of the tree, oldest first.
 	Acts []triage.Act `json:"acts" doc:"of all tiers, the oldest first"`
 	// Alert is the requested alert, or else the group's newest. It is nil if the ledger no longer has it.
 	Alert *api.PlacedAlert `json:"alert,omitempty" doc:"the one that was asked for, or the newest; absent when the ledger keeps it no longer"`
 	// Parent is the code of this site's parent site.
 	Parent string `json:"parent,omitempty" doc:"of this site"`
 
+	// Builtin explains the detection and how to respond to it. It is set only if a built-in detection raised the group.
 	Builtin *api.BuiltinDetection `json:"builtin,omitempty" doc:"what it means and what to do, if a built-in detection has raised it"`
 }
 
 // AlertRule is the current text of the rule that raised an alert.
 type AlertRule struct {
+	// Text is empty if no policy of this site contains the rule.
 	Text string `json:"text" doc:"empty when no policy of this site has it"`
 }
 
-// UndoRequest names the actions to undo.
+// UndoRequest names the triage decisions to undo, by the receipts that were returned when they were recorded.
 type UndoRequest struct {
 	Acts []triage.Receipt `json:"acts" minItems:"1" maxItems:"500"`
 }
@@ -109,6 +111,8 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, adapter *Adapte
 		func(ctx context.Context, f *triage.Filter) (triage.Matches, error) {
 			return MapError(adapter.Matches(ctx, adapter.Caller(ctx), *f))
 		})
+	// Guidance explains the rule that raised a group. It is empty for built-in detections, which have their own texts.
+	// The callback reports whether a group comes from such a detection.
 	api.Handle(router, tag, Guidance,
 		func(ctx context.Context, in *IDInput) (guidance.Guidance, error) {
 			return MapError(adapter.guidance(ctx, in.ID, func(g *triage.Group) bool {
@@ -127,7 +131,8 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, adapter *Adapte
 		func(ctx context.Context, in *scopeParam) (triage.Waiting, error) {
 			waiting, err := adapter.Waiting(ctx, adapter.Caller(ctx), in.Scope)
 			if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
-				// A caller who may not read alerts gets only the counts, without the listed groups.
+				// A caller who may not read alerts gets only the counts. Clear First, which lists the most urgent
+				// groups.
 				waiting.First = []triage.Group{}
 			}
 			return waiting, err
@@ -164,8 +169,9 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, adapter *Adapte
 // decisionRoutes registers the routes that record and undo triage decisions.
 func decisionRoutes(router *api.Router, adapter *Adapter) {
 	const tag = "triage"
-	// decide returns the handler for RouteOrders if wantOrder is set, and otherwise the one for RouteActs. An order is
-	// a block, an isolation or a suppression. Orders have their own route because they may need approval.
+	// An order is a decision that blocks an attacker, isolates a victim or suppresses alerts. Orders may need approval,
+	// so they have their own route, RouteOrders. All other decisions use RouteActs. decide returns the handler for
+	// RouteOrders if wantOrder is set, and otherwise the one for RouteActs.
 	decide := func(wantOrder bool) func(context.Context, *api.Body[triage.Decision]) (triage.Outcome, error) {
 		return func(ctx context.Context, in *api.Body[triage.Decision]) (triage.Outcome, error) {
 			if in.Body.CreatesOrder() != wantOrder {

@@ -28,8 +28,10 @@ func (m *Module) clockOffsets() triage.ClockOffsets {
 }
 
 // systemLookupFor returns a function that finds the business system of an address in a site's asset directory. If the
-// directory cannot be read, no system is found; the directory's own service reports that error.
+// directory cannot be read, the function finds no system. The error is not reported here, because the directory's own
+// service reports it.
 func (m *Module) systemLookupFor(site identity.Site) func(netip.Addr) string {
+	// Below returns the directory that a lower site has reported, or the local directory for this site.
 	view, err := m.dispatch.Service.Directory.Below(site)
 	return func(a netip.Addr) string {
 		if err == nil {
@@ -55,10 +57,12 @@ func (m *Module) openTriage() error {
 	adapter := &Adapter{
 		m: m,
 		rules: &forensics.Rules{
+			// Heads lists the policies that should be in force, with their usable versions.
 			ListPolicies: func() ([]policy.DocumentVersions, error) { return m.policy.Reconciler.EligibleVersions() },
 			Options:      m.detection.Rules.Options,
 		},
 	}
+	// m.Lineage is the tree of sites, along which the acts are replicated.
 	adapter.actLog = &acts.Log{
 		Site:   m.Site,
 		Tree:   &m.Lineage,
@@ -137,14 +141,16 @@ func (ad *Adapter) triagePeople() ([]triage.Person, error) {
 	return list, err
 }
 
-// checkBlockable returns an error if address must not be put on the block list of site. A site rejects a whole block
-// list that names a protected address, so one such address would disable its other blocks too. The protected addresses
-// include the nodes of every site through which site's data may pass on its way up the tree.
+// checkBlockable returns an error if address must not be put on the block list of site. An address is protected if
+// blocking it would disconnect the site. A site rejects a whole block list that names a protected address, so one such
+// address would disable its other blocks too.
 func (ad *Adapter) checkBlockable(site identity.Site, address string) error {
 	subtree, err := ad.m.tree.Subtree()
 	if err != nil {
 		return err
 	}
+	// Protect the nodes of every site through which the data of site may pass on its way up the tree. Carries(a, b)
+	// reports whether the data of b may pass through a.
 	var nodes []string
 	for _, s := range subtree.GetSites() {
 		for _, node := range s.GetNodes() {
@@ -171,7 +177,8 @@ func (ad *Adapter) lookUpAsset(site identity.Site, address string) (asset string
 	return asset, own
 }
 
-// issueBlocksAndSuppressions issues blocks and suppressions until ctx ends.
+// issueBlocksAndSuppressions runs until ctx ends. It publishes, as policies, the address blocks and alert suppressions
+// that analysts have ordered, and withdraws those that were undone or have expired.
 func (m *Module) issueBlocksAndSuppressions(ctx context.Context) error {
 	orders := triage.Orders{Log: m.Service.actLog, IsLeader: m.Cluster.IsLeader, Publisher: &triage.Policies{
 		Site:      m.Site,
@@ -193,6 +200,8 @@ func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err err
 			return out, err
 		}
 		if out.Alert != nil {
+			// Continue with the ID of the alert's group. PartialGroup builds a group that holds only this alert, and
+			// such a group has the same ID as the complete one.
 			id = string(feed.PartialGroup(&out.Alert.Alert).ComputeID())
 		}
 	}
@@ -209,6 +218,7 @@ func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err err
 	return out, err
 }
 
+// alertByID returns the alert with the given ID or, for the ID of a group, the group's newest alert.
 func (ad *Adapter) alertByID(ctx context.Context, id string) (*api.Alert, error) {
 	g, err := ad.Open(ctx, id)
 	if err != nil {
