@@ -17,9 +17,9 @@ const Days = 30
 const (
 	defaultMaxBytes = 64 << 20
 
-	window = Days * 24 * time.Hour
-	// windowMargin is kept beyond the window, so that a small step back of the clock needs no rebuild.
-	windowMargin = time.Hour
+	listedPeriod = Days * 24 * time.Hour
+	// retentionMargin is kept beyond the window, so that a small step back of the clock needs no rebuild.
+	retentionMargin = time.Hour
 
 	alertsPerRead = 4096
 	// batchDelay lets alerts accumulate between two updates that no query waits for.
@@ -80,7 +80,7 @@ func New(cfg Config) *Index {
 func (in *Index) Bytes() uint64 {
 	in.mu.RLock()
 	defer in.mu.RUnlock()
-	return uint64(in.store.bytes)
+	return uint64(in.store.usedBytes)
 }
 
 // Run keeps the index up to date until ctx ends.
@@ -187,10 +187,10 @@ func (in *Index) addEntries(entries []entry) {
 // adjustStore brings the store into line with the directory and the clock. If the store lacks alerts that are needed
 // now, the ledger is read again.
 func (in *Index) adjustStore(ownership *directory.Ownership, now time.Time) {
-	windowStart := now.Add(-window).UnixNano()
-	keepSince := windowStart - int64(windowMargin)
+	listedSince := now.Add(-listedPeriod).UnixNano()
+	keepSince := listedSince - int64(retentionMargin)
 	ownersChanged := !ownership.Equal(in.store.ownership)
-	clockWentBack := windowStart < in.store.since
+	clockWentBack := listedSince < in.store.since
 
 	next := in.store
 	switch {
@@ -208,8 +208,8 @@ func (in *Index) adjustStore(ownership *directory.Ownership, now time.Time) {
 	defer in.mu.Unlock()
 	in.store = next
 	in.store.ownership = ownership
-	// Expiry scans every list, so it runs at most once per windowMargin.
-	if keepSince-in.store.since > int64(windowMargin) {
+	// Expiry scans every list, so it runs at most once per retentionMargin.
+	if keepSince-in.store.since > int64(retentionMargin) {
 		in.store.expire(keepSince)
 	}
 }

@@ -178,11 +178,11 @@ func TestAFloodDisplacesOnlyTheAlertsOfItsOwner(t *testing.T) {
 
 func TestOldAlertsExpire(t *testing.T) {
 	withSite(t, 0, func(s *site) {
-		s.raiseAt(time.Now().Add(time.Minute-window), 5, "", "10.1.0.1")
+		s.raiseAt(time.Now().Add(time.Minute-listedPeriod), 5, "", "10.1.0.1")
 		s.wantTotal(5, "a")
 		<-time.After(2 * time.Minute) // on synctest's clock
 		s.wantTotal(0, "a")
-		<-time.After(3 * windowMargin)
+		<-time.After(3 * retentionMargin)
 		if s.index.Bytes() != 0 {
 			s.t.Errorf("%d bytes are left", s.index.Bytes())
 		}

@@ -28,7 +28,7 @@ type Query struct {
 // Page returns the alerts of the last Days days whose source or target belongs to one of the owners. An owner is an
 // organization or a group of accounts, to which the asset directory assigns networks.
 func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
-	after, err := parsePosition(q.After)
+	cursor, err := parsePosition(q.After)
 	if err != nil {
 		return api.OwnAlerts{}, err
 	}
@@ -37,7 +37,7 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 	if err != nil {
 		return api.OwnAlerts{}, err
 	}
-	since := time.Now().Add(-window).UTC()
+	since := time.Now().Add(-listedPeriod).UTC()
 	page := api.OwnAlerts{
 		Networks: listNetworks(ownership, q.Owners),
 		Alerts:   []api.OwnAlert{},
@@ -56,23 +56,23 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 	page.Partial = !upToDate || outdated || in.incomplete
 
 	search := parseSearch(q.Search)
-	newest := selection{limit: q.Limit + 1} // one more shows whether a page follows
+	newest := newestEntries{limit: q.Limit + 1} // one more shows whether a page follows
 	for i, owner := range q.Owners {
-		l := in.store.lists[owner]
-		if l == nil {
+		list := in.store.lists[owner]
+		if list == nil {
 			continue
 		}
 		// l.dropped is the newest entry that was evicted from the list. If it lies in the requested time range, the
 		// results are complete only from just after it, so move page.Since there.
-		if l.newestEvicted != nil && l.newestEvicted.nanos >= page.Since.UnixNano() {
+		if list.newestEvicted != nil && list.newestEvicted.nanos >= page.Since.UnixNano() {
 			page.Truncated = true
-			page.Since = time.Unix(0, l.newestEvicted.nanos+1).UTC()
+			page.Since = time.Unix(0, list.newestEvicted.nanos+1).UTC()
 		}
-		for n := range l.entries {
+		for n := range list.entries {
 			if n%entriesPerDeadlineCheck == 0 && ctx.Err() != nil {
 				return api.OwnAlerts{}, ctx.Err()
 			}
-			e := &l.entries[n]
+			e := &list.entries[n]
 			if e.nanos < since.UnixNano() {
 				continue // too old
 			}
@@ -85,7 +85,7 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 			// The total covers all pages, but only entries older than the previous page can be on this one.
 			if search.matches(e) {
 				page.Total++
-				if after == nil || e.compare(*after) < 0 {
+				if cursor == nil || e.compare(*cursor) < 0 {
 					newest.offer(e)
 				}
 			}
@@ -157,26 +157,26 @@ func parsePosition(text string) (*position, error) {
 	return &position{nanos, id}, nil
 }
 
-// selection keeps the newest of the entries that it is offered, without sorting them all.
-type selection struct {
+// newestEntries keeps the newest of the entries that it is offered, without sorting them all.
+type newestEntries struct {
 	limit   int
 	entries []*entry
 	cutoff  *entry // an entry older than this one cannot be among the newest
 }
 
-func (s *selection) offer(e *entry) {
-	if s.cutoff != nil && e.compare(s.cutoff.position) < 0 {
+func (n *newestEntries) offer(e *entry) {
+	if n.cutoff != nil && e.compare(n.cutoff.position) < 0 {
 		return
 	}
-	s.entries = append(s.entries, e)
-	if len(s.entries) == 2*s.limit {
-		s.entries = s.sorted()
-		s.cutoff = s.entries[s.limit-1]
+	n.entries = append(n.entries, e)
+	if len(n.entries) == 2*n.limit {
+		n.entries = n.sorted()
+		n.cutoff = n.entries[n.limit-1]
 	}
 }
 
 // sorted returns the newest entries, the newest first.
-func (s *selection) sorted() []*entry {
-	slices.SortFunc(s.entries, func(a, b *entry) int { return b.compare(a.position) })
-	return s.entries[:min(len(s.entries), s.limit)]
+func (n *newestEntries) sorted() []*entry {
+	slices.SortFunc(n.entries, func(a, b *entry) int { return b.compare(a.position) })
+	return n.entries[:min(len(n.entries), n.limit)]
 }

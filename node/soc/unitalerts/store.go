@@ -45,7 +45,7 @@ type titleKey struct{ msg, msgZH string }
 type title struct {
 	titleKey
 	lowercase string // both messages, for searching
-	entries   int
+	refCount  int
 }
 
 func (t *title) size() int { return titleBytes + len(t.msg) + len(t.msgZH) + len(t.lowercase) }
@@ -67,7 +67,7 @@ type store struct {
 
 	lists      map[directory.Owner]*list
 	titles     map[titleKey]*title
-	bytes      int
+	usedBytes  int
 	hasEvicted bool // entries were evicted to stay within maxBytes
 }
 
@@ -119,7 +119,7 @@ func (s *store) add(e entry) {
 			e.duplicate = true
 		}
 	}
-	for s.bytes > s.maxBytes {
+	for s.usedBytes > s.maxBytes {
 		s.evict()
 	}
 }
@@ -137,7 +137,7 @@ func (s *store) addToList(owner directory.Owner, e entry) {
 	}
 	e.title = s.shareTitle(e.title.titleKey)
 	l.entries = append(l.entries, e)
-	s.bytes += entryBytes
+	s.usedBytes += entryBytes
 }
 
 func (s *store) shareTitle(key titleKey) *title {
@@ -145,9 +145,9 @@ func (s *store) shareTitle(key titleKey) *title {
 	if t == nil {
 		t = &title{titleKey: key, lowercase: strings.ToLower(key.msg + "\n" + key.msgZH)}
 		s.titles[key] = t
-		s.bytes += t.size()
+		s.usedBytes += t.size()
 	}
-	t.entries++
+	t.refCount++
 	return t
 }
 
@@ -158,11 +158,11 @@ func (s *store) removeThrough(l *list, last position) {
 		if e.compare(last) > 0 {
 			return false
 		}
-		s.bytes -= entryBytes
-		e.title.entries--
-		if e.title.entries == 0 {
+		s.usedBytes -= entryBytes
+		e.title.refCount--
+		if e.title.refCount == 0 {
 			delete(s.titles, e.title.titleKey)
-			s.bytes -= e.title.size()
+			s.usedBytes -= e.title.size()
 		}
 		return true
 	})
