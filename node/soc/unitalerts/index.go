@@ -18,30 +18,34 @@ const (
 	defaultMaxBytes = 64 << 20
 
 	listedPeriod = Days * 24 * time.Hour
-	// retentionMargin is kept beyond the window, so that a small step back of the clock needs no rebuild.
+	// retentionMargin is how long alerts are kept beyond listedPeriod, so that a small step back of the clock needs no
+	// rebuild.
 	retentionMargin = time.Hour
 
 	alertsPerRead = 4096
-	// batchDelay lets alerts accumulate between two updates that no query waits for.
+	// batchDelay is how long an update is put off after new alerts arrive, so that they accumulate. A waiting query
+	// ends the delay.
 	batchDelay = 100 * time.Millisecond
-	// pollInterval is how soon a change of the directory is noticed without a query or an alert. The directory records
-	// which unit owns each address.
+	// pollInterval is the longest time between two updates. It bounds how late a change of the directory is noticed
+	// when no query or alert arrives. The directory records which unit owns each address.
 	pollInterval = 2 * time.Second
 	// maxUpdateWait is how long a query waits for the index to catch up before it returns a partial result. It is
 	// short, so that a flood of alerts about other units does not delay the query.
 	maxUpdateWait = 150 * time.Millisecond
 )
 
-// Source reads each of this site's alerts once: first the new ones, then the older ones, newest first.
+// Source reads this site's alerts from the ledger, the site's replicated store. It returns each alert once. Newly
+// arrived alerts take priority; the older ones follow, newest first.
 type Source interface {
 	// Next calls yield for each of the next alerts that were received after since, and stops after about limit alerts.
 	// complete reports that there are no more for now.
 	Next(ctx context.Context, since time.Time, limit int, yield func(*api.Alert)) (complete bool, err error)
-	// Unread is the number of records that were skipped because their files are damaged.
+	// Unread returns the number of records that were skipped because their files are damaged.
 	Unread() uint64
 }
 
-// Config configures an Index. All fields except MaxBytes are required.
+// Config configures an Index. Ownership returns the directory's current assignment of addresses to units. All fields
+// except MaxBytes are required.
 type Config struct {
 	NewSource func() Source
 	Watch     func() <-chan struct{} // the channel is closed when the ledger has changed
@@ -59,7 +63,7 @@ type Index struct {
 	updateMu   sync.Mutex
 	nextUpdate chan struct{} // closed at the end of the first update that begins from now on
 
-	// Only Run changes these, and it may read them without the lock.
+	// mu guards the fields below. Only Run changes them, so Run may read them without the lock.
 	mu         sync.RWMutex
 	store      *store
 	incomplete bool // the last update could not read everything
@@ -134,7 +138,8 @@ func (in *Index) awaitWork(ctx context.Context, ledgerChanged <-chan struct{}) {
 	}
 }
 
-// awaitUpdate reports whether the index has caught up with everything that was committed before the call.
+// awaitUpdate requests an update and waits up to maxUpdateWait for it. It reports whether the index has caught up with
+// everything that was committed before the call.
 func (in *Index) awaitUpdate(ctx context.Context) bool {
 	in.updateMu.Lock()
 	done := in.nextUpdate
@@ -184,8 +189,9 @@ func (in *Index) addEntries(entries []entry) {
 	}
 }
 
-// adjustStore brings the store into line with the directory and the clock. If the store lacks alerts that are needed
-// now, the ledger is read again.
+// adjustStore brings the store into line with the directory and the clock. The store holds the alerts from the time
+// store.since onward. If it lacks alerts that are needed now, it is replaced by an empty store, and a new Source reads
+// the ledger again.
 func (in *Index) adjustStore(ownership *directory.Ownership, now time.Time) {
 	listedSince := now.Add(-listedPeriod).UnixNano()
 	keepSince := listedSince - int64(retentionMargin)
@@ -194,9 +200,9 @@ func (in *Index) adjustStore(ownership *directory.Ownership, now time.Time) {
 
 	next := in.store
 	switch {
-	// Rebuild the store from the ledger on the first update, or after the clock went back. Do so also if the owners
-	// changed and the stored alerts cannot simply be redistributed: either some were evicted (lossy), or no owner is
-	// left.
+	// Rebuild the store from the ledger on the first update, or after the clock went back. Also rebuild it if the
+	// owners changed and the stored alerts cannot simply be redistributed. That is the case if some alerts were evicted
+	// to save memory, or if no owner is left.
 	case in.source == nil, clockWentBack, ownersChanged && (in.store.hasEvicted || ownership.IsEmpty()):
 		in.source = in.cfg.NewSource()
 		next = newStore(in.cfg.MaxBytes, ownership, keepSince)
@@ -208,7 +214,7 @@ func (in *Index) adjustStore(ownership *directory.Ownership, now time.Time) {
 	defer in.mu.Unlock()
 	in.store = next
 	in.store.ownership = ownership
-	// Expiry scans every list, so it runs at most once per retentionMargin.
+	// Expiry scans all stored alerts, so it runs at most once per retentionMargin.
 	if keepSince-in.store.since > int64(retentionMargin) {
 		in.store.expire(keepSince)
 	}

@@ -26,7 +26,8 @@ type Query struct {
 }
 
 // Page returns the alerts of the last Days days whose source or target belongs to one of the owners. An owner is an
-// organization or a group of accounts, to which the asset directory assigns networks.
+// organization or a group of accounts, to which the asset directory assigns networks. The index stores each alert as an
+// entry. Entries are ordered by their position, which is their time and ID.
 func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 	cursor, err := parsePosition(q.After)
 	if err != nil {
@@ -62,8 +63,8 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 		if list == nil {
 			continue
 		}
-		// l.dropped is the newest entry that was evicted from the list. If it lies in the requested time range, the
-		// results are complete only from just after it, so move page.Since there.
+		// If an evicted entry lies in the requested time range, the results are complete only from just after the
+		// newest such entry, so move page.Since there.
 		if list.newestEvicted != nil && list.newestEvicted.nanos >= page.Since.UnixNano() {
 			page.Truncated = true
 			page.Since = time.Unix(0, list.newestEvicted.nanos+1).UTC()
@@ -157,7 +158,8 @@ func parsePosition(text string) (*position, error) {
 	return &position{nanos, id}, nil
 }
 
-// newestEntries keeps the newest of the entries that it is offered, without sorting them all.
+// newestEntries keeps the newest of the entries that it is offered, without sorting them all. Whenever it holds twice
+// its limit, it discards the older half.
 type newestEntries struct {
 	limit   int
 	entries []*entry

@@ -15,7 +15,7 @@ import (
 // Approximate sizes in memory, including the spare capacity of slices and maps.
 const (
 	entryBytes = 100
-	titleBytes = 160 // without its texts
+	titleBytes = 160 // for a title, excluding the bytes of its strings
 )
 
 // position orders alerts by time. It is the same on every node of a site.
@@ -50,7 +50,8 @@ type title struct {
 
 func (t *title) size() int { return titleBytes + len(t.msg) + len(t.msgZH) + len(t.lowercase) }
 
-// list holds the entries of one owner, in no order. An owner is the party to which the directory assigns an address.
+// list holds the entries of one owner, in no order. An owner is the party to which the site's asset directory assigns
+// an address.
 type list struct {
 	entries       []entry
 	newestEvicted *position // the newest evicted entry; nil if there is none
@@ -109,6 +110,8 @@ func (s *store) add(e entry) {
 	if len(sourceOwners)+len(targetOwners) == 0 && !s.hasEvicted {
 		s.addToList(noOwner, e)
 	}
+	// addToList stores a copy of e. Every copy after the first is marked as a duplicate, so that redistribute adds each
+	// alert only once.
 	for _, owner := range targetOwners {
 		s.addToList(owner, e)
 		e.duplicate = true
@@ -130,8 +133,8 @@ func (s *store) addToList(owner directory.Owner, e entry) {
 		l = &list{}
 		s.lists[owner] = l
 	}
-	// Ignore an entry that is not newer than the newest evicted one. The list must stay complete from that point on,
-	// and hold nothing older.
+	// Ignore an entry that is not newer than the newest evicted one. The list thus holds every alert after that point,
+	// and none before it.
 	if l.newestEvicted != nil && e.compare(*l.newestEvicted) <= 0 {
 		return
 	}
