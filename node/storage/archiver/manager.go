@@ -110,8 +110,8 @@ func (m *Manager) Run(ctx context.Context) error {
 			wait = 0
 		}
 		minWait := pollInterval
-		waiting := m.Stats().Waiting
-		hasBacklog := waiting > 0 && waiting <= stalledRuns
+		waitingRuns := m.Stats().Waiting
+		hasBacklog := waitingRuns > 0 && waitingRuns <= stalledRuns
 		if err == nil && hasBacklog {
 			minWait = backlogPollInterval
 		}
@@ -175,8 +175,8 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 		if j.action == actionDrop || m.Stats().Waiting <= backlogRuns {
 			continue
 		}
-		ready, _ := m.planJobs() // an error is reported by the next step
-		for _, next := range ready {
+		replanned, _ := m.planJobs() // an error is reported by the next step
+		for _, next := range replanned {
 			if next.action == actionDrop { // the other jobs wait for their turn
 				runJob(next)
 			}
@@ -205,8 +205,8 @@ type job struct {
 // planJobs returns the jobs for unsettled runs. Runs whose records are still in the state come first, oldest first.
 // Segments that this node lacks follow, newest first.
 func (m *Manager) planJobs() (jobs []job, err error) {
-	var waiting, missing []job
-	var s Stats
+	var inStateJobs, missingSegmentJobs []job
+	var counts Stats
 	isLeader := m.cfg.IsLeader()
 	m.countedAt = time.Now()
 	if err := m.forEachJournal(m.firstUnsettled, func(state *journal.ClassState, runs []*journal.Run) {
@@ -221,25 +221,25 @@ func (m *Manager) planJobs() (jobs []job, err error) {
 			case j == nil:
 			// The run's records have left the state, so the job concerns only this node's segment file.
 			case run.Dropped:
-				missing = append(missing, *j)
+				missingSegmentJobs = append(missingSegmentJobs, *j)
 			default:
-				waiting = append(waiting, *j)
+				inStateJobs = append(inStateJobs, *j)
 			}
 			if run.Closed && !run.Dropped && !run.Expired {
-				s.Waiting++
+				counts.Waiting++
 			}
 		}
 	}); err != nil {
 		return nil, err
 	}
-	s.Missing = uint64(len(missing))
+	counts.Missing = uint64(len(missingSegmentJobs))
 	m.mu.Lock()
-	m.stats.Waiting = s.Waiting
-	m.stats.Missing = s.Missing
+	m.stats.Waiting = counts.Waiting
+	m.stats.Missing = counts.Missing
 	m.mu.Unlock()
 	// Sort newest first. The time difference is clamped to -1, 0 or 1 so that it fits in an int.
-	slices.SortStableFunc(missing, func(a, b job) int { return int(min(max(b.run.Newest-a.run.Newest, -1), 1)) })
-	return append(waiting, missing...), nil
+	slices.SortStableFunc(missingSegmentJobs, func(a, b job) int { return int(min(max(b.run.Newest-a.run.Newest, -1), 1)) })
+	return append(inStateJobs, missingSegmentJobs...), nil
 }
 
 // jobFor returns the next job for a run, if any, and reports whether the run is settled, which means that it needs no

@@ -445,7 +445,7 @@ func TestGapsCloseNoRun(t *testing.T) {
 	if r := s.run(runRef(runs[0])); !r.Dropped {
 		t.Fatalf("the run of gaps is not archived: %+v", r)
 	}
-	if err := s.nodes[0].shed(t.Context(), s.run(runRef(runs[0])), "no room"); err != nil {
+	if err := s.nodes[0].evictRun(t.Context(), s.run(runRef(runs[0])), "no room"); err != nil {
 		t.Fatal(err)
 	}
 	again := s.runs(l.Class)[1]

@@ -25,11 +25,11 @@ type ChildUsage struct {
 
 // segmentUsage returns the bytes of each child in a segment, the archive file that holds one run (a range of journal
 // records). Segments are immutable, so the result is cached.
-func (m *Manager) segmentUsage(ctx context.Context, d archive.Digest) (map[identity.Site]uint64, error) {
-	if known := m.usageCache[d]; known != nil {
-		return known, nil
+func (m *Manager) segmentUsage(ctx context.Context, digest archive.Digest) (map[identity.Site]uint64, error) {
+	if cached := m.usageCache[digest]; cached != nil {
+		return cached, nil
 	}
-	segment, err := m.cfg.Archive.Segment(ctx, d)
+	segment, err := m.cfg.Archive.Segment(ctx, digest)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ func (m *Manager) segmentUsage(ctx context.Context, d archive.Digest) (map[ident
 	for origin, bytes := range segment.Shares() {
 		bytesByChild[m.cfg.Child(identity.Site(origin))] += bytes
 	}
-	m.usageCache[d] = bytesByChild
+	m.usageCache[digest] = bytesByChild
 	return bytesByChild, nil
 }
 
@@ -50,18 +50,18 @@ func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 	s.bytesByRun = map[*journal.Run]map[identity.Site]uint64{}
 	s.bytesByChild = map[identity.Site]uint64{}
 	// Rebuild the cache, so that it forgets the segments that no longer exist.
-	known := m.usageCache
-	m.usageCache = make(map[archive.Digest]map[identity.Site]uint64, len(known))
+	oldCache := m.usageCache
+	m.usageCache = make(map[archive.Digest]map[identity.Site]uint64, len(oldCache))
 	for _, runs := range s.runs {
 		for _, r := range runs {
-			d := archive.Digest(r.Segment)
+			digest := archive.Digest(r.Segment)
 			if r.Next.Exists() {
-				d = archive.Digest(r.Next.Segment)
+				digest = archive.Digest(r.Next.Segment)
 			}
-			if known[d] != nil {
-				m.usageCache[d] = known[d]
+			if oldCache[digest] != nil {
+				m.usageCache[digest] = oldCache[digest]
 			}
-			bytesByChild, err := m.segmentUsage(ctx, d)
+			bytesByChild, err := m.segmentUsage(ctx, digest)
 			if err != nil {
 				errs = append(errs, err)
 				continue
@@ -78,8 +78,8 @@ func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 // fairShare returns the max-min fair share of one child when the archive is full: an equal part of the space, plus a
 // part of the space that smaller children leave unused.
 func (s *survey) fairShare() (share uint64) {
-	// The archive counts as full at shedPercent of its quota, where eviction (shedding) begins.
-	remainingBytes := s.usage.Quota / 100 * shedPercent
+	// The archive counts as full at evictPercent of its quota, where eviction (shedding) begins.
+	remainingBytes := s.usage.Quota / 100 * evictPercent
 	sizes := make([]uint64, 0, len(s.bytesByChild))
 	for _, n := range s.bytesByChild {
 		sizes = append(sizes, n)
@@ -134,7 +134,7 @@ func (s *survey) nextEviction(now time.Time) *eviction {
 // retention period if protected is set, and only the others if not. Runs are ordered by class, then delivered to the
 // parent before undelivered, then oldest first.
 func (s *survey) firstEvictableRun(now time.Time, site identity.Site, protected bool) *journal.Run {
-	for _, class := range sheddableClasses() {
+	for _, class := range evictableClasses() {
 		for _, delivered := range []bool{true, false} {
 			i := slices.IndexFunc(s.runs[class], func(r *journal.Run) bool {
 				// The law requires history (log) classes to be retained for at least LegalFloor.
@@ -143,7 +143,7 @@ func (s *survey) firstEvictableRun(now time.Time, site identity.Site, protected 
 				// an operator has forbidden their deletion. Next is a pending replacement of the segment.
 				onlyInArchive := r.Dropped && !r.Expired
 				evictable := onlyInArchive && !r.Held && !r.Next.Exists() && s.bytesByRun[r][site] > 0
-				isDelivered := r.End() <= s.delivered[class]
+				isDelivered := r.End() <= s.parentPosition[class]
 				return evictable && isProtected == protected && isDelivered == delivered
 			})
 			if i >= 0 {
@@ -160,11 +160,11 @@ func (s *survey) firstEvictableRun(now time.Time, site identity.Site, protected 
 func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err error) {
 	throttled := map[identity.Site]bool{}
 	start := time.Now()
-	used := s.usage.Bytes
-	for used*100 > s.usage.Quota*shedPercent {
+	projectedBytes := s.usage.Bytes
+	for projectedBytes*100 > s.usage.Quota*evictPercent {
 		next := s.nextEviction(now)
 		// Legally protected records are evicted only above the higher threshold.
-		mayEvictProtected := used*100 > s.usage.Quota*shedProtectedPercent
+		mayEvictProtected := projectedBytes*100 > s.usage.Quota*evictProtectedPercent
 		if next == nil || (next.protected && !mayEvictProtected) {
 			break
 		}
@@ -186,7 +186,7 @@ func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err 
 		}
 		s.bytesByRun[next.run] = withoutSite(s.bytesByRun[next.run], next.owner)
 		s.bytesByChild[next.owner] -= bytes
-		used -= min(bytes, used)
+		projectedBytes -= min(bytes, projectedBytes)
 	}
 	m.maintenance.throttled = throttled
 	return err
@@ -213,7 +213,7 @@ func (m *Manager) evict(ctx context.Context, target *eviction, soleOwner bool) (
 		reason += "; the law wanted this kept: T/DSAG 003-2025 §6.2 c"
 	}
 	if soleOwner {
-		err = m.shed(ctx, target.run, reason)
+		err = m.evictRun(ctx, target.run, reason)
 	} else {
 		err = m.trim(ctx, target.run, target.owner, reason)
 	}
@@ -226,8 +226,8 @@ func (m *Manager) evict(ctx context.Context, target *eviction, soleOwner bool) (
 	return nil
 }
 
-// shares lists the usage of each child, the largest first.
-func (m *Manager) shares(s *survey) (list []ChildUsage) {
+// listChildUsage lists the usage of each child, the largest first.
+func (m *Manager) listChildUsage(s *survey) (list []ChildUsage) {
 	limit := s.fairShare()
 	for site, bytes := range s.bytesByChild {
 		list = append(list, ChildUsage{Site: site, Bytes: bytes, FairShare: limit})
@@ -241,15 +241,15 @@ func (m *Manager) shares(s *survey) (list []ChildUsage) {
 // ThrottleReason returns why a child must hold back records of a class, or "" if it may send. Alarms and classes that
 // are never evicted are always accepted.
 func (m *Manager) ThrottleReason(child identity.Site, class wire.Class) string {
-	if class == wire.ClassAlarm || !slices.Contains(sheddableClasses(), class) {
+	if class == wire.ClassAlarm || !slices.Contains(evictableClasses(), class) {
 		return ""
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, share := range m.stats.Usage.Shares {
-		if share.Site == child && share.Throttled {
+	for _, usage := range m.stats.Usage.Shares {
+		if usage.Site == child && usage.Throttled {
 			return fmt.Sprintf("the archive of %s is full: %s has %d MB in it, its share is %d MB. Records wait until room was made, at the cost of older ones of %s",
-				m.cfg.Site, child, share.Bytes>>20, share.FairShare>>20, child)
+				m.cfg.Site, child, usage.Bytes>>20, usage.FairShare>>20, child)
 		}
 	}
 	return ""

@@ -137,7 +137,7 @@ func TestAFloodCostsItsSender(t *testing.T) {
 		s.survey()
 	}
 	room := s.nodes[1].Stats().Usage
-	if room.Bytes*100 > room.Quota*shedProtectedPercent || room.EvictedRecords == 0 || room.EvictedRecords > 300 ||
+	if room.Bytes*100 > room.Quota*evictProtectedPercent || room.EvictedRecords == 0 || room.EvictedRecords > 300 ||
 		!strings.Contains(room.Alarm, "given up") {
 		t.Errorf("the room afterwards: %+v", room)
 	}

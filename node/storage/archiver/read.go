@@ -25,16 +25,16 @@ func (m *Manager) readBlock(ctx context.Context, segment *archive.Segment, i int
 	if err != nil {
 		return nil, err
 	}
-	heads := map[int]journal.Hash{}
+	nextHashByStretch := map[int]journal.Hash{}
 	list := make([]*journal.Entry, len(batches))
 	for n, b := range batches {
-		head, ok := heads[b.Stretch]
+		hashBefore, ok := nextHashByStretch[b.Stretch]
 		if !ok {
-			head = journal.Hash(segment.HeadIn(b.Stretch, i))
+			hashBefore = journal.Hash(segment.HeadIn(b.Stretch, i))
 		}
 		// b.Lane identifies the batch's stream.
 		e, err := m.cfg.Codec.Restore(journalStream(wire.Class(segment.Run.Class), b.Lane), b.Position, b.Sequence,
-			head,
+			hashBefore,
 			b.Ingest, b.Body)
 		if err != nil {
 			return nil, fmt.Errorf("segment %s: %w", segment.Digest, err)
@@ -44,7 +44,7 @@ func (m *Manager) readBlock(ctx context.Context, segment *archive.Segment, i int
 				archive.ErrDamaged,
 				b.Position, e.Records, b.Records)
 		}
-		heads[b.Stretch] = e.After()
+		nextHashByStretch[b.Stretch] = e.After()
 		list[n] = e
 	}
 	return list, nil
@@ -83,7 +83,7 @@ func (m *Manager) Around(ctx context.Context, run *journal.Run, position uint64)
 
 // Holds reports whether any archived segment contains the given point of a stream's hash chain. The point is a batch
 // whose last record has the sequence number seq, and after which the chain's hash is head.
-func (m *Manager) Holds(ctx context.Context, stream journal.Stream, seq uint64, head journal.Hash) (bool, error) {
+func (m *Manager) Holds(ctx context.Context, stream journal.Stream, seq uint64, hashAfter journal.Hash) (bool, error) {
 	runs, err := m.readRuns(stream.Class)
 	if err != nil {
 		return false, err
@@ -101,7 +101,7 @@ func (m *Manager) Holds(ctx context.Context, stream journal.Stream, seq uint64, 
 			errs = append(errs, err)
 			continue
 		}
-		found, err := m.segmentHolds(ctx, s, stream, seq, head)
+		found, err := m.segmentHolds(ctx, s, stream, seq, hashAfter)
 		if found {
 			return true, nil
 		}
@@ -111,15 +111,15 @@ func (m *Manager) Holds(ctx context.Context, stream journal.Stream, seq uint64, 
 }
 
 func (m *Manager) segmentHolds(
-	ctx context.Context, s *archive.Segment, stream journal.Stream, seq uint64, head journal.Hash,
+	ctx context.Context, s *archive.Segment, stream journal.Stream, seq uint64, hashAfter journal.Hash,
 ) (bool, error) {
-	for _, place := range s.Find(archive.Stream{Origin: string(stream.Origin), Epoch: stream.Epoch}, seq) {
-		list, err := m.readBlock(ctx, s, place.Block)
+	for _, location := range s.Find(archive.Stream{Origin: string(stream.Origin), Epoch: stream.Epoch}, seq) {
+		list, err := m.readBlock(ctx, s, location.Block)
 		if err != nil {
 			return false, err
 		}
 		for _, e := range list {
-			if e.Lane == stream && e.Link().Last == seq && e.After() == head {
+			if e.Lane == stream && e.Link().Last == seq && e.After() == hashAfter {
 				return true, nil
 			}
 		}

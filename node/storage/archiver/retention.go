@@ -34,14 +34,14 @@ func (r Retention) forClass(class wire.Class) time.Duration {
 
 // Thresholds, in percent of the quota.
 const (
-	warnPercent          = 80 // operators are warned and shown how many days fit
-	shedPercent          = 95 // records without legal protection are evicted
-	shedProtectedPercent = 98 // legally protected records are evicted too
+	warnPercent           = 80 // operators are warned and shown how many days fit
+	evictPercent          = 95 // records without legal protection are evicted
+	evictProtectedPercent = 98 // legally protected records are evicted too
 )
 
-// sheddableClasses lists the classes that may be evicted to free space, in order of eviction. Other classes are never
+// evictableClasses lists the classes that may be evicted to free space, in order of eviction. Other classes are never
 // evicted.
-func sheddableClasses() []wire.Class {
+func evictableClasses() []wire.Class {
 	return []wire.Class{
 		wire.ClassAlertLog, wire.ClassAsset, wire.ClassKnowledge,
 		wire.ClassStatistics, wire.ClassPosture, wire.ClassIntel,
@@ -64,10 +64,10 @@ type Usage struct {
 // is sealed when it is written to the archive as one segment file. Trimming a run replaces some of its records with
 // gaps, and produces a new segment.
 type survey struct {
-	usage     Usage
-	runs      map[wire.Class][]*journal.Run // runs with an unexpired segment, the oldest first
-	delivered map[wire.Class]uint64         // the parent holds everything before this position
-	obsolete  []archive.Digest              // segments that are no longer needed
+	usage          Usage
+	runs           map[wire.Class][]*journal.Run // runs with an unexpired segment, the oldest first
+	parentPosition map[wire.Class]uint64         // the parent holds everything before this position
+	obsolete       []archive.Digest              // segments that are no longer needed
 	// bytesByRun holds the bytes of each child in each run.
 	bytesByRun   map[*journal.Run]map[identity.Site]uint64
 	bytesByChild map[identity.Site]uint64 // total bytes per child
@@ -75,17 +75,17 @@ type survey struct {
 
 func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 	s := &survey{
-		runs:      map[wire.Class][]*journal.Run{},
-		delivered: map[wire.Class]uint64{},
-		usage:     Usage{Quota: m.cfg.Retention.Bytes, Days: -1},
+		runs:           map[wire.Class][]*journal.Run{},
+		parentPosition: map[wire.Class]uint64{},
+		usage:          Usage{Quota: m.cfg.Retention.Bytes, Days: -1},
 	}
 	// The rate of growth is measured over the runs that received records within growthWindow.
 	const growthWindow = 30 * day
-	oldestRecentRun, recentBytes := now, uint64(0)
+	recentSince, recentBytes := now, uint64(0)
 	if err := m.forEachJournal(nil, func(state *journal.ClassState, runs []*journal.Run) {
 		class := state.Class
 		// The parent holds all records before the position Above.
-		s.delivered[class] = state.Above
+		s.parentPosition[class] = state.Above
 		for _, r := range runs {
 			newest := time.Unix(0, r.Newest)
 			opened := time.Unix(0, r.Opened)
@@ -117,8 +117,8 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 			s.usage.Bytes += size
 			if now.Sub(newest) < growthWindow {
 				recentBytes += size
-				if opened.Before(oldestRecentRun) {
-					oldestRecentRun = opened
+				if opened.Before(recentSince) {
+					recentSince = opened
 				}
 			}
 		}
@@ -127,7 +127,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 	}
 	// Estimate how many days fit in the quota from recent growth, up to 100 years.
 	const maxDays = 100 * 365
-	if elapsed := min(now.Sub(oldestRecentRun), growthWindow); recentBytes > 0 && elapsed >= time.Hour {
+	if elapsed := min(now.Sub(recentSince), growthWindow); recentBytes > 0 && elapsed >= time.Hour {
 		perDay := float64(recentBytes) / (float64(elapsed) / float64(day))
 		s.usage.Days = int(min(float64(s.usage.Quota)/perDay, maxDays))
 	}
@@ -156,22 +156,22 @@ func (m *Manager) expire(ctx context.Context, s *survey) error {
 	return nil
 }
 
-// shed evicts a run. The records that the parent has not received yet are replaced with gaps, which mark them as
+// evictRun evicts a run. The records that the parent has not received yet are replaced with gaps, which mark them as
 // discarded. The command lists the run's stretches. A stretch is an unbroken range of one stream, which its Lane field
 // identifies. Before and After are the stream's chain hashes at the two ends of the range.
-func (m *Manager) shed(ctx context.Context, run *journal.Run, reason string) error {
+func (m *Manager) evictRun(ctx context.Context, run *journal.Run, reason string) error {
 	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
 		return err
 	}
-	list := make([]journal.Stretch, len(segment.Stretches))
+	stretches := make([]journal.Stretch, len(segment.Stretches))
 	for i, s := range segment.Stretches {
-		list[i] = journal.Stretch{
+		stretches[i] = journal.Stretch{
 			Lane: journalStream(run.Class, s.Lane),
 			Link: journal.Link{First: s.First, Before: s.Before, Last: s.Last, After: s.After},
 		}
 	}
-	return m.propose(ctx, journal.KindShed, journal.ShedBody(runRef(run), m.cfg.Site, reason, list))
+	return m.propose(ctx, journal.KindShed, journal.ShedBody(runRef(run), m.cfg.Site, reason, stretches))
 }
 
 // alarmText returns the warning for operators about the archive's space, or "".
@@ -236,7 +236,7 @@ func (m *Manager) maintain(ctx context.Context) error {
 		errs = append(errs, m.expire(ctx, s))
 	}
 	errs = append(errs, m.computeUsage(ctx, s), m.replaceTrimmed(ctx, s))
-	s.usage.Shares = m.shares(s)
+	s.usage.Shares = m.listChildUsage(s)
 	errs = append(errs, m.freeSpace(ctx, s, m.cfg.Clock.Now()))
 	for i := range s.usage.Shares {
 		s.usage.Shares[i].Throttled = m.maintenance.throttled[s.usage.Shares[i].Site]

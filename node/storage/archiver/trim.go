@@ -78,8 +78,8 @@ func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Sit
 		evicted[identity.Site(origin)] = m.cfg.Child(identity.Site(origin)) == child
 	}
 	for i := range segment.Blocks {
-		list, err := m.readBlock(ctx, segment, i)
-		for _, e := range list {
+		entries, err := m.readBlock(ctx, segment, i)
+		for _, e := range entries {
 			if e.Gap == nil && evicted[e.Origin] {
 				result.addGap(e)
 				e = &journal.Entry{
@@ -137,9 +137,9 @@ func (r *trimResult) addGap(e *journal.Entry) {
 func (m *Manager) replaceTrimmed(ctx context.Context, s *survey) error {
 	var errs []error
 	for _, runs := range s.runs {
-		for _, r := range runs {
-			if r.Next.Exists() {
-				errs = append(errs, m.replaceTrimmedRun(ctx, r))
+		for _, run := range runs {
+			if run.Next.Exists() {
+				errs = append(errs, m.replaceTrimmedRun(ctx, run))
 			}
 		}
 	}
@@ -147,36 +147,36 @@ func (m *Manager) replaceTrimmed(ctx context.Context, s *survey) error {
 }
 
 // replaceTrimmedRun takes the next step of a run's pending trim. r.Next is the trimmed segment.
-func (m *Manager) replaceTrimmedRun(ctx context.Context, r *journal.Run) error {
-	result, known := m.trims[runRef(r)]
+func (m *Manager) replaceTrimmedRun(ctx context.Context, run *journal.Run) error {
+	result, known := m.trims[runRef(run)]
 	switch {
-	case m.cfg.IsLeader() && (!known || result.segment != r.Next.Segment):
+	case m.cfg.IsLeader() && (!known || result.segment != run.Next.Segment):
 		// Only the previous leader knew the gaps of this trim, so it cannot be completed. An empty digest cancels it.
-		return m.propose(ctx, journal.KindTrim, journal.TrimBody(runRef(r), journal.Hash{}, 0))
-	case !slices.Contains(r.Next.Holders, m.cfg.Node):
+		return m.propose(ctx, journal.KindTrim, journal.TrimBody(runRef(run), journal.Hash{}, 0))
+	case !slices.Contains(run.Next.Holders, m.cfg.Node):
 		// Fetch the trimmed segment, and record that this node holds it.
-		if err := m.cfg.Archive.Ensure(ctx, archive.Digest(r.Next.Segment)); err != nil {
+		if err := m.cfg.Archive.Ensure(ctx, archive.Digest(run.Next.Segment)); err != nil {
 			return err
 		}
-		return m.propose(ctx, journal.KindHeld, journal.HeldNextBody(m.cfg.Node, runRef(r)))
-	case m.cfg.IsLeader() && m.hasMajority(r.Next.Holders):
+		return m.propose(ctx, journal.KindHeld, journal.HeldNextBody(m.cfg.Node, runRef(run)))
+	case m.cfg.IsLeader() && m.hasMajority(run.Next.Holders):
 		voters := len(m.cfg.Voters())
 		if err := m.propose(ctx, journal.KindTrimmed,
-			journal.TrimmedBody(runRef(r), r.Next.Segment, voters, result.stretches)); err != nil {
+			journal.TrimmedBody(runRef(run), run.Next.Segment, voters, result.stretches)); err != nil {
 			return err
 		}
-		delete(m.trims, runRef(r))
+		delete(m.trims, runRef(run))
 	}
 	return nil
 }
 
 // hasMajority reports whether more than half of the voters are among the holders.
 func (m *Manager) hasMajority(holders []string) bool {
-	voters, n := m.cfg.Voters(), 0
+	voters, holdingVoters := m.cfg.Voters(), 0
 	for _, v := range voters {
 		if slices.Contains(holders, v) {
-			n++
+			holdingVoters++
 		}
 	}
-	return n > len(voters)/2
+	return holdingVoters > len(voters)/2
 }
