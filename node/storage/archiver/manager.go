@@ -54,7 +54,7 @@ const (
 
 // Thresholds for the number of closed runs whose records are still in the state.
 const (
-	backlogRuns = 2  // above this, freeing the state takes priority over rate limiting
+	backlogRuns = 2  // above this, dropping runs from the state takes priority over other jobs and rate limits
 	stalledRuns = 32 // above this, the other voters evidently store no segments, so polling faster would not help
 )
 
@@ -62,12 +62,12 @@ const (
 type Manager struct {
 	cfg Config
 
-	// firstUnsettled holds, for each class, the number of the first run that may still need work. Only Manager.Run uses
-	// it.
+	// firstUnsettled holds, for each class, the number of the first run that is not yet settled. A run is settled when
+	// it needs no further work. Only Manager.Run uses this map.
 	firstUnsettled map[wire.Class]uint64
 	maintenance    maintenanceState                            // used only by Run
 	usageCache     map[archive.Digest]map[identity.Site]uint64 // bytes per child in each segment; used only by Run
-	// segments rewritten without one child's records; used only by Run
+	// trims holds segments that were rewritten without one child's records. Only Run uses it.
 	trims     map[journal.RunRef]trimResult
 	countedAt time.Time // when Stats.Waiting was last computed; used only by Run
 
@@ -145,8 +145,8 @@ func (m *Manager) recordError(err error) {
 	m.stats.LastError = text
 }
 
-// step runs the pending jobs, the most urgent first, and returns after about idleInterval so that they are planned
-// again. A failed job does not block the others.
+// step runs the pending jobs, the most urgent first, and reports whether there were any. It returns early after about
+// idleInterval, so that the remaining jobs are planned again. A failed job does not block the others.
 func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 	jobs, err := m.planJobs()
 	if err != nil {
@@ -188,7 +188,8 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 // actionDrop names the job that removes a run's records from the state once a majority holds its segment.
 const actionDrop = "dropping"
 
-// refreshWaiting keeps Stats.Waiting current during a long job, because rate limiting depends on it.
+// refreshWaiting keeps Stats.Waiting current during a long job, because rate limiting depends on it. It calls planJobs
+// only for its side effect of recounting the waiting runs.
 func (m *Manager) refreshWaiting() {
 	if time.Since(m.countedAt) >= backlogPollInterval {
 		_, _ = m.planJobs() // an error is reported by the next step
@@ -203,7 +204,8 @@ type job struct {
 }
 
 // planJobs returns the jobs for unsettled runs. Runs whose records are still in the state come first, oldest first.
-// Segments that this node lacks follow, newest first.
+// Segments that this node lacks follow, newest first. planJobs also updates Stats.Waiting, Stats.Missing and
+// firstUnsettled.
 func (m *Manager) planJobs() (jobs []job, err error) {
 	var inStateJobs, missingSegmentJobs []job
 	var counts Stats
@@ -218,6 +220,7 @@ func (m *Manager) planJobs() (jobs []job, err error) {
 				m.firstUnsettled[state.Class] = run.Number + 1
 			}
 			switch {
+			// This node has nothing to do for the run at present.
 			case j == nil:
 			// The run's records have left the state, so the job concerns only this node's segment file.
 			case run.Dropped:

@@ -34,7 +34,8 @@ func (m *Manager) segmentUsage(ctx context.Context, digest archive.Digest) (map[
 		return nil, err
 	}
 	bytesByChild := map[identity.Site]uint64{}
-	// Shares gives the bytes of each origin site in the segment.
+	// Shares gives the bytes of each origin, the site that produced the records. cfg.Child maps an origin to the direct
+	// child that it is below, or to this site.
 	for origin, bytes := range segment.Shares() {
 		bytesByChild[m.cfg.Child(identity.Site(origin))] += bytes
 	}
@@ -42,9 +43,9 @@ func (m *Manager) segmentUsage(ctx context.Context, digest archive.Digest) (map[
 	return bytesByChild, nil
 }
 
-// computeUsage adds each child's usage to s, a snapshot of all runs and their space. A segment that cannot be read
-// counts for no child and is not evicted. If a run's segment is about to be replaced by a smaller one (Next), the
-// replacement is counted.
+// computeUsage adds each child's usage to the survey s, a periodic snapshot of all runs and the space that they use. A
+// segment that cannot be read counts for no child and is not evicted. If a run's segment is about to be replaced by a
+// smaller one (Next), the replacement is counted.
 func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 	var errs []error
 	s.bytesByRun = map[*journal.Run]map[identity.Site]uint64{}
@@ -78,7 +79,7 @@ func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 // fairShare returns the max-min fair share of one child when the archive is full: an equal part of the space, plus a
 // part of the space that smaller children leave unused.
 func (s *survey) fairShare() (share uint64) {
-	// The archive counts as full at evictPercent of its quota, where eviction (shedding) begins.
+	// The archive counts as full at evictPercent of its quota. Eviction begins there.
 	remainingBytes := s.usage.Quota / 100 * evictPercent
 	sizes := make([]uint64, 0, len(s.bytesByChild))
 	for _, n := range s.bytesByChild {
@@ -131,8 +132,8 @@ func (s *survey) nextEviction(now time.Time) *eviction {
 }
 
 // firstEvictableRun returns the run from which to evict a child's records next. It considers only runs within the legal
-// retention period if protected is set, and only the others if not. Runs are ordered by class, then delivered to the
-// parent before undelivered, then oldest first.
+// retention period if protected is set, and only the others if not. Runs are tried in the eviction order of their
+// record classes. Within a class, those that were delivered to the parent come first, and then the oldest.
 func (s *survey) firstEvictableRun(now time.Time, site identity.Site, protected bool) *journal.Run {
 	for _, class := range evictableClasses() {
 		for _, delivered := range []bool{true, false} {
@@ -157,6 +158,9 @@ func (s *survey) firstEvictableRun(now time.Time, site identity.Site, protected 
 // freeSpace evicts records until the archive is below its limit. A child is throttled first, and its records are
 // evicted only if space is still short at the next survey. Every node computes which children to throttle, but only the
 // leader evicts.
+//
+// The loop therefore plans more evictions than it may carry out. projectedBytes is the size that the archive would have
+// after all the planned evictions.
 func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err error) {
 	throttled := map[identity.Site]bool{}
 	start := time.Now()
@@ -170,6 +174,7 @@ func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err 
 		}
 		bytes := s.bytesByRun[next.run][next.owner]
 		soleOwner := len(s.bytesByRun[next.run]) == 1
+		// Only children are throttled, never this site itself.
 		throttled[next.owner] = next.owner != m.cfg.Site
 		// This site's own records are evicted at once, and a child's only if it was already throttled at the last
 		// survey. Evictions stop after an error, or once this call has run for idleInterval. The loop still continues
@@ -184,6 +189,7 @@ func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err 
 				s.usage.EvictedRecords += next.run.Records
 			}
 		}
+		// Whether or not the records were evicted, leave them out of the further planning.
 		s.bytesByRun[next.run] = withoutSite(s.bytesByRun[next.run], next.owner)
 		s.bytesByChild[next.owner] -= bytes
 		projectedBytes -= min(bytes, projectedBytes)
@@ -192,6 +198,7 @@ func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err 
 	return err
 }
 
+// withoutSite returns a copy of bytesByChild that lacks site. The original is shared with the usage cache.
 func withoutSite(bytesByChild map[identity.Site]uint64, site identity.Site) map[identity.Site]uint64 {
 	rest := make(map[identity.Site]uint64, len(bytesByChild))
 	for s, n := range bytesByChild {
@@ -202,8 +209,8 @@ func withoutSite(bytesByChild map[identity.Site]uint64, site identity.Site) map[
 	return rest
 }
 
-// evict discards one owner's records from a run: the whole run if it has no other owner, or else by rewriting its
-// segment without them.
+// evict discards one owner's records from a run. If the run has no other owner, shed discards it as a whole. Otherwise
+// trim rewrites its segment without those records.
 func (m *Manager) evict(ctx context.Context, target *eviction, soleOwner bool) (err error) {
 	reason := fmt.Sprintf("the archive of %s is full", m.cfg.Site)
 	if !soleOwner || target.owner != m.cfg.Site {

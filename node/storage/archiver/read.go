@@ -15,11 +15,13 @@ import (
 // backgroundBlockDelay is the pause after each block that is read in the background.
 const backgroundBlockDelay = 5 * time.Millisecond
 
-// readBlock reads the journal entries of block i of a segment (an archive file).
+// readBlock reads the journal entries of block i of a segment (an archive file). Each batch of records in the block
+// becomes one entry.
 //
-// Each entry needs its head, which is the hash of its stream's chain before the entry. The segment supplies the head
-// only for the block's first batch of each stretch, a sequence of consecutive records of one stream. The other heads
-// are computed from the preceding entries, so the hash chain verifies those entries.
+// The entries of a stream form a hash chain, and restoring an entry requires the chain's hash before that entry. A
+// segment groups its batches into stretches, each of which holds consecutive records of one stream. The segment stores
+// the hash only for a stretch's first batch in the block (HeadIn). The later hashes are computed from the preceding
+// entries, so the hash chain verifies those entries.
 func (m *Manager) readBlock(ctx context.Context, segment *archive.Segment, i int) ([]*journal.Entry, error) {
 	batches, err := segment.Block(ctx, i)
 	if err != nil {
@@ -82,17 +84,18 @@ func (m *Manager) Around(ctx context.Context, run *journal.Run, position uint64)
 }
 
 // Holds reports whether any archived segment contains the given point of a stream's hash chain. The point is a batch
-// whose last record has the sequence number seq, and after which the chain's hash is head.
+// whose last record has the sequence number seq, and after which the chain's hash is hashAfter.
 func (m *Manager) Holds(ctx context.Context, stream journal.Stream, seq uint64, hashAfter journal.Hash) (bool, error) {
 	runs, err := m.readRuns(stream.Class)
 	if err != nil {
 		return false, err
 	}
 	var errs []error
-	// newest first, because that is where two epochs (generations of one site's stream) diverge
+	// Search the newest runs first. Callers look for the point at which two epochs (generations of one site's stream)
+	// diverge, and that point is usually recent.
 	for i := len(runs) - 1; i >= 0; i-- {
-		// Dropped means that the run's entries now exist only in its segment. The segment of an expired run may have
-		// been deleted.
+		// Search only the runs whose entries were dropped from the journal, and so exist only in their segment. Skip
+		// expired runs, because their segment may have been deleted.
 		if !runs[i].Dropped || runs[i].Expired {
 			continue
 		}
@@ -119,6 +122,7 @@ func (m *Manager) segmentHolds(
 			return false, err
 		}
 		for _, e := range list {
+			// e.Lane is the entry's stream, and Link().Last is the sequence number of its last record.
 			if e.Lane == stream && e.Link().Last == seq && e.After() == hashAfter {
 				return true, nil
 			}

@@ -14,7 +14,8 @@ import (
 
 const day = 24 * time.Hour
 
-// Retention is the retention policy: how long records are kept and how much space they may use.
+// Retention is the retention policy: how long records are kept and how much space they may use. Records are archived in
+// files called segments. A record's class is its kind, such as alert or ticket.
 type Retention struct {
 	Days  int    // for most classes; cases are kept for at least three years
 	Bytes uint64 // for all segments together
@@ -56,13 +57,15 @@ type Usage struct {
 	Quota          uint64
 	Days           int          // days that fit at the rate of the last 30 days; -1 if not known yet
 	EvictedRecords uint64       // evicted records that would still be within their retention
-	Shares         []ChildUsage // usage per child, the largest first
+	Shares         []ChildUsage // usage per child site, the largest first
 	Alarm          string       // set while an operator should act
 }
 
-// survey is a snapshot of all runs and of the space that they use. A run is a contiguous range of journal records. It
-// is sealed when it is written to the archive as one segment file. Trimming a run replaces some of its records with
-// gaps, and produces a new segment.
+// survey is a snapshot of all runs and of the space that they use.
+//
+// A run is a contiguous range of journal records of one class. It is sealed when it is written to the archive as one
+// segment file. Trimming a run produces a new segment, in which some records are replaced with gaps. A gap is a
+// placeholder for discarded records.
 type survey struct {
 	usage          Usage
 	runs           map[wire.Class][]*journal.Run // runs with an unexpired segment, the oldest first
@@ -90,14 +93,16 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 			newest := time.Unix(0, r.Newest)
 			opened := time.Unix(0, r.Opened)
 			if m.cfg.Clock.Age(newest) < m.cfg.Retention.forClass(class) {
-				// Given counts the records that were trimmed from the run. If the run expired before the end of its
-				// retention, its remaining records count as evicted too.
+				// The run is still within its retention, so any records that it has lost were evicted. Given is the
+				// number of records that trimming has removed. If the run has already expired, its remaining records
+				// count too.
 				s.usage.EvictedRecords += r.Given
 				if r.Expired {
 					s.usage.EvictedRecords += r.Records - r.Given
 				}
 			}
-			// Past is the segment that a trim has replaced.
+			// A segment is obsolete once a trim has replaced it, or once its run has expired. Past is the replaced
+			// segment.
 			if r.Past != (journal.Hash{}) {
 				s.obsolete = append(s.obsolete, archive.Digest(r.Past))
 			}
@@ -134,8 +139,8 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 	return s, nil
 }
 
-// expire deletes the runs whose retention has ended. When the journal applies the command, it additionally refuses to
-// expire legally protected runs.
+// expire deletes the runs whose retention has ended. The journal makes two more checks when it applies the command. The
+// run must not be legally protected, and the parent must hold its records, unless this is the top site.
 func (m *Manager) expire(ctx context.Context, s *survey) error {
 	for class, runs := range s.runs {
 		for _, r := range runs {
@@ -156,9 +161,12 @@ func (m *Manager) expire(ctx context.Context, s *survey) error {
 	return nil
 }
 
-// evictRun evicts a run. The records that the parent has not received yet are replaced with gaps, which mark them as
-// discarded. The command lists the run's stretches. A stretch is an unbroken range of one stream, which its Lane field
-// identifies. Before and After are the stream's chain hashes at the two ends of the range.
+// evictRun discards a run to free space. The records that the parent has not received yet are replaced with gaps, which
+// mark them as discarded.
+//
+// A run mixes records from several streams. A stream is the hash chain of one origin site's records. The command lists
+// the run's stretches, each of which is an unbroken range of one stream. Lane identifies the stream, and Before and
+// After are its chain hashes at the two ends of the range.
 func (m *Manager) evictRun(ctx context.Context, run *journal.Run, reason string) error {
 	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
@@ -213,10 +221,12 @@ type maintenanceState struct {
 	throttled                 map[identity.Site]bool // children that must wait because the archive is full
 }
 
-// maintain runs the maintenance tasks that are due: repair, expiry, eviction, sweeping and scrubbing.
+// maintain runs the maintenance tasks that are due. It repairs damaged segments, expires old runs, evicts records if
+// space is short, removes unreferenced files (sweep) and verifies a segment (scrub).
 func (m *Manager) maintain(ctx context.Context) error {
 	now := time.Now()
 	var errs []error
+	// Ensure repairs a segment by fetching its damaged blocks again.
 	for _, d := range m.cfg.Archive.Stats().Damaged {
 		errs = append(errs, m.cfg.Archive.Ensure(ctx, d))
 	}
@@ -235,6 +245,7 @@ func (m *Manager) maintain(ctx context.Context) error {
 	if m.cfg.IsLeader() {
 		errs = append(errs, m.expire(ctx, s))
 	}
+	// Add the usage of each child site to the survey, and let trimmed segments replace the ones they were made from.
 	errs = append(errs, m.computeUsage(ctx, s), m.replaceTrimmed(ctx, s))
 	s.usage.Shares = m.listChildUsage(s)
 	errs = append(errs, m.freeSpace(ctx, s, m.cfg.Clock.Now()))
@@ -259,7 +270,7 @@ func (m *Manager) sweep(ctx context.Context, now time.Time) error {
 		return nil
 	}
 	if err := m.cfg.ReadBarrier(ctx); err != nil {
-		return nil // a lagging state may lack references; try again later
+		return nil // this node's state may lag behind the leader's, and lack references; try again later
 	}
 	s, err := m.takeSurvey(now)
 	if err != nil {
@@ -307,6 +318,7 @@ func (m *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
 	}
 	m.maintenance.lastScrubbed = *next
 	m.maintenance.scrubbed = now
+	// If the check fails, repair the segment.
 	if err := m.cfg.Archive.Check(ctx, *next, scrubBlockDelay); err != nil {
 		return errors.Join(err, m.cfg.Archive.Ensure(ctx, *next))
 	}

@@ -12,7 +12,8 @@ import (
 )
 
 // forEachEntry calls each for every entry of a run, reading one page at a time. A run is a range of journal entries
-// that is archived as one segment file. Its entries must still be in the Raft state.
+// that is archived as one segment file. Its entries must still be in the state store, the database that Raft
+// replicates.
 func (m *Manager) forEachEntry(run *journal.Run, each func(*journal.Entry) error) error {
 	for from := run.First; from < run.End(); {
 		page, err := m.readPage(run.Class, from)
@@ -63,20 +64,22 @@ func (m *Manager) seal(ctx context.Context, run *journal.Run) error {
 
 // footerMetadata returns the metadata of an entry for the segment's footer.
 func footerMetadata(e *journal.Entry) archive.Outline {
-	// Before and After are the hashes of the stream's chain around the entry. Event spans the times of its events.
+	// The entries of a stream (a sequence of records from one site) are linked by a hash chain. Before and After are
+	// the chain's hashes before and after this entry. Event spans the times of the entry's events.
 	o := archive.Outline{
 		Before: e.Before,
 		After:  e.After(),
 		Event:  archive.Span{First: e.From, Last: e.To},
 		Level:  e.Level,
 	}
-	// A gap stands for dropped records. It has no event times, so the time at which its origin accepted it is used.
+	// A gap is an entry that stands for dropped records. It has no event times, so the time at which the originating
+	// site accepted it is used.
 	if e.Gap != nil {
 		o.Event = archive.Span{First: e.Ingest, Last: e.Ingest}
 		o.Gap = true
 	}
-	// A record ID consists of a process ID and a counter. The entry's range of IDs, from counter Low to High, is known
-	// only if one process generated all of them.
+	// A record ID consists of a process ID and a counter. e.Process is set only if one process generated all the
+	// records of the entry. Only then is the entry's range of IDs known: from counter Low to High.
 	if e.Process != (journal.Process{}) {
 		o.IDs = archive.IDs{First: archive.ID(e.Process.ID(e.Low)), Last: archive.ID(e.Process.ID(e.High))}
 	}
@@ -85,8 +88,8 @@ func footerMetadata(e *journal.Entry) archive.Outline {
 
 var errSegmentMismatch = errors.New("the segment does not match the state store")
 
-// verifySegment reads the whole segment and compares each entry, with its chain hash computed from the records, to the
-// entry in the state.
+// verifySegment reads the whole segment, and compares each of its entries with the same entry in the state store. The
+// chain hashes on the segment's side are computed from its records, so the comparison covers their content too.
 func (m *Manager) verifySegment(ctx context.Context, run *journal.Run) error {
 	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
@@ -116,7 +119,8 @@ func (m *Manager) verifySegment(ctx context.Context, run *journal.Run) error {
 		}
 		got := uncompared[0]
 		uncompared = uncompared[1:]
-		// Link is an entry's range in the hash chain, with the hashes at both ends. Lane identifies its stream.
+		// Link returns an entry's range in the hash chain, with the hashes at both ends. The field Lane identifies the
+		// entry's stream.
 		if got.Link() != e.Link() || got.Lane != e.Lane || got.Position != e.Position || got.Ingest != e.Ingest ||
 			got.Received != e.Received || !reflect.DeepEqual(got.Gap, e.Gap) {
 			return fmt.Errorf("%w: position %d", errSegmentMismatch, e.Position)

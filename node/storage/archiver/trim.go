@@ -12,15 +12,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// trimResult describes a trimmed segment, which this node, as leader, rewrote without the records of one child site.
-// stretches lists the ranges of records that were replaced with gaps. A gap is a placeholder that keeps the journal's
-// hash chain unbroken.
+// trimResult describes a trimmed segment, which this node, as leader, rewrote without the records of one child site. A
+// segment is the archive file of a run, and a run is a range of the journal's records. stretches lists the ranges of
+// records that were replaced with gaps. A gap is a placeholder that keeps the journal's hash chain unbroken.
 type trimResult struct {
 	segment   journal.Hash
 	stretches []journal.Stretch
 }
 
-// createSegment starts writing the segment of a run, the file that archives one range of journal records.
+// createSegment starts writing the segment of a run.
 func (m *Manager) createSegment(run *journal.Run) (*archive.Build, error) {
 	return m.cfg.Archive.Create(archive.Run{
 		Class: uint8(run.Class), Number: run.Number, First: run.First,
@@ -30,7 +30,8 @@ func (m *Manager) createSegment(run *journal.Run) (*archive.Build, error) {
 	})
 }
 
-// addEntry adds a journal entry to the segment being built. Lane identifies the entry's stream.
+// addEntry adds a journal entry, which is a batch of records, to the segment being built. The field Lane identifies the
+// entry's stream: the hash chain of one site's records.
 func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal.Entry) error {
 	batch := archive.Batch{
 		Lane:     archive.Stream{Origin: string(e.Origin), Epoch: e.Epoch},
@@ -40,7 +41,7 @@ func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal
 		Ingest:   e.Ingest,
 	}
 	var err error
-	// A large batch is copied in its compressed form, if the segment accepts it that way.
+	// A large batch is copied in its compressed form (a frame), if the segment accepts it that way.
 	if e.Size >= archive.FrameBytesMin {
 		var packed []byte
 		batch.Body, packed, err = e.PackedBody(m.cfg.Sealer)
@@ -58,8 +59,8 @@ func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal
 	return build.Add(ctx, batch, footerMetadata(e))
 }
 
-// trim rewrites a run's segment with gaps in place of one child's records, and proposes it. The old segment is kept
-// until a majority holds the new one.
+// trim rewrites a run's segment with gaps in place of one child's records, and commits the new segment as the run's
+// pending replacement. The old segment is kept until a majority of the nodes hold the new one.
 func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Site, reason string) error {
 	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
@@ -78,6 +79,7 @@ func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Sit
 		evicted[identity.Site(origin)] = m.cfg.Child(identity.Site(origin)) == child
 	}
 	for i := range segment.Blocks {
+		// After a read error there are no entries, and the error is handled below the inner loop.
 		entries, err := m.readBlock(ctx, segment, i)
 		for _, e := range entries {
 			if e.Gap == nil && evicted[e.Origin] {
@@ -132,8 +134,8 @@ func (r *trimResult) addGap(e *journal.Entry) {
 	r.stretches = append(r.stretches, journal.Stretch{Lane: e.Lane, Link: link})
 }
 
-// replaceTrimmed advances the pending trims of the runs that s lists. Each node fetches the trimmed segment, which
-// replaces the old one once a majority holds it.
+// replaceTrimmed advances the pending trims of the runs that the survey s lists. A run has a pending trim if its Next
+// segment exists. Each node fetches that segment, which replaces the old one once a majority holds it.
 func (m *Manager) replaceTrimmed(ctx context.Context, s *survey) error {
 	var errs []error
 	for _, runs := range s.runs {
@@ -160,6 +162,7 @@ func (m *Manager) replaceTrimmedRun(ctx context.Context, run *journal.Run) error
 		}
 		return m.propose(ctx, journal.KindHeld, journal.HeldNextBody(m.cfg.Node, runRef(run)))
 	case m.cfg.IsLeader() && m.hasMajority(run.Next.Holders):
+		// Complete the trim, which makes the trimmed segment replace the old one.
 		voters := len(m.cfg.Voters())
 		if err := m.propose(ctx, journal.KindTrimmed,
 			journal.TrimmedBody(runRef(run), run.Next.Segment, voters, result.stretches)); err != nil {
