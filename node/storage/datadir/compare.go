@@ -21,7 +21,7 @@ import (
 type finding struct {
 	name, problem string
 	kind          *Kind
-	checkPhase    period
+	checkPhase    runState
 	keepInPlace   bool // the file is not moved aside, because its undamaged part is still useful
 	dataIntact    bool // the damage affected no data
 }
@@ -43,9 +43,9 @@ type comparison struct {
 //
 // The file's Kind describes a group of similar files. Its Form says how they change in normal operation. Bulk files are
 // numerous or change often, so they are checked less thoroughly. A file's owner is the package that uses it.
-func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p period, budget *int64) finding {
+func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, phase runState, budget *int64) finding {
 	c := comparison{
-		finding:   finding{name: name, kind: k, checkPhase: p, keepInPlace: k.KeepInPlace},
+		finding:   finding{name: name, kind: k, checkPhase: phase, keepInPlace: k.KeepInPlace},
 		inventory: in,
 		budget:    budget,
 	}
@@ -65,7 +65,7 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	switch {
 	// Damage that was found while the file was in use is reported again at the next start, when it can be repaired.
 	// Until then the file is not checked.
-	case c.current.Problem != "" && p != running:
+	case c.current.Problem != "" && phase != nodeRunning:
 		c.problem = c.current.Problem
 		c.current.Problem = ""
 	case c.current.Problem != "": // already reported; skip the checks
@@ -79,12 +79,12 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 		c.checkDatabase(ctx)
 	}
 	// the owner has recreated the deleted file, so no restart is needed
-	if c.recorded.Problem == Deleted && p == running {
+	if c.recorded.Problem == Deleted && phase == nodeRunning {
 		in.clearRestart(name)
 	}
 	// Set Bulk in both entries, so that this field never makes them differ in the comparison below.
-	c.current.Bulk = k.Bulk
-	c.recorded.Bulk = k.Bulk
+	c.current.Bulk = k.CheckedRarely
+	c.recorded.Bulk = k.CheckedRarely
 	in.rec.Files[name] = c.current
 	// Changes to a known file need saving only if it is Immutable or Appended. For the other forms the recorded state
 	// proves nothing after a crash.
@@ -99,27 +99,27 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 // which are numerous or change often.
 func (in *Inventory) markDirty(k *Kind) {
 	in.hasUnsavedChanges = true
-	in.saveUrgently = in.saveUrgently || !k.Bulk
+	in.saveUrgently = in.saveUrgently || !k.CheckedRarely
 }
 
 // checkMissing handles a file that does not exist. It reports a loss unless normal operation could have removed the
 // file.
 func (c *comparison) checkMissing() finding {
 	k := c.kind
-	p := c.checkPhase
+	phase := c.checkPhase
 	in := c.inventory
-	alreadyReported := c.recorded.Problem == Deleted && p == running
+	alreadyReported := c.recorded.Problem == Deleted && phase == nodeRunning
 	if !c.known || alreadyReported {
 		return c.finding
 	}
 	// A Permanent file is never removed in normal operation, and no file may disappear after a clean shutdown.
-	lost := k.Permanent || p == stopped
+	lost := k.Permanent || phase == lastRunStopped
 	switch {
 	case k.Form == Folder:
-		lost = p != foreign && !k.Expired(c.name)
+		lost = phase != lastRunUnknown && !k.Expired(c.name)
 	case k.Form == Appended:
-		lost = p != foreign && c.recorded.Size > 0
-	case k.Queue && !lost: // a queue is removed in name order, so the file is lost if an earlier one still exists
+		lost = phase != lastRunUnknown && c.recorded.Size > 0
+	case k.RemovedInOrder && !lost: // a queue is removed in name order, so the file is lost if an earlier one still exists
 		for name := range in.rec.Files {
 			sameQueue := path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name)
 			lost = sameQueue && name < c.name && in.exists(name)
@@ -133,7 +133,7 @@ func (c *comparison) checkMissing() finding {
 		c.problem = Deleted
 		// The running node uses this file, so the loss can be repaired only at the next start. Keep an entry, so that
 		// the next start sees the deletion too.
-		if p == running && k.InUse && k.Permanent {
+		if phase == nodeRunning && k.InUse && k.Permanent {
 			in.rec.Files[c.name] = entry{Problem: Deleted}
 		}
 	}
@@ -167,7 +167,7 @@ func (c *comparison) spendBudget() bool {
 // reading if there is no recorded checksum, if a Bulk or Appended file has the same size and time, or if the read
 // budget does not suffice.
 func (c *comparison) checksumDiffers(ctx context.Context) bool {
-	assumedUnchanged := c.current.sameSizeAndTime(c.recorded) && (c.kind.Bulk || c.kind.Form == Appended)
+	assumedUnchanged := c.current.sameSizeAndTime(c.recorded) && (c.kind.CheckedRarely || c.kind.Form == Appended)
 	if !c.recorded.HasChecksum || assumedUnchanged {
 		return false
 	}
@@ -182,8 +182,8 @@ func (c *comparison) checksumDiffers(ctx context.Context) bool {
 // unchanged. Otherwise only the Kind's Valid function can detect damage.
 func (c *comparison) checkRewritten(ctx context.Context) {
 	k := c.kind
-	mustBeUnchanged := c.known && c.checkPhase == stopped && !k.WrittenUnlocked
-	mayHaveChanged := !c.current.sameSizeAndTime(c.recorded) || c.checkPhase == crashed || c.checkPhase == foreign
+	mustBeUnchanged := c.known && c.checkPhase == lastRunStopped && !k.WrittenUnlocked
+	mayHaveChanged := !c.current.sameSizeAndTime(c.recorded) || c.checkPhase == lastRunCrashed || c.checkPhase == lastRunUnknown
 	switch {
 	case mustBeUnchanged && (c.current.Size != c.recorded.Size || c.checksumDiffers(ctx)):
 		c.markDamaged()
@@ -196,7 +196,7 @@ func (c *comparison) checkRewritten(ctx context.Context) {
 
 // checkAppended checks a file that only grows: it must not shrink, and its checksummed prefix must not change.
 func (c *comparison) checkAppended(ctx context.Context) {
-	if c.known && c.checkPhase != foreign && (c.current.Size < c.recorded.Size || c.checksumDiffers(ctx)) {
+	if c.known && c.checkPhase != lastRunUnknown && (c.current.Size < c.recorded.Size || c.checksumDiffers(ctx)) {
 		c.markDamaged()
 	} else if !c.current.HasChecksum && c.spendBudget() {
 		// On error the entry has no checksum.
@@ -209,24 +209,24 @@ func (c *comparison) checkAppended(ctx context.Context) {
 func (c *comparison) checkImmutable(ctx context.Context) {
 	// A smaller file is always damaged, but a larger one only after a clean shutdown.
 	shrank := c.current.Size < c.recorded.Size
-	grewWhileStopped := c.current.Size > c.recorded.Size && c.checkPhase == stopped
+	grewWhileStopped := c.current.Size > c.recorded.Size && c.checkPhase == lastRunStopped
 	if c.known && (shrank || grewWhileStopped) {
 		c.markDamaged()
 		return
 	}
 	modified := !c.current.sameSizeAndTime(c.recorded)
 	hasSum := c.recorded.HasChecksum && c.current.Size == c.recorded.Size
-	due := c.checkPhase == running && time.Since(time.Unix(c.current.Checked, 0)) > recheckInterval
+	due := c.checkPhase == nodeRunning && time.Since(time.Unix(c.current.LastRead, 0)) > recheckInterval
 	needsRead := due || (modified && hasSum)
 	if !needsRead {
 		return
 	}
 	// A background scan (recognized by its cancellable context) may exceed the budget for one file, or a large file
 	// would never be read.
-	mayExceedBudget := c.checkPhase == running && ctx.Done() != nil && *c.budget > 0
+	mayExceedBudget := c.checkPhase == nodeRunning && ctx.Done() != nil && *c.budget > 0
 	if !c.spendBudget() {
 		if !mayExceedBudget {
-			if hasSum && c.checkPhase == stopped { // keep the old checksum for a later scan to compare
+			if hasSum && c.checkPhase == lastRunStopped { // keep the old checksum for a later scan to compare
 				c.current.HasChecksum = true
 				c.current.Checksum = c.recorded.Checksum
 				c.current.ZeroRuns = c.recorded.ZeroRuns
@@ -246,12 +246,12 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 	// While the node runs, a file may be replaced with a newly fetched copy. That copy is encrypted anew, so its
 	// checksum differs although it is intact. Unlike a file whose blocks were zeroed, it has no additional runs of
 	// zeros.
-	mayBeRefetched := modified && c.checkPhase != stopped && got.ZeroRuns <= c.recorded.ZeroRuns
+	mayBeRefetched := modified && c.checkPhase != lastRunStopped && got.ZeroRuns <= c.recorded.ZeroRuns
 	c.current = got
 	if hasSum && got.Checksum != c.recorded.Checksum && !mayBeRefetched {
 		c.markDamaged()
 	}
-	c.current.Checked = time.Now().Unix()
+	c.current.LastRead = time.Now().Unix()
 }
 
 // checkDatabase checks a bbolt file. After an unclean shutdown it only detects an emptied file, because the owner
@@ -262,7 +262,7 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 		c.keepInPlace = c.kind.DetectsDamage
 		return
 	}
-	if !c.known || c.checkPhase != stopped {
+	if !c.known || c.checkPhase != lastRunStopped {
 		return
 	}
 	// The file was modified, but it has no recorded checksum or is too large for the read budget.
@@ -272,17 +272,17 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 		return
 	}
 	// found.Tx is the ID of the database's last transaction, and found.Sum is the checksum of its pages in use.
-	found, err := boltfile.Check(c.inventory.path(c.name), boltfile.Options{})
+	db, err := boltfile.Check(c.inventory.path(c.name), boltfile.Options{})
 	switch {
 	case errors.Is(err, boltfile.ErrDamaged):
 		c.markDamaged()
 		c.keepInPlace = c.kind.DetectsDamage
-	case err != nil || !c.recorded.HasChecksum || found.Tx > c.recorded.Tx:
+	case err != nil || !c.recorded.HasChecksum || db.Tx > c.recorded.Tx:
 		// Not damage: for example, another program committed a transaction through bbolt.
-	case found.Tx < c.recorded.Tx: // only the last write is lost
+	case db.Tx < c.recorded.Tx: // only the last write is lost
 		c.markDamaged()
 		c.keepInPlace = c.kind.MoveAside == nil
-	case found.Sum != c.recorded.PagesChecksum:
+	case db.Sum != c.recorded.PagesChecksum:
 		c.markDamaged()
 	// The file differs, but only outside the pages in use.
 	case differs:
@@ -296,18 +296,18 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 func (in *Inventory) checksumAll() {
 	budget := int64(stopReadBytes)
 	names := slices.Sorted(maps.Keys(in.rec.Files))
-	for _, bulk := range []bool{false, true} {
+	for _, bulkPass := range []bool{false, true} {
 		for _, name := range names {
 			e, k := in.rec.Files[name], in.kindOf(name)
 			// Only undamaged Rewritten and Database files are checksummed here, and Bulk files only if they have no
 			// checksum yet.
-			if k == nil || k.Bulk != bulk || e.Problem != "" {
+			if k == nil || k.CheckedRarely != bulkPass || e.Problem != "" {
 				continue
 			}
 			if k.Form != Rewritten && k.Form != Database {
 				continue
 			}
-			if bulk && e.HasChecksum {
+			if bulkPass && e.HasChecksum {
 				continue
 			}
 			e.HasChecksum = false
@@ -318,9 +318,9 @@ func (in *Inventory) checksumAll() {
 				e, _ = checksumFile(context.Background(), in.path(name), e, false /* countZeros */)
 			}
 			if e.HasChecksum && k.Form == Database {
-				found, err := boltfile.Check(in.path(name), boltfile.Options{})
-				e.Tx = found.Tx
-				e.PagesChecksum = found.Sum
+				db, err := boltfile.Check(in.path(name), boltfile.Options{})
+				e.Tx = db.Tx
+				e.PagesChecksum = db.Sum
 				e.HasChecksum = err == nil
 				if errors.Is(err, boltfile.ErrDamaged) && e.Size > 0 {
 					e.Problem = Changed

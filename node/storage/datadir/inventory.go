@@ -33,15 +33,15 @@ const (
 	bulkSaveInterval = 10 * time.Minute // see smallRecordFiles
 )
 
-// period describes what has happened to the directory since the record (the saved inventory) was written. It determines
+// runState describes what has happened to the directory since the record (the saved inventory) was written. It determines
 // how strictly the files are compared with the record.
-type period int
+type runState int
 
 const (
-	foreign period = iota // another program, such as an earlier release, ran here, or nothing is known
-	crashed               // this release was killed
-	stopped               // this release shut down cleanly, so every difference is damage
-	running               // the node is running now
+	lastRunUnknown runState = iota // another program, such as an earlier release, ran here, or nothing is known
+	lastRunCrashed                 // this release was killed
+	lastRunStopped                 // this release shut down cleanly, so every difference is damage
+	nodeRunning                    // the node is running now
 )
 
 // Config configures an Inventory. All fields are required.
@@ -56,10 +56,10 @@ type Config struct {
 // Inventory tracks the files of one locked data directory. The methods that report or remove files also work on a nil
 // Inventory.
 type Inventory struct {
-	cfg           Config
-	unlock        func() error
-	lockContent   string // content of the lock file before it was locked
-	periodAtStart period
+	cfg          Config
+	unlock       func() error
+	lockContent  string // content of the lock file before it was locked
+	stateAtStart runState
 	// keysVerified is set by MarkTrusted, once the node's keys have been read from this directory.
 	keysVerified bool
 	losses       atomic.Pointer[[]Loss]
@@ -106,8 +106,8 @@ func (in *Inventory) Inspect() error {
 	for _, name := range in.fileNames(true /* includeBulk */) {
 		if k := in.kindOf(name); k.Form == Copied {
 			// A Copied file is a small file that has a second copy in spare/.
-			errs = append(errs, in.syncSpare(name, k, in.periodAtStart))
-		} else if f := in.checkFile(context.Background(), name, k, in.periodAtStart, &budget); f.problem != "" {
+			errs = append(errs, in.syncSpare(name, k, in.stateAtStart))
+		} else if f := in.checkFile(context.Background(), name, k, in.stateAtStart, &budget); f.problem != "" {
 			found = append(found, f)
 		}
 	}
@@ -138,14 +138,14 @@ func (in *Inventory) load() error {
 		// After a crash, more than one start since the record was written means that another release may have run, so
 		// the period stays foreign.
 		case rec.ShutdownToken != "" && rec.ShutdownToken == in.lockContent:
-			in.periodAtStart = stopped
+			in.stateAtStart = lastRunStopped
 		case rec.ShutdownToken == "" && in.lockContent == strconv.Itoa(rec.PID) && in.cfg.Starts() <= rec.Starts+1:
-			in.periodAtStart = crashed
+			in.stateAtStart = lastRunCrashed
 		}
 	}
 	// Another program has replaced the node in this directory. The record and the spare copies describe the old one, so
 	// discard them.
-	if in.periodAtStart == foreign && in.cfg.IsReplaced() {
+	if in.stateAtStart == lastRunUnknown && in.cfg.IsReplaced() {
 		in.rec = &record{Files: map[string]entry{}}
 		return errors.Join(durable.Remove(in.path(RecordFile)), os.RemoveAll(in.path(SpareDir)))
 	}
@@ -184,7 +184,7 @@ func (in *Inventory) fileNames(includeBulk bool) []string {
 			continue
 		}
 		name = strings.TrimPrefix(name, SpareDir+"/")
-		if k := in.kindOf(name); k != nil && (includeBulk || !k.Bulk) {
+		if k := in.kindOf(name); k != nil && (includeBulk || !k.CheckedRarely) {
 			names = append(names, name)
 		}
 	}
@@ -226,7 +226,7 @@ func (in *Inventory) Begin() {
 		if k == nil {
 			return true
 		}
-		if k.Bulk || k.Form == Copied {
+		if k.CheckedRarely || k.Form == Copied {
 			return false
 		}
 		_, err := os.Stat(in.path(name))
@@ -246,10 +246,10 @@ func (in *Inventory) Begin() {
 
 // Scan compares the directory of the running node with the record, and records any changes. If bulk is set, it includes
 // the Bulk files, which are numerous or change often.
-func (in *Inventory) Scan(ctx context.Context, bulk bool) {
+func (in *Inventory) Scan(ctx context.Context, includeBulk bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.scanLocked(ctx, bulk, scanReadBytes)
+	in.scanLocked(ctx, includeBulk, scanReadBytes)
 	in.expireLosses()
 	bulkSaveDue := len(in.rec.Files) < smallRecordFiles || time.Since(in.savedAt) >= bulkSaveInterval
 	if in.saveUrgently || (in.hasUnsavedChanges && bulkSaveDue) {
@@ -267,8 +267,8 @@ func (in *Inventory) scanLocked(ctx context.Context, includeBulk bool, budget in
 		}
 		var err error
 		if k := in.kindOf(name); k.Form == Copied {
-			err = in.syncSpare(name, k, running)
-		} else if f := in.checkFile(ctx, name, k, running, &budget); f.problem != "" {
+			err = in.syncSpare(name, k, nodeRunning)
+		} else if f := in.checkFile(ctx, name, k, nodeRunning, &budget); f.problem != "" {
 			err = in.handleDamage(f)
 		}
 		if err != nil && !in.saveFailed {
@@ -298,7 +298,7 @@ func (in *Inventory) Close() error {
 		if in.save() {
 			token = in.rec.ShutdownToken
 		}
-	} else if in.periodAtStart == stopped && !in.saveFailed {
+	} else if in.stateAtStart == lastRunStopped && !in.saveFailed {
 		token = in.rec.ShutdownToken
 	}
 	if err := in.unlock(); err != nil || token == "" {

@@ -59,8 +59,8 @@ type Kind struct {
 	MaxFiles int // watch only this many files, the last by name; 0 = all
 
 	Permanent       bool // no release removes it, except through Inventory.Remove
-	Queue           bool // files are removed in name order
-	Bulk            bool // numerous or busy, so checked only once a minute
+	RemovedInOrder  bool // files are removed in name order
+	CheckedRarely   bool // numerous or busy, so checked only once a minute
 	Essential       bool // the node cannot start without it
 	Harmless        bool // losing it loses no data
 	InUse           bool // used by the running node, so moved aside only at the next start
@@ -114,9 +114,9 @@ func (in *Inventory) kindOf(name string) *Kind {
 }
 
 // listFiles lists the existing files of known Kinds. It reads only the folders that their patterns name.
-func (in *Inventory) listFiles(includeBulk bool) (names []string) {
+func (in *Inventory) listFiles(includeRarelyChecked bool) (names []string) {
 	for _, k := range in.cfg.Kinds {
-		if k.Bulk && !includeBulk {
+		if k.CheckedRarely && !includeRarelyChecked {
 			continue
 		}
 		for _, pattern := range k.Patterns {

@@ -11,7 +11,7 @@ func TestOnlyTheLastFilesOfALargeKindAreWatched(t *testing.T) {
 	v := &Inventory{
 		cfg: Config{
 			Dir:   t.TempDir(),
-			Kinds: []Kind{{Patterns: []string{"*.many"}, MaxFiles: 2, Bulk: true}, {Patterns: []string{"*.few"}}},
+			Kinds: []Kind{{Patterns: []string{"*.many"}, MaxFiles: 2, CheckedRarely: true}, {Patterns: []string{"*.few"}}},
 		},
 		rec: &record{Files: map[string]entry{"1.many": {Bulk: true}}},
 	}

@@ -64,51 +64,51 @@ func (in *Inventory) recordLoss(l Loss) {
 	in.saveUrgently = true
 	in.cfg.Logger.Error("a file of the data directory is damaged: see fengsui node status", "file", l.File,
 		"problem", l.Problem, "aside", l.MovedTo, "refilled", !l.Restored.IsZero())
-	same := func(loss Loss) bool { return loss.File == l.File }
-	if i := slices.IndexFunc(in.rec.Losses, same); i >= 0 {
+	isSameFile := func(loss Loss) bool { return loss.File == l.File }
+	if i := slices.IndexFunc(in.rec.Losses, isSameFile); i >= 0 {
 		l.UnlistedCount = in.rec.Losses[i].UnlistedCount
 		if l.Kind == KindIntact && in.rec.Losses[i].Restored.IsZero() {
 			return // keep the earlier loss, whose data is still missing
 		}
 	}
-	in.rec.Losses = slices.DeleteFunc(in.rec.Losses, same)
+	in.rec.Losses = slices.DeleteFunc(in.rec.Losses, isSameFile)
 	// At most lossesMax losses of a kind are listed. A further loss only increments UnlistedCount of the last listed
 	// one. If the further loss is not restored, that listed loss is marked as not restored either.
-	count, last := 0, 0
-	for i, o := range in.rec.Losses {
-		if o.Kind == l.Kind {
+	count, lastOfKind := 0, 0
+	for i, listed := range in.rec.Losses {
+		if listed.Kind == l.Kind {
 			count++
-			last = i
+			lastOfKind = i
 		}
 	}
 	if count < lossesMax {
 		in.rec.Losses = append(in.rec.Losses, l)
 		return
 	}
-	in.rec.Losses[last].UnlistedCount++
+	in.rec.Losses[lastOfKind].UnlistedCount++
 	if l.Restored.IsZero() {
-		in.rec.Losses[last].Restored = time.Time{}
+		in.rec.Losses[lastOfKind].Restored = time.Time{}
 	}
 }
 
 // handleDamage moves a damaged file aside as its Kind requires, and records the loss. The caller must hold mu.
 func (in *Inventory) handleDamage(f finding) (err error) {
-	k := f.kind
-	l := Loss{File: f.name, Kind: k.Name, Problem: f.problem}
+	fileKind := f.kind
+	l := Loss{File: f.name, Kind: fileKind.Name, Problem: f.problem}
 	switch {
 	case f.dataIntact:
 		l.Kind = KindIntact
 	// The node is running and has the file open, so it cannot be moved. Mark its inventory entry, so that the next
 	// start handles it.
-	case f.checkPhase == running && k.InUse:
+	case f.checkPhase == nodeRunning && fileKind.InUse:
 		l.NeedsRestart = true
 		e := in.rec.Files[f.name]
 		e.Problem = f.problem
 		if f.problem != Deleted {
 			in.rec.Files[f.name] = e
 		}
-	case k.MoveAside != nil:
-		l.MovedTo, err = k.MoveAside(f.name)
+	case fileKind.MoveAside != nil:
+		l.MovedTo, err = fileKind.MoveAside(f.name)
 		if l.MovedTo != "" {
 			l.MovedTo, _ = filepath.Rel(in.cfg.Dir, l.MovedTo) // cannot fail: the path is inside Dir
 		}
@@ -118,27 +118,27 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 			return strings.HasPrefix(name, dir) && !in.exists(name)
 		})
 		// A database that is still partly useful stays in place. No copy is kept, because a hard link would change with it.
-	case f.keepInPlace && k.Form == Database: // nothing to move
+	case f.keepInPlace && fileKind.Form == Database: // nothing to move
 	default:
 		// keepInPlace means that the rest of the file is still useful. The file then stays, and is only hard-linked
 		// into damaged/.
-		l.MovedTo, err = putAside(in.cfg.Dir, f.name, f.keepInPlace)
+		l.MovedTo, err = moveAside(in.cfg.Dir, f.name, f.keepInPlace)
 		if !f.keepInPlace {
 			delete(in.rec.Files, f.name)
 		}
 	}
 	// A loss counts as restored at once if no data was lost. Harmless means that files of this kind can be lost without
 	// losing data.
-	if err == nil && !l.NeedsRestart && (k.Harmless || f.dataIntact) {
+	if err == nil && !l.NeedsRestart && (fileKind.Harmless || f.dataIntact) {
 		l.Restored = time.Now()
 	}
 	in.recordLoss(l)
 	return err
 }
 
-// putAside moves a file to the folder damaged/ of the data directory dir, or hard-links it there if link is set. It
+// moveAside moves a file to the folder damaged/ of the data directory dir, or hard-links it there if link is set. It
 // returns the new name, or "" if the file does not exist or could not be linked.
-func putAside(dir, name string, link bool) (string, error) {
+func moveAside(dir, name string, keepInPlace bool) (string, error) {
 	from := filepath.Join(dir, name)
 	folder := filepath.Join(dir, asideDir)
 	if _, err := os.Lstat(from); errors.Is(err, fs.ErrNotExist) {
@@ -153,7 +153,7 @@ func putAside(dir, name string, link bool) (string, error) {
 			_ = os.Remove(filepath.Join(folder, all[i].Name()))
 		}
 	}
-	if link {
+	if keepInPlace {
 		if err == nil {
 			err = os.Link(from, filepath.Join(dir, aside))
 		}

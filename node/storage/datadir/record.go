@@ -46,7 +46,7 @@ type entry struct {
 	HasChecksum   bool   `json:"summed,omitempty"`
 	Checksum      uint32 `json:"sum,omitempty"`
 	ZeroRuns      int    `json:"zeros,omitempty"`   // runs of zero bytes in an Immutable file
-	Checked       int64  `json:"checked,omitempty"` // when the Immutable file was last read completely, in Unix seconds
+	LastRead      int64  `json:"checked,omitempty"` // when the Immutable file was last read completely, in Unix seconds
 	Tx            uint64 `json:"tx,omitempty"`      // transaction id of a Database
 	PagesChecksum uint32 `json:"pages,omitempty"`   // checksum of a Database's pages in use
 	Problem       string `json:"bad,omitempty"`     // the problem found while the file was in use

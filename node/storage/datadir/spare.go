@@ -85,18 +85,18 @@ func (in *Inventory) isUnmodified(name string) bool {
 // syncSpare repairs a file from its copy in spare/, or the copy from the file. p says what has happened since the
 // inventory was saved: for example, the node is still running, or it stopped cleanly. After a clean stop, no file
 // should have changed. The caller must hold mu.
-func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
+func (in *Inventory) syncSpare(name string, k *Kind, sinceSave runState) error {
 	spareName := SpareDir + "/" + name
-	if p == running && in.isUnmodified(name) && in.isUnmodified(spareName) {
+	if sinceSave == nodeRunning && in.isUnmodified(name) && in.isUnmodified(spareName) {
 		return nil
 	}
 	// Skip a symbolic link, because the file is stored elsewhere.
 	if info, err := os.Lstat(in.path(name)); err == nil && !info.Mode().IsRegular() {
 		return nil
 	}
-	content, ownErr := os.ReadFile(in.path(name))
+	content, contentErr := os.ReadFile(in.path(name))
 	spare, spareErr := os.ReadFile(in.path(spareName))
-	if existsButUnreadable(ownErr) || existsButUnreadable(spareErr) {
+	if existsButUnreadable(contentErr) || existsButUnreadable(spareErr) {
 		return nil // the component that uses the file reports why it cannot be read
 	}
 	_, fileKnown := in.rec.Files[name]
@@ -106,7 +106,7 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 	// was no clean shutdown) and it does not look damaged.
 	spareGood := spareErr == nil && k.isValid(spare)
 	if spareGood && spareChanged {
-		spareGood = p != stopped && !k.isDamaged(spare, content)
+		spareGood = sinceSave != lastRunStopped && !k.isDamaged(spare, content)
 	}
 	if !spareGood && (spareKnown || spareErr == nil) {
 		loss := Loss{
@@ -116,7 +116,7 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 			Restored: time.Now(),
 		}
 		// if the bad copy cannot be moved aside, it is overwritten instead
-		loss.MovedTo, _ = putAside(in.cfg.Dir, spareName, false /* link */)
+		loss.MovedTo, _ = moveAside(in.cfg.Dir, spareName, false /* link */)
 		delete(in.rec.Files, spareName)
 		in.recordLoss(loss)
 	}
@@ -124,16 +124,16 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 		spare = nil
 	}
 	neverExisted := !fileKnown && !spareGood
-	mayHaveBeenRemoved := !k.Permanent && p != stopped
+	mayHaveBeenRemoved := !k.Permanent && sinceSave != lastRunStopped
 	switch {
-	case ownErr == nil && !k.isDamaged(content, spare):
+	case contentErr == nil && !k.isDamaged(content, spare):
 		spareIsStale := !spareGood || !bytes.Equal(content, spare)
 		return in.updateSpare(name, k, content, spareIsStale)
 	// Only Restore replaces a file that people edit.
 	case k.UserEdited:
 		return nil
 	// The file is missing, but either it never existed or the node may have removed it on purpose.
-	case ownErr != nil && (neverExisted || mayHaveBeenRemoved):
+	case contentErr != nil && (neverExisted || mayHaveBeenRemoved):
 		if fileKnown {
 			in.markDirty(k)
 		}
@@ -141,7 +141,7 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 		delete(in.rec.Files, spareName)
 		return durable.Remove(in.path(spareName))
 	}
-	return in.restoreFromSpare(name, k, problemOf(content, spare, ownErr), spare)
+	return in.restoreFromSpare(name, k, problemOf(content, spare, contentErr), spare)
 }
 
 // restoreFromSpare moves a damaged file aside and writes spare in its place. spare is nil if there is no good copy.
@@ -151,8 +151,8 @@ func (in *Inventory) restoreFromSpare(name string, k *Kind, problem string, spar
 		return &FatalError{Path: in.path(name), Problem: problem}
 	}
 	loss := Loss{File: name, Kind: k.Name, Problem: problem}
-	link := spare != nil // the file is about to be replaced, so a hard link suffices to keep it
-	loss.MovedTo, err = putAside(in.cfg.Dir, name, link)
+	keepByLink := spare != nil // the file is about to be replaced, so a hard link suffices to keep it
+	loss.MovedTo, err = moveAside(in.cfg.Dir, name, keepByLink)
 	if err == nil && spare != nil {
 		if err = in.write(name, spare); err == nil {
 			loss.Restored = time.Now()
@@ -243,7 +243,7 @@ func Restore(dir string, k Kind, name string) error {
 		return nil
 	}
 	loss := Loss{File: name, Kind: k.Name, Problem: problemOf(content, spare, err), Restored: time.Now()}
-	loss.MovedTo, err = putAside(dir, name, true /* link */)
+	loss.MovedTo, err = moveAside(dir, name, true /* link */)
 	if err != nil {
 		return err
 	}
@@ -252,7 +252,7 @@ func Restore(dir string, k Kind, name string) error {
 
 // Discard moves a file aside before the directory can be locked. The next Inspect reports the loss.
 func Discard(dir, kind, name, problem string) error {
-	aside, err := putAside(dir, name, false /* link */)
+	aside, err := moveAside(dir, name, false /* link */)
 	return errors.Join(err, appendEarlyLoss(dir, Loss{File: name, Kind: kind, Problem: problem, MovedTo: aside}))
 }
 
@@ -263,11 +263,11 @@ func Verify(dir, name string) string {
 	if errors.Is(err, fs.ErrNotExist) {
 		return Deleted
 	}
-	rec, _ := readRecord(dir)
-	if err != nil || rec == nil {
+	saved, _ := readRecord(dir)
+	if err != nil || saved == nil {
 		return ""
 	}
-	recorded, current := rec.Files[name], entryOf(info)
+	recorded, current := saved.Files[name], entryOf(info)
 	switch {
 	case current.Size < recorded.Size:
 		return Truncated
