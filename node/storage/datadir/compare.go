@@ -16,8 +16,8 @@ import (
 	"fengsui/federation/boltfile"
 )
 
-// finding is the result of checking one file. problem is "" if the file is undamaged. period says what has happened to
-// the directory since the file's inventory entry was recorded; checkFile lists the values.
+// finding is the result of checking one file. problem is "" if the file is undamaged. checkPhase says how the directory
+// was used since the file's inventory entry was recorded; checkFile lists the values.
 type finding struct {
 	name, problem string
 	kind          *Kind
@@ -38,8 +38,9 @@ type comparison struct {
 
 // checkFile compares a file with its inventory entry, and updates the entry. The caller must hold mu.
 //
-// p says what has happened since the entry was recorded: a clean shutdown (stopped), a crash (crashed), a run of
-// another program (foreign), or only the node's own work (running).
+// phase says how the directory was used since the entry was recorded. At start-up it is stopped (after a clean
+// shutdown), crashed, or foreign (another program, such as an earlier release, has used the directory). For later
+// checks it is running.
 //
 // The file's Kind describes a group of similar files. Its Form says how they change in normal operation. Bulk files are
 // numerous or change often, so they are checked less thoroughly. A file's owner is the package that uses it.
@@ -54,11 +55,12 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, phase 
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return c.checkMissing()
-	case err != nil || info.IsDir() != (k.Form == Folder): // the file's owner reports why it cannot be opened
+	case err != nil || info.IsDir() != (k.Form == Folder): // left to the file's owner, which reports why it cannot be opened
 		return c.finding
 	case k.Form != Folder:
 		c.current = entryOf(info)
 	}
+	// The file looks unchanged, so carry over the rest of its entry, such as the checksum.
 	if c.known && c.current.sameSizeAndTime(c.recorded) {
 		c.current = c.recorded
 	}
@@ -78,7 +80,7 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, phase 
 	case k.Form == Database:
 		c.checkDatabase(ctx)
 	}
-	// the owner has recreated the deleted file, so no restart is needed
+	// The file was recorded as deleted, but exists again. Its owner has recreated it, so no restart is needed.
 	if c.recorded.Problem == Deleted && phase == nodeRunning {
 		in.clearRestart(name)
 	}
@@ -115,6 +117,8 @@ func (c *comparison) checkMissing() finding {
 	// A Permanent file is never removed in normal operation, and no file may disappear after a clean shutdown.
 	lost := k.Permanent || phase == lastRunStopped
 	switch {
+	// A folder may be removed once it has expired, and an Appended file while it is empty. Neither counts as lost if
+	// another program has used the directory.
 	case k.Form == Folder:
 		lost = phase != lastRunUnknown && !k.Expired(c.name)
 	case k.Form == Appended:
@@ -182,6 +186,7 @@ func (c *comparison) checksumDiffers(ctx context.Context) bool {
 // unchanged. Otherwise only the Kind's Valid function can detect damage.
 func (c *comparison) checkRewritten(ctx context.Context) {
 	k := c.kind
+	// WrittenUnlocked files are also written while the node is stopped.
 	mustBeUnchanged := c.known && c.checkPhase == lastRunStopped && !k.WrittenUnlocked
 	mayHaveChanged := !c.current.sameSizeAndTime(c.recorded) || c.checkPhase == lastRunCrashed || c.checkPhase == lastRunUnknown
 	switch {
@@ -204,8 +209,9 @@ func (c *comparison) checkAppended(ctx context.Context) {
 	}
 }
 
-// checkImmutable checks a file whose content never changes. It compares the size, and reads the file if it was modified
-// and has a recorded checksum, or if a periodic recheck is due. It releases mu while it reads.
+// checkImmutable checks a file whose content never changes. It first compares the size. It then reads the file in two
+// cases: the file was modified and has a recorded checksum, or a periodic recheck is due. It releases mu while it
+// reads.
 func (c *comparison) checkImmutable(ctx context.Context) {
 	// A smaller file is always damaged, but a larger one only after a clean shutdown.
 	shrank := c.current.Size < c.recorded.Size
@@ -221,8 +227,8 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 	if !needsRead {
 		return
 	}
-	// A background scan (recognized by its cancellable context) may exceed the budget for one file, or a large file
-	// would never be read.
+	// A background scan may exceed the budget for one file, because a large file would otherwise never be read. Such a
+	// scan is recognized by its cancellable context.
 	mayExceedBudget := c.checkPhase == nodeRunning && ctx.Done() != nil && *c.budget > 0
 	if !c.spendBudget() {
 		if !mayExceedBudget {
@@ -254,8 +260,11 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 	c.current.LastRead = time.Now().Unix()
 }
 
-// checkDatabase checks a bbolt file. After an unclean shutdown it only detects an emptied file, because the owner
+// checkDatabase checks a bbolt file. Except after a clean shutdown, it only detects an emptied file, because the owner
 // checks the file when opening it.
+//
+// If the Kind has DetectsDamage set, the owner moves a damaged database aside when it opens it. Such a file is
+// therefore kept in place here.
 func (c *comparison) checkDatabase(ctx context.Context) {
 	if c.current.Size == 0 && c.recorded.Size > 0 {
 		c.markDamaged()
@@ -271,16 +280,18 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 	if !differs && !unverified {
 		return
 	}
-	// found.Tx is the ID of the database's last transaction, and found.Sum is the checksum of its pages in use.
+	// db.Tx is the ID of the database's last transaction, and db.Sum is the checksum of its pages in use.
 	db, err := boltfile.Check(c.inventory.path(c.name), boltfile.Options{})
 	switch {
 	case errors.Is(err, boltfile.ErrDamaged):
 		c.markDamaged()
 		c.keepInPlace = c.kind.DetectsDamage
 	case err != nil || !c.recorded.HasChecksum || db.Tx > c.recorded.Tx:
-		// Not damage: for example, another program committed a transaction through bbolt.
+		// This does not count as damage. Either the file cannot be compared, or another program has committed a newer
+		// transaction through bbolt.
 	case db.Tx < c.recorded.Tx: // only the last write is lost
 		c.markDamaged()
+		// The database is still usable, so it stays, unless its Kind has its own way of disposing of damaged files.
 		c.keepInPlace = c.kind.MoveAside == nil
 	case db.Sum != c.recorded.PagesChecksum:
 		c.markDamaged()
@@ -292,7 +303,8 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 	}
 }
 
-// checksumAll computes the checksums of a stopped node's files, the Bulk ones last.
+// checksumAll computes the checksums of a stopped node's files, so that the next start can detect changes. The Bulk
+// files come last, and get the rest of the read budget.
 func (in *Inventory) checksumAll() {
 	budget := int64(stopReadBytes)
 	names := slices.Sorted(maps.Keys(in.rec.Files))

@@ -27,14 +27,15 @@ const (
 	scanReadBytes   = 64 << 20 // per minute
 	recheckInterval = 7 * 24 * time.Hour
 
-	// The record is the inventory as saved on disk. Once it lists smallRecordFiles files or more, changes that affect
-	// only Bulk files (those that are numerous or change often) are saved only every bulkSaveInterval.
+	// The record is the list of the directory's files, with their sizes and checksums, as saved on disk. Bulk files are
+	// those that are numerous or change often. Once the record lists smallRecordFiles files or more, changes that
+	// affect only Bulk files are saved only every bulkSaveInterval.
 	smallRecordFiles = 2000
 	bulkSaveInterval = 10 * time.Minute // see smallRecordFiles
 )
 
-// runState describes what has happened to the directory since the record (the saved inventory) was written. It determines
-// how strictly the files are compared with the record.
+// runState says how the node's last run ended, or that the node is running. It determines how strictly the files are
+// compared with the record.
 type runState int
 
 const (
@@ -53,8 +54,8 @@ type Config struct {
 	Logger     *slog.Logger
 }
 
-// Inventory tracks the files of one locked data directory. The methods that report or remove files also work on a nil
-// Inventory.
+// Inventory tracks the files of one locked data directory, in order to detect damage to them. Each damaged or missing
+// file is reported as a Loss. The methods that report or remove files also work on a nil Inventory.
 type Inventory struct {
 	cfg          Config
 	unlock       func() error
@@ -66,8 +67,8 @@ type Inventory struct {
 
 	mu  sync.Mutex
 	rec *record
-	// unsaved changes of the record: urgent ones are saved by the next Scan, while pending ones (in Bulk files) may
-	// wait
+	// saveUrgently means that the record has changes that the next Scan must save. hasUnsavedChanges covers changes to
+	// Bulk files, whose saving may be put off.
 	saveUrgently, hasUnsavedChanges bool
 	saveFailed                      bool
 	savedAt                         time.Time
@@ -98,14 +99,15 @@ func (in *Inventory) Inspect() error {
 	if err := in.load(); err != nil {
 		return err
 	}
-	// A loss is the report of one damaged file. Take over those that were found before the directory was locked.
+	// Add the losses that were found before the directory was locked.
 	in.importEarlyLosses()
 	var found []finding
 	var errs []error
 	budget := int64(startReadBytes)
 	for _, name := range in.fileNames(true /* includeBulk */) {
 		if k := in.kindOf(name); k.Form == Copied {
-			// A Copied file is a small file that has a second copy in spare/.
+			// A file of the form Copied is small, and has a second copy in the folder spare/. syncSpare checks the file
+			// against that copy.
 			errs = append(errs, in.syncSpare(name, k, in.stateAtStart))
 		} else if f := in.checkFile(context.Background(), name, k, in.stateAtStart, &budget); f.problem != "" {
 			found = append(found, f)
@@ -115,8 +117,8 @@ func (in *Inventory) Inspect() error {
 		errs = append(errs, in.handleDamage(f))
 	}
 	in.publishLosses()
-	// Save urgent changes now. If no record was ever saved (its Number of writes is 0), create one only if there are
-	// losses to keep.
+	// Save urgent changes now. However, if no record has ever been written, create one only if there are losses to
+	// keep. The record's Number counts its writes.
 	if in.saveUrgently && (len(in.rec.Losses) > 0 || in.rec.Number > 0) {
 		in.save()
 	}
@@ -128,15 +130,16 @@ func (in *Inventory) Inspect() error {
 	return nil
 }
 
-// load reads the record and determines the period since it was written.
+// load reads the record, determines how the last run ended, and reports any damage to the record itself.
 func (in *Inventory) load() error {
 	rec, problems := readRecord(in.cfg.Dir)
 	if rec != nil {
 		in.rec = rec
 		switch {
 		// A clean shutdown leaves the record's token in the lock file. A crash leaves the process ID there instead.
-		// After a crash, more than one start since the record was written means that another release may have run, so
-		// the period stays foreign.
+		//
+		// The count of starts may exceed the recorded count by one. A higher count means that another release may have
+		// run since the crash, so the state then remains lastRunUnknown.
 		case rec.ShutdownToken != "" && rec.ShutdownToken == in.lockContent:
 			in.stateAtStart = lastRunStopped
 		case rec.ShutdownToken == "" && in.lockContent == strconv.Itoa(rec.PID) && in.cfg.Starts() <= rec.Starts+1:
@@ -149,11 +152,13 @@ func (in *Inventory) load() error {
 		in.rec = &record{Files: map[string]entry{}}
 		return errors.Join(durable.Remove(in.path(RecordFile)), os.RemoveAll(in.path(SpareDir)))
 	}
-	// Restart marks a loss that waits for the next start to be repaired. This is that start.
+	// A loss with NeedsRestart was waiting for the next start to be repaired. This is that start, so clear the flag.
 	for i := range in.rec.Losses {
 		in.rec.Losses[i].NeedsRestart = false
 	}
-	spares, _ := os.ReadDir(in.path(SpareDir)) // spare copies are written after the first record
+	spares, _ := os.ReadDir(in.path(SpareDir)) // an unreadable folder counts as empty
+	// Decide whether both copies of the record should exist. A surviving copy says so itself. Without one, a shutdown
+	// token or any spare copy proves that a record was written, because both are written only after the record.
 	hadRecord := strings.HasPrefix(in.lockContent, tokenPrefix) ||
 		slices.ContainsFunc(spares, func(e os.DirEntry) bool { return !IsScratch(e.Name()) })
 	copiesExpected := hadRecord
@@ -164,7 +169,7 @@ func (in *Inventory) load() error {
 	// intact.
 	for i, name := range recordFiles() {
 		switch {
-		// A missing copy of the record is no loss if it may never have been written.
+		// Report nothing if the copy is intact, or if it is missing but may never have been written.
 		case problems[i] == "", problems[i] == Deleted && !copiesExpected:
 		case rec != nil:
 			// The other copy survived, so the loss counts as repaired.
@@ -176,7 +181,8 @@ func (in *Inventory) load() error {
 	return nil
 }
 
-// fileNames lists the recorded and the existing files, sorted and without duplicates.
+// fileNames lists the files to check, sorted and without duplicates: those that exist, those in the record, and those
+// that the node cannot start without (Essential). A recorded spare copy is listed under the name of its original.
 func (in *Inventory) fileNames(includeBulk bool) []string {
 	names := in.listFiles(includeBulk)
 	for name, e := range in.rec.Files {
@@ -190,6 +196,7 @@ func (in *Inventory) fileNames(includeBulk bool) []string {
 	}
 	for _, k := range in.cfg.Kinds {
 		if k.Essential {
+			// The patterns of an essential kind are used as plain file names.
 			names = append(names, k.Patterns...)
 		}
 	}
@@ -221,7 +228,9 @@ func (in *Inventory) MarkTrusted() { in.keysVerified = true }
 func (in *Inventory) Begin() {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool { // opening the node may have removed files
+	maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool { // true drops the file from the record
+		// Drop the files of unknown kinds, and the files that were removed while the node was being opened. Entries for
+		// Bulk and Copied files are always kept.
 		k := in.kindOf(strings.TrimPrefix(name, SpareDir+"/"))
 		if k == nil {
 			return true
@@ -244,8 +253,8 @@ func (in *Inventory) Begin() {
 	in.save()
 }
 
-// Scan compares the directory of the running node with the record, and records any changes. If bulk is set, it includes
-// the Bulk files, which are numerous or change often.
+// Scan compares the directory of the running node with the record, and records any changes. It checks the Bulk files
+// only if includeBulk is set.
 func (in *Inventory) Scan(ctx context.Context, includeBulk bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()

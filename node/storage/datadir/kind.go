@@ -51,7 +51,7 @@ const (
 )
 
 // Kind describes a group of files that are treated alike. File names are slash-separated and relative to the data
-// directory.
+// directory. To move a file aside is to move it to damaged/, out of the node's way.
 type Kind struct {
 	Name     string
 	Patterns []string // in path.Match syntax
@@ -59,28 +59,28 @@ type Kind struct {
 	MaxFiles int // watch only this many files, the last by name; 0 = all
 
 	Permanent       bool // no release removes it, except through Inventory.Remove
-	RemovedInOrder  bool // files are removed in name order
+	RemovedInOrder  bool // files are removed in name order, so a missing file is a loss if an earlier one still exists
 	CheckedRarely   bool // numerous or busy, so checked only once a minute
 	Essential       bool // the node cannot start without it
 	Harmless        bool // losing it loses no data
 	InUse           bool // used by the running node, so moved aside only at the next start
 	KeepInPlace     bool // if damaged, it stays for its package to salvage, and is hard-linked into damaged/
 	WrittenUnlocked bool // also written while the node is stopped
-	UserEdited      bool // edited by people, so only Restore replaces it
-	DetectsDamage   bool // Valid detects every truncation; a Database is moved aside by the code that opens it
+	UserEdited      bool // edited by people, so it is replaced from spare/ only by an explicit Restore
+	DetectsDamage   bool // the file's own format reveals damage; see below
 
 	// Valid checks the content of a Copied file, and is optional. With DetectsDamage, Valid is relied on to detect
 	// every truncation. For a Database, DetectsDamage instead means that a damaged file stays in place, because the
 	// code that opens it moves it aside.
 	Valid   func([]byte) bool
 	Expired func(name string) bool // reports whether a Folder may have been removed by now
-	// MoveAside, if set, disposes of a damaged file in place of the usual move to damaged/. It is also called for a
-	// deleted file.
+	// MoveAside, if set, disposes of a damaged file in place of the usual move to damaged/. It returns the file's new
+	// location, if it has one. It is also called for a deleted file.
 	MoveAside func(name string) (string, error)
 }
 
-// isValid checks the content of a Copied file. If Valid is nil, the content is assumed to be text or encrypted, so it
-// must not be empty or contain 16 consecutive zero bytes.
+// isValid checks the content of a Copied file. If Valid is nil, the content is assumed to be text or encrypted. Neither
+// is empty or has 16 consecutive zero bytes, so these count as damage.
 func (k *Kind) isValid(b []byte) bool {
 	if k.Valid != nil {
 		return k.Valid(b)
@@ -121,6 +121,7 @@ func (in *Inventory) listFiles(includeRarelyChecked bool) (names []string) {
 		}
 		for _, pattern := range k.Patterns {
 			found, _ := fs.Glob(os.DirFS(in.cfg.Dir), pattern) // the patterns are constants
+			// Glob sorts by name, so this keeps the last files.
 			if k.MaxFiles > 0 {
 				found = found[max(len(found)-k.MaxFiles, 0):]
 			}

@@ -22,10 +22,11 @@ const (
 	Unreadable = "unreadable"
 )
 
-// Loss.Kind is normally the name of the damaged file's Kind. These are its other values.
+// The type Kind describes a group of files that are treated alike, and the field Loss.Kind normally holds the name of
+// that group. The following values of Loss.Kind name no such group.
 const (
-	KindCopy      = "copy"      // one of two redundant copies, which is written again
-	KindInventory = "inventory" // both copies of the inventory's own record
+	KindCopy      = "copy"      // one of two redundant copies was damaged, and is written again
+	KindInventory = "inventory" // both copies of the saved inventory (the list of files) were damaged
 	KindIntact    = "intact"    // the damage affected no data
 )
 
@@ -56,6 +57,8 @@ func (in *Inventory) Losses() []Loss {
 	return *in.losses.Load()
 }
 
+// publishLosses copies the losses from in.rec, the inventory's persistent state, to where Losses can read them without
+// the lock.
 func (in *Inventory) publishLosses() { in.losses.Store(new(slices.Clone(in.rec.Losses))) }
 
 // recordLoss adds a loss, replacing any earlier loss of the same file. The caller must hold mu.
@@ -72,8 +75,8 @@ func (in *Inventory) recordLoss(l Loss) {
 		}
 	}
 	in.rec.Losses = slices.DeleteFunc(in.rec.Losses, isSameFile)
-	// At most lossesMax losses of a kind are listed. A further loss only increments UnlistedCount of the last listed
-	// one. If the further loss is not restored, that listed loss is marked as not restored either.
+	// At most lossesMax losses of a kind are listed. Beyond that, the last listed loss of the kind also stands for the
+	// unlisted ones: its UnlistedCount counts them, and it no longer counts as restored if l is not restored.
 	count, lastOfKind := 0, 0
 	for i, listed := range in.rec.Losses {
 		if listed.Kind == l.Kind {
@@ -99,7 +102,7 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 	case f.dataIntact:
 		l.Kind = KindIntact
 	// The node is running and has the file open, so it cannot be moved. Mark its inventory entry, so that the next
-	// start handles it.
+	// start handles it. The entry of a deleted file is left alone, because checkMissing has already dealt with it.
 	case f.checkPhase == nodeRunning && fileKind.InUse:
 		l.NeedsRestart = true
 		e := in.rec.Files[f.name]
@@ -107,6 +110,7 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 		if f.problem != Deleted {
 			in.rec.Files[f.name] = e
 		}
+	// This kind of file has its own way of being moved aside.
 	case fileKind.MoveAside != nil:
 		l.MovedTo, err = fileKind.MoveAside(f.name)
 		if l.MovedTo != "" {
@@ -136,8 +140,8 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 	return err
 }
 
-// moveAside moves a file to the folder damaged/ of the data directory dir, or hard-links it there if link is set. It
-// returns the new name, or "" if the file does not exist or could not be linked.
+// moveAside moves a file to the folder damaged/ of the data directory dir. If keepInPlace is set, the file stays and is
+// hard-linked there instead. It returns the new name, or "" if the file does not exist or could not be linked.
 func moveAside(dir, name string, keepInPlace bool) (string, error) {
 	from := filepath.Join(dir, name)
 	folder := filepath.Join(dir, asideDir)
@@ -145,9 +149,10 @@ func moveAside(dir, name string, keepInPlace bool) (string, error) {
 		return "", nil
 	}
 	aside := asideDir + "/" + time.Now().UTC().Format("20060102T150405.000-") + strings.ReplaceAll(name, "/", "_")
+	// Create the folder, and remove any file that already has the new name.
 	err := errors.Join(durable.EnsureDir(folder, 0o700), durable.Remove(filepath.Join(dir, aside)))
-	// If damaged/ is full, remove its oldest file. The names begin with the time, and ReadDir sorts them. A file that
-	// cannot be removed stays.
+	// If damaged/ is full, remove its oldest file, not counting scratch files such as unfinished writes. The names
+	// begin with the time, and ReadDir sorts them. A file that cannot be removed stays.
 	if all, _ := os.ReadDir(folder); len(all) >= maxDamagedFiles {
 		if i := slices.IndexFunc(all, func(e os.DirEntry) bool { return !IsScratch(e.Name()) }); i >= 0 {
 			_ = os.Remove(filepath.Join(folder, all[i].Name()))
@@ -225,6 +230,7 @@ func (in *Inventory) MarkRestored(l Loss) {
 	}
 }
 
+// expireLosses forgets the losses that were restored more than restoredRetention ago.
 func (in *Inventory) expireLosses() {
 	count := len(in.rec.Losses)
 	in.rec.Losses = slices.DeleteFunc(in.rec.Losses, func(l Loss) bool {

@@ -26,22 +26,25 @@ const (
 type record struct {
 	Number            uint64 `json:"number"`          // incremented by every write
 	BothCopiesWritten bool   `json:"twice,omitempty"` // both copies had been written before this write
-	// random; a clean shutdown also writes it to the lock file
+	// ShutdownToken is a random value that a clean shutdown writes both here and to the lock file. If the two match at
+	// the next start, the node had stopped cleanly. It is empty while the node runs.
 	ShutdownToken string `json:"token,omitempty"`
-	// of the running node; a crash leaves it in the lock file too
+	// PID is the process ID of the running node, which the lock file also holds. If the two match at the next start,
+	// the node had crashed.
 	PID int `json:"pid,omitempty"`
-	// how often any release had started here when this node started
+	// Starts is the data directory's count of node starts, by any release, at the time when this node started. A larger
+	// gap at the next start shows that another release may have run in between.
 	Starts uint64           `json:"starts"`
 	Files  map[string]entry `json:"files"`
 	Losses []Loss           `json:"losses,omitempty"`
 }
 
-// entry is the recorded state of one file. Some fields apply only to an Immutable file, whose content never changes, or
-// to a Database, which is a bbolt file.
+// entry is the recorded state of one file. Time is its modification time in Unix nanoseconds. Some fields apply only to
+// an Immutable file, whose content never changes, or to a Database, which is a bbolt file.
 type entry struct {
 	Size int64 `json:"size"`
 	Time int64 `json:"time"`
-	Bulk bool  `json:"-"` // one of the numerous or busy files that are checked less often; cached from its Kind
+	Bulk bool  `json:"-"` // the file's kind is numerous or changes often, so it is checked less often
 	// HasChecksum reports whether Checksum holds the CRC-32 of the file's first Size bytes.
 	HasChecksum   bool   `json:"summed,omitempty"`
 	Checksum      uint32 `json:"sum,omitempty"`
@@ -70,6 +73,7 @@ func readRecord(dir string) (newest *record, problems [2]string) {
 			problems[i] = Deleted
 			continue
 		}
+		// The second copy equals the first, which is intact, so it need not be parsed.
 		if newest != nil && bytes.Equal(b, newestBytes) {
 			break
 		}
@@ -106,6 +110,7 @@ func (in *Inventory) save() bool {
 	if err != nil && !in.saveFailed {
 		in.cfg.Logger.Warn("the inventory of the data directory could not be written", "error", err)
 	}
+	// After a failure the changes remain unsaved, and saveUrgently makes the next scan try again.
 	in.saveFailed = err != nil
 	in.saveUrgently = err != nil
 	in.hasUnsavedChanges = err != nil

@@ -36,9 +36,9 @@ func isTruncatedOrZeroed(b, original []byte) bool {
 	return true
 }
 
-// isDamaged reports whether the file content b is damaged. earlier is the file's earlier content, or nil if that is
-// unknown. A cut between two lines of a file that people edit is taken as an edit, whereas a cut inside a line is
-// damage.
+// isDamaged reports whether the content b of a file of this kind is damaged. earlier is the file's earlier content, or
+// nil if that is unknown. A file that people edit is not damaged if it was cut between two lines, because that is taken
+// as an edit.
 func (k *Kind) isDamaged(b, earlier []byte) bool {
 	if !k.isValid(b) {
 		return true
@@ -73,7 +73,8 @@ func problemOf(b, earlier []byte, err error) string {
 	return Changed
 }
 
-// isUnmodified reports whether a file still has the size and modification time that the inventory has recorded for it.
+// isUnmodified reports whether a file still has the size and modification time that are recorded for it in in.rec, the
+// inventory's list of files.
 func (in *Inventory) isUnmodified(name string) bool {
 	info, err := os.Stat(in.path(name))
 	// A file that was written in the last second counts as modified: a second write in the same clock tick would not
@@ -82,9 +83,10 @@ func (in *Inventory) isUnmodified(name string) bool {
 		time.Since(info.ModTime()).Abs() > time.Second
 }
 
-// syncSpare repairs a file from its copy in spare/, or the copy from the file. p says what has happened since the
-// inventory was saved: for example, the node is still running, or it stopped cleanly. After a clean stop, no file
-// should have changed. The caller must hold mu.
+// syncSpare repairs a file from its copy in spare/, or the copy from the file. The caller must hold mu.
+//
+// sinceSave says what has happened since the inventory was saved. The value running means that the node is running now.
+// The value stopped means that it shut down cleanly, after which no file should have changed.
 func (in *Inventory) syncSpare(name string, k *Kind, sinceSave runState) error {
 	spareName := SpareDir + "/" + name
 	if sinceSave == nodeRunning && in.isUnmodified(name) && in.isUnmodified(spareName) {
@@ -102,12 +104,14 @@ func (in *Inventory) syncSpare(name string, k *Kind, sinceSave runState) error {
 	_, fileKnown := in.rec.Files[name]
 	spareEntry, spareKnown := in.rec.Files[spareName]
 	spareChanged := spareKnown && crc32.ChecksumIEEE(spare) != spareEntry.Checksum
-	// A spare copy that differs from its recorded checksum is still good if the node may have rewritten it since (there
-	// was no clean shutdown) and it does not look damaged.
+	// The spare copy is good if it is valid and matches its recorded checksum. Without a clean shutdown, the node may
+	// have rewritten the copy after the checksum was recorded. A copy that differs is then still good, unless it looks
+	// damaged.
 	spareGood := spareErr == nil && k.isValid(spare)
 	if spareGood && spareChanged {
 		spareGood = sinceSave != lastRunStopped && !k.isDamaged(spare, content)
 	}
+	// Report a bad copy as a loss, unless there has never been a copy.
 	if !spareGood && (spareKnown || spareErr == nil) {
 		loss := Loss{
 			File:     spareName,
@@ -115,7 +119,7 @@ func (in *Inventory) syncSpare(name string, k *Kind, sinceSave runState) error {
 			Problem:  problemOf(spare, content, spareErr),
 			Restored: time.Now(),
 		}
-		// if the bad copy cannot be moved aside, it is overwritten instead
+		// Move the bad copy to damaged/. If that fails, the copy is overwritten instead.
 		loss.MovedTo, _ = moveAside(in.cfg.Dir, spareName, false /* link */)
 		delete(in.rec.Files, spareName)
 		in.recordLoss(loss)
@@ -124,15 +128,19 @@ func (in *Inventory) syncSpare(name string, k *Kind, sinceSave runState) error {
 		spare = nil
 	}
 	neverExisted := !fileKnown && !spareGood
+	// The node never removes a Permanent file without updating the inventory. After a clean shutdown, the inventory
+	// reflects every removal.
 	mayHaveBeenRemoved := !k.Permanent && sinceSave != lastRunStopped
 	switch {
+	// The file is intact, so bring its copy up to date.
 	case contentErr == nil && !k.isDamaged(content, spare):
 		spareIsStale := !spareGood || !bytes.Equal(content, spare)
 		return in.updateSpare(name, k, content, spareIsStale)
-	// Only Restore replaces a file that people edit.
+	// The file is damaged or missing, but people edit it. Only Restore replaces such a file.
 	case k.UserEdited:
 		return nil
-	// The file is missing, but either it never existed or the node may have removed it on purpose.
+	// The file is missing, but either it never existed or the node may have removed it on purpose. Forget the file, and
+	// remove its copy.
 	case contentErr != nil && (neverExisted || mayHaveBeenRemoved):
 		if fileKnown {
 			in.markDirty(k)
@@ -151,7 +159,7 @@ func (in *Inventory) restoreFromSpare(name string, k *Kind, problem string, spar
 		return &FatalError{Path: in.path(name), Problem: problem}
 	}
 	loss := Loss{File: name, Kind: k.Name, Problem: problem}
-	keepByLink := spare != nil // the file is about to be replaced, so a hard link suffices to keep it
+	keepByLink := spare != nil // a file that will be replaced is hard-linked into damaged/ instead of moved
 	loss.MovedTo, err = moveAside(in.cfg.Dir, name, keepByLink)
 	if err == nil && spare != nil {
 		if err = in.write(name, spare); err == nil {
@@ -165,8 +173,9 @@ func (in *Inventory) restoreFromSpare(name string, k *Kind, problem string, spar
 	return err
 }
 
-// updateSpare records an undamaged file in the inventory, and rewrites its spare copy if that is stale. It does nothing
-// until MarkTrusted has declared that the node's keys were read from this directory.
+// updateSpare records an undamaged file with content b in the inventory, and rewrites its spare copy if that is stale.
+// It does nothing until MarkTrusted has set keysVerified, which means that the node's keys were read from this
+// directory.
 func (in *Inventory) updateSpare(name string, k *Kind, b []byte, stale bool) error {
 	if !in.keysVerified {
 		return nil
@@ -195,9 +204,9 @@ func (in *Inventory) updateSpare(name string, k *Kind, b []byte, stale bool) err
 	return nil
 }
 
-// Revert restores the one Essential file that differs from its spare copy. The caller must have found that the files
-// are unusable and that the copies are good. If several files differ, the copies are out of date and Revert does
-// nothing.
+// Revert restores an Essential file from its spare copy, provided that it is the only Essential file that differs from
+// its copy. It reports whether it restored the file. The caller must have found that the files are unusable and that
+// the copies are good. If several files differ, the copies are out of date and Revert does nothing.
 func (in *Inventory) Revert() (done bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -271,6 +280,7 @@ func Verify(dir, name string) string {
 	switch {
 	case current.Size < recorded.Size:
 		return Truncated
+	// The file is unchanged, so return the problem, if any, that was found while it was in use.
 	case current.sameSizeAndTime(recorded):
 		return recorded.Problem
 	case current.Size == recorded.Size && recorded.HasChecksum:
