@@ -106,11 +106,11 @@ func (s *Store) Commit(ctx context.Context, object, action string, changes ...Ch
 	if len(changes) == 0 {
 		return nil
 	}
-	all, err := s.buildCommand(object, action, changes)
+	cmd, err := s.buildCommand(object, action, changes)
 	if err != nil {
 		return err
 	}
-	_, err = s.Ledger.ProposeJSON(ctx, KindChange, all)
+	_, err = s.Ledger.ProposeJSON(ctx, KindChange, cmd)
 	switch {
 	case errors.Is(err, &ledger.Refusal{Code: codeFull}):
 		return fmt.Errorf("%w: %w", ErrFull, err)
@@ -124,28 +124,28 @@ func (s *Store) Commit(ctx context.Context, object, action string, changes ...Ch
 }
 
 func (s *Store) buildCommand(object, action string, changes []Change) (command, error) {
-	all := command{Object: object, Action: action}
+	cmd := command{Object: object, Action: action}
 	for _, c := range changes {
 		if c.doc != nil {
 			plain, err := json.Marshal(c.doc)
 			if err != nil {
-				return all, Invalidf("%v", err)
+				return cmd, Invalidf("%v", err)
 			}
 			c.Sealed = s.Sealer.Seal(nil, plain, sealContext(c.Collection, c.ID))
 		}
-		all.Writes = append(all.Writes, c.write)
+		cmd.Writes = append(cmd.Writes, c.write)
 	}
-	return all, nil
+	return cmd, nil
 }
 
 // Encode returns changes as the body of a KindChange command, without proposing it to the ledger. It is used while the
 // site is not running, and needs only the Sealer. object and action are as for Commit.
 func (s *Store) Encode(object, action string, changes ...Change) ([]byte, error) {
-	all, err := s.buildCommand(object, action, changes)
+	cmd, err := s.buildCommand(object, action, changes)
 	if err != nil {
 		return nil, err
 	}
-	return json.Marshal(all)
+	return json.Marshal(cmd)
 }
 
 // Retry calls f until it returns anything other than ErrChanged, at most 20 times. f must read the documents anew and

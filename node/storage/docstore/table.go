@@ -28,7 +28,7 @@ const (
 )
 
 const (
-	idBytesMax  = 128
+	keyBytesMax = 128
 	docBytesMax = 1 << 20
 	removedMax  = 2000 // removals remembered per collection; a reader that missed more reloads everything
 )
@@ -118,10 +118,10 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 // completely or not at all.
 func validateWrites(b *bbolt.Bucket, writes []write) error {
 	seen := map[string]bool{}
-	added := map[string]int{}
+	netAddedDocs := map[string]int{}
 	for _, w := range writes {
 		key := w.Collection + keyDoc + w.ID
-		if w.ID == "" || len(key) > idBytesMax || len(w.Sealed) > docBytesMax || seen[key] {
+		if w.ID == "" || len(key) > keyBytesMax || len(w.Sealed) > docBytesMax || seen[key] {
 			return fmt.Errorf("the card %.80q is too large, has no name, or is changed twice", key)
 		}
 		seen[key] = true
@@ -136,11 +136,11 @@ func validateWrites(b *bbolt.Bucket, writes []write) error {
 				Text: fmt.Sprintf("%s %s is at version %d, not %d", w.Collection, w.ID, stored.Version, w.FromVersion),
 			}
 		case isRemoval:
-			added[w.Collection]--
+			netAddedDocs[w.Collection]--
 		case isNew:
 			counts, _ := decode[counters](b.Get([]byte(w.Collection + keyCounters)))
-			added[w.Collection]++
-			if int(counts.Docs)+added[w.Collection] > int(w.MaxDocs) {
+			netAddedDocs[w.Collection]++
+			if int(counts.Docs)+netAddedDocs[w.Collection] > int(w.MaxDocs) {
 				return &ledger.Refusal{
 					Code: codeFull,
 					Text: fmt.Sprintf("a site keeps at most %d %s", w.MaxDocs, w.Collection),
