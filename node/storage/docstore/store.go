@@ -36,7 +36,7 @@ type Head struct {
 	Changed time.Time `json:"changed,omitzero"`
 }
 
-// Heading implements Document.
+// Heading returns the document's header. It implements Document.
 func (h *Head) Heading() *Head { return h }
 
 // Document is a pointer to a struct that embeds Head. It is stored as JSON, so fields may only be added.
@@ -54,7 +54,8 @@ type Store struct {
 	Clock *clockguard.Guard
 }
 
-// Collection holds the documents of one type.
+// Collection holds the documents of one type. docs caches them by ID, and lastChange is the number of the latest change
+// that the cache includes. mu guards both.
 type Collection[T Document] struct {
 	store   *Store
 	name    string
@@ -94,8 +95,8 @@ func (co *Collection[T]) Remove(doc T) Change {
 	return Change{write: write{Collection: co.name, MaxDocs: uint64(co.maxDocs), ID: h.ID, FromVersion: h.Version}}
 }
 
-// sealContext returns the additional authenticated data that binds an encrypted document to its collection and ID. It
-// is part of the storage format.
+// sealContext returns the additional authenticated data that binds an encrypted document to its collection and ID.
+// keyDoc separates the two, as in the document's storage key. The text is part of the storage format.
 func sealContext(collection, id string) []byte {
 	return []byte("fengsui card v1 " + collection + keyDoc + id)
 }

@@ -60,7 +60,8 @@ type write struct {
 // remembers. Floor is the change number of the newest removal that has been forgotten.
 type counters struct{ Changes, Docs, Removed, Floor uint64 }
 
-// docMeta is the unencrypted metadata of a document.
+// docMeta is the unencrypted metadata of a document. Change is the change number of its latest write, and At is the
+// time of that write in Unix nanoseconds. Version starts at 1, so 0 means that the document does not exist.
 type docMeta struct {
 	Change  uint64
 	At      int64
@@ -83,7 +84,7 @@ func numberedKey(prefix string, n uint64) []byte {
 }
 
 // Table is the table of the ledger (the site's Raft-replicated state) that stores the documents. All its state is in
-// the bucket. Its error messages call the table the cabinet.
+// its bbolt bucket. In error messages, "cabinet" means this table and "card" means a document.
 type Table struct{}
 
 // NewTable returns the table.
@@ -155,6 +156,7 @@ func (w write) apply(b *bbolt.Bucket, at int64) (err error) {
 	key := []byte(w.Collection + keyDoc + w.ID)
 	counts, _ := decode[counters](b.Get([]byte(w.Collection + keyCounters)))
 	counts.Changes++
+	// If the document exists, take its old version out of the count and the change index.
 	if old, _ := decode[docMeta](b.Get(key)); old.Version != 0 {
 		counts.Docs--
 		err = b.Delete(numberedKey(w.Collection+keyChangeIndex, old.Change))
@@ -180,6 +182,7 @@ func (w write) apply(b *bbolt.Bucket, at int64) (err error) {
 
 // Describe returns the object and the action of a command, for the audit trail.
 func Describe(body []byte) (object, action string) {
+	// "what" is the JSON name of command.Action.
 	var c struct{ Object, What string }
 	_ = json.Unmarshal(body, &c) // the table has already refused unreadable commands
 	return c.Object, c.What
