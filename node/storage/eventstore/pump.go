@@ -81,21 +81,21 @@ func New(cfg Config) (*Pump, error) {
 	}
 	p := &Pump{cfg: cfg}
 	for class, name := range classNames() {
-		first, err := p.addFeeder(cfg.Engine, event.Class(class), "store-"+name)
+		primary, err := p.addFeeder(cfg.Engine, event.Class(class), "store-"+name)
 		if err != nil {
 			return nil, errors.Join(err, p.Close())
 		}
-		p.primary = append(p.primary, first)
+		p.primary = append(p.primary, primary)
 		if cfg.Mirror == nil {
 			continue
 		}
-		second, err := p.addFeeder(cfg.Mirror, event.Class(class), "mirror-"+name)
+		mirror, err := p.addFeeder(cfg.Mirror, event.Class(class), "mirror-"+name)
 		if err != nil {
 			return nil, errors.Join(err, p.Close())
 		}
-		first.peer = second
-		second.peer = first
-		second.copyIndex = 1
+		primary.peer = mirror
+		mirror.peer = primary
+		mirror.copyIndex = 1
 	}
 	// A new copy skips to the other copy's position and takes over its event counts. Do that now, before a caller can
 	// read the counts.
@@ -136,11 +136,11 @@ func classNames() [3]string {
 func (p *Pump) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	all := task.Group{Stop: cancel}
+	tasks := task.Group{Stop: cancel}
 	for _, f := range p.all {
-		all.Go(func() { f.run(ctx) })
+		tasks.Go(func() { f.run(ctx) })
 	}
-	all.Wait()
+	tasks.Wait()
 	return nil
 }
 
@@ -164,8 +164,8 @@ type feeder struct {
 	generation      uint64 // the Engine.Generation of the process that holds the unsettled batches
 	unsettled       []batchGroup
 	uncertainBefore uint64    // the engine may already have events before this number, so it is asked first
-	present         []uint64  // the events that the engine has within lookedUp
-	lookedUp        [2]uint64 // first and last sequence number of the latest lookup
+	presentInEngine []uint64  // the events that the engine has within lookedUpRange
+	lookedUpRange   [2]uint64 // first and last sequence number of the latest lookup
 	missingBatch    event.Batch
 
 	peer      *feeder // feeder of the other copy; nil if there is only one
@@ -255,9 +255,9 @@ func (f *feeder) restart(generation uint64) {
 // markUncertain records that the engine may already have events before next.
 func (f *feeder) markUncertain(next uint64) {
 	f.uncertainBefore = max(f.uncertainBefore, next)
-	f.present = nil
+	f.presentInEngine = nil
 	// An empty range forces a new lookup.
-	f.lookedUp = [2]uint64{1, 0}
+	f.lookedUpRange = [2]uint64{1, 0}
 }
 
 // readBatch reads the next batch. While batches are unsettled it times out periodically, because they may have become
@@ -375,19 +375,19 @@ func (f *feeder) missingEvents(ctx context.Context, b *event.Batch) (*event.Batc
 	f.missingBatch.Reset()
 	for i := range b.Len() {
 		b.Event(i, &e)
-		if e.Sequence < f.lookedUp[0] || e.Sequence > f.lookedUp[1] {
+		if e.Sequence < f.lookedUpRange[0] || e.Sequence > f.lookedUpRange[1] {
 			last := e.Sequence + maxLookupRange - 1
 			held, err := f.Engine.Has(ctx, f.class, e.Sequence, last)
 			if err != nil {
 				return nil, fmt.Errorf("ask the store what it has: %w", err)
 			}
-			f.present = held
-			f.lookedUp = [2]uint64{e.Sequence, last}
+			f.presentInEngine = held
+			f.lookedUpRange = [2]uint64{e.Sequence, last}
 		}
-		for len(f.present) > 0 && f.present[0] < e.Sequence {
-			f.present = f.present[1:]
+		for len(f.presentInEngine) > 0 && f.presentInEngine[0] < e.Sequence {
+			f.presentInEngine = f.presentInEngine[1:]
 		}
-		if len(f.present) == 0 || f.present[0] != e.Sequence {
+		if len(f.presentInEngine) == 0 || f.presentInEngine[0] != e.Sequence {
 			f.missingBatch.Add(&e)
 		}
 	}
