@@ -34,8 +34,9 @@ func (p *Pump) Progress(copyIndex int, c event.Class) Progress {
 	progress := Progress{Settled: f.reader.SettledAt(), Delivered: f.delivered.Load()}
 	if f.peer != nil {
 		// A healthy copy may briefly trail the other, so it counts as behind only if it lacks events that the other has
-		// settled. After a start or a fault, it also counts as behind until it reaches catchUpTo, the number of events
-		// that the other copy had when delivery resumed.
+		// settled. After a start or a fault, it also counts as behind until it reaches catchUpTo. That is the number of
+		// events that the other copy had when delivery resumed. Until delivery resumes, catchUpTo is the largest
+		// uint64, so the goal is the other copy's current count.
 		goal := min(f.catchUpTo.Load(), f.peer.delivered.Load())
 		settledByPeer := f.peer.reader.SettledAt().TotalsBefore[c]
 		progress.Behind = progress.Delivered < max(goal, settledByPeer)
@@ -59,7 +60,7 @@ func (f *feeder) mostAdvanced() *feeder {
 	return f
 }
 
-// stallError returns the reason why no copy accepts events, or nil while one does.
+// stallError returns this feeder's error if no copy accepts events. It returns nil while either copy does.
 func (f *feeder) stallError() error {
 	if f.peer != nil && f.peer.currentError() == nil {
 		return nil
@@ -96,11 +97,12 @@ func (f *feeder) mustSkip() bool {
 	if peerSettled.TotalsBefore[f.class] >= delivered && missedMoreThanPeer {
 		return true // the other copy has events that the journal could not deliver to this one
 	}
+	// The other copy has settled nothing that this copy lacks, so there is nothing to fill in from it.
 	if peerSettled.TotalsBefore[f.class] <= delivered {
 		return false
 	}
-	// An InFlightLimit of 0 means that nothing was ever sent to this copy. Overrun means that the journal has dropped
-	// events that this copy has not settled.
+	// InFlightLimit is the sequence number below which events may have been sent, so 0 means that this copy is new.
+	// Overrun means that the journal has dropped events that this copy has not settled.
 	if f.reader.InFlightLimit() == 0 || f.reader.Overrun() {
 		return true
 	}
@@ -111,13 +113,14 @@ func (f *feeder) mustSkip() bool {
 
 // skip jumps to the position that the other copy has settled, and adopts its counts.
 func (f *feeder) skip() error {
-	// Notify the Config.Skipping callback first, because it must learn of the skip before it happens.
+	// Call BeforeSkip first, because the callback must learn of the skip before it happens.
 	if err := f.BeforeSkip(f.copyIndex, f.class); err != nil {
 		return err
 	}
 	at := f.peer.reader.SettledAt()
 	f.unsettled = nil
-	// The engine may already have the events below InFlightLimit, so it must be asked before any of them is sent again.
+	// InFlightLimit is the sequence number below which events may have been sent to this copy. Mark those events as
+	// uncertain, so that the feeder looks them up in the engine before it sends any of them again.
 	f.markUncertain(f.reader.InFlightLimit())
 	f.delivered.Store(at.TotalsBefore[f.class])
 	f.Logger.Info("a copy skips its backlog in the journal, and will be filled from the other copy", "class", f.name,

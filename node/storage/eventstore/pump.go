@@ -19,7 +19,8 @@ import (
 const (
 	// DefaultHold is how long an engine must have held a batch before the batch counts as being on disk.
 	DefaultHold = 15 * time.Second
-	// batches delivered within this interval are released together, with one write of the journal position
+	// groupInterval is the period whose delivered batches count as durable together. The journal position is then
+	// written once for all of them.
 	groupInterval    = 5 * time.Second
 	livenessInterval = time.Second // how often to check for the exit of an idle engine
 	minRetryDelay    = 100 * time.Millisecond
@@ -56,8 +57,8 @@ type Config struct {
 	// BeforeSkip is called before a copy skips its backlog. copyIndex is 0 for Engine and 1 for Mirror. BeforeSkip is
 	// required if Mirror is set.
 	BeforeSkip func(copyIndex int, c event.Class) error
-	// Shared means that an engine may have received events in another way, for example as an earlier Mirror. The whole
-	// backlog is then checked against the engine.
+	// Shared means that an engine may already hold events that this pump did not send to it, for example because the
+	// engine was the Mirror earlier. The pump then asks the engine about every event in the backlog before sending it.
 	Shared bool
 }
 
@@ -116,11 +117,13 @@ func (p *Pump) addFeeder(engine Engine, c event.Class, readerName string) (*feed
 	if err != nil {
 		return nil, err
 	}
+	// Events below InFlightLimit may have been sent to the engine before the last shutdown.
 	f := &feeder{Config: p.cfg, class: c, name: classNames()[c], reader: r, uncertainBefore: r.InFlightLimit()}
 	f.Engine = engine
 	if p.cfg.Shared {
 		f.uncertainBefore = max(f.uncertainBefore, p.cfg.Journal.Next())
 	}
+	// Start the count at the number of events of this class that are already settled.
 	f.delivered.Store(r.SettledAt().TotalsBefore[c])
 	f.catchUpTo.Store(catchUpUnset)
 	p.all = append(p.all, f)
@@ -153,8 +156,9 @@ func (p *Pump) Close() error {
 	return err
 }
 
-// feeder delivers the events of one class to one engine, a batch at a time. A batch is unsettled from when the engine
-// accepts it until the engine has run for Config.Hold, after which it counts as durable and the journal may release it.
+// feeder delivers the events of one class to one engine, a batch at a time. A batch that the engine has accepted is
+// unsettled at first. It is settled once the same engine process has run for Config.Hold after that. It then counts as
+// durable, and the journal may drop it.
 type feeder struct {
 	Config
 	class  event.Class
@@ -171,8 +175,8 @@ type feeder struct {
 	peer      *feeder // feeder of the other copy; nil if there is only one
 	copyIndex int
 	delivered atomic.Uint64 // number of events that count as delivered, as reported by Progress
-	// the value of delivered at which this copy has caught up: the peer's count at the first delivery after a start or
-	// a fault
+	// catchUpTo is the value that delivered must reach for this copy to count as caught up. The first delivery after a
+	// start or a fault sets it to the peer's count.
 	catchUpTo atomic.Uint64
 
 	mu  sync.Mutex
@@ -284,8 +288,8 @@ func (f *feeder) trackUnsettled(at wal.Position, stored, refused uint64) {
 	group.refused = group.refused + refused
 }
 
-// settle releases the batches that the engine has held for long enough. It checks the generation after reading the
-// clock, which proves that the engine ran for the whole time.
+// settle acknowledges to the journal the batches that the engine has held for long enough. It checks the generation
+// after reading the clock, which proves that the engine ran for the whole time.
 func (f *feeder) settle() error {
 	now := time.Now()
 	for len(f.unsettled) > 0 && now.Sub(f.unsettled[0].last) >= f.Hold && f.Engine.Generation(f.class) == f.generation {
@@ -308,6 +312,8 @@ func (f *feeder) deliver(ctx context.Context, b *event.Batch) (stored, refused u
 		if f.Engine.Generation(f.class) != f.generation {
 			return 0, 0, errEngineExited
 		}
+		// Before sending, record durably that these events may reach the engine, so that they are not inserted twice
+		// after a crash.
 		if err = f.reader.MarkInFlight(last + 1); err == nil {
 			refused, err = f.insertMissing(ctx, b)
 		}
