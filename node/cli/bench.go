@@ -159,10 +159,10 @@ func runBenchStore(ctx context.Context, e command.Env, args []string) (err error
 		return command.PrintJSON(e.Stdout, r)
 	}
 	if err := command.PrintPairs(e.Stdout,
-		"inserted", e.Sprintf("%.0f a second, %.2f × the bare engine", r.PerSecond, r.InsertRatio),
+		"inserted", e.Sprintf("%.0f a second, %.2f × the bare engine", r.RowsPerSecond, r.InsertRatio),
 		"processor time a row", e.Sprintf("%.1f µs here, %.1f µs in the engine", r.SenderMicros, r.EngineMicros),
 		"on disk", e.Sprintf("%.1f bytes a row", r.BytesPerRow),
-		"resident", fmt.Sprintf("%.0f MB", r.Resident/1e6),
+		"resident", fmt.Sprintf("%.0f MB", r.EngineResidentBytes/1e6),
 	); err != nil {
 		return err
 	}

@@ -11,10 +11,10 @@ import (
 
 // These constants set the number of distinct values and the time span of the events.
 const (
-	clients = 4_000
-	servers = 400_000
-	hosts   = 20_000
-	span    = 20 * time.Hour
+	clients       = 4_000
+	servers       = 400_000
+	hosts         = 20_000
+	eventTimeSpan = 20 * time.Hour
 )
 
 // generator produces a deterministic sequence of events. The numbers in its methods shape the synthetic traffic; a
@@ -39,8 +39,8 @@ func newGenerator(rows int, end time.Time, communityID bool) *generator {
 		client:      rand.NewZipf(r, 1.1, 20, clients-1),
 		server:      rand.NewZipf(r, 1.05, 2000, servers-1),
 		host:        rand.NewZipf(r, 1.1, 10, hosts-1),
-		start:       end.Add(-span),
-		step:        span / time.Duration(rows),
+		start:       end.Add(-eventTimeSpan),
+		step:        eventTimeSpan / time.Duration(rows),
 		communityID: communityID,
 	}
 }

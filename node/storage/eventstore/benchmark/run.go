@@ -32,14 +32,14 @@ type Config struct {
 // that the engine receives already encoded requests, and that its responses are discarded. Because other programs
 // disturb timings, inserts are compared by CPU time and queries by their fastest round.
 type Result struct {
-	Rows         int     `json:"rows"`
-	PerSecond    float64 `json:"inserted_per_second"`
-	InsertRatio  float64 `json:"insert_ratio"`
-	SenderMicros float64 `json:"sender_cpu_us_a_row"` // generating, copying and encoding an event
-	EngineMicros float64 `json:"engine_cpu_us_a_row"`
-	BytesPerRow  float64 `json:"bytes_a_row"`
-	Resident     float64 `json:"engine_resident_bytes"`
-	Queries      []Query `json:"questions"`
+	Rows                int     `json:"rows"`
+	RowsPerSecond       float64 `json:"inserted_per_second"`
+	InsertRatio         float64 `json:"insert_ratio"`
+	SenderMicros        float64 `json:"sender_cpu_us_a_row"` // generating, copying and encoding an event
+	EngineMicros        float64 `json:"engine_cpu_us_a_row"`
+	BytesPerRow         float64 `json:"bytes_a_row"`
+	EngineResidentBytes float64 `json:"engine_resident_bytes"`
+	Queries             []Query `json:"questions"`
 }
 
 // Query is the result of one search with warm caches: the median of at least five rounds.
@@ -74,9 +74,9 @@ func Run(ctx context.Context, cfg Config) (r *Result, err error) {
 	if err != nil {
 		return nil, err
 	}
-	running, stop := context.WithCancel(ctx)
+	storeCtx, stop := context.WithCancel(ctx)
 	ended := make(chan error, 1)
-	go func() { ended <- s.Run(running) }()
+	go func() { ended <- s.Run(storeCtx) }()
 	defer func() {
 		stop()
 		err = errors.Join(err, <-ended)
@@ -84,7 +84,7 @@ func Run(ctx context.Context, cfg Config) (r *Result, err error) {
 	if err := s.Ready(ctx); err != nil {
 		return nil, err
 	}
-	m := &measurement{Config: cfg, store: s, end: time.Now(), result: Result{Rows: cfg.Rows}}
+	m := &measurement{Config: cfg, store: s, newestEventTime: time.Now(), result: Result{Rows: cfg.Rows}}
 	for _, step := range []func(context.Context) error{m.measureInserts, m.measureSize, m.measureQueries} {
 		if err := step(ctx); err != nil {
 			return nil, err
@@ -95,9 +95,9 @@ func Run(ctx context.Context, cfg Config) (r *Result, err error) {
 
 type measurement struct {
 	Config
-	store  *victorialogs.Store
-	end    time.Time
-	result Result
+	store           *victorialogs.Store
+	newestEventTime time.Time
+	result          Result
 }
 
 // measureInserts inserts all rows through the client. For comparison, it then sends the same rows as encoded requests
@@ -112,7 +112,7 @@ func (m *measurement) measureInserts(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
-	r.PerSecond = float64(m.Rows) / time.Since(began).Seconds()
+	r.RowsPerSecond = float64(m.Rows) / time.Since(began).Seconds()
 	r.SenderMicros = (cpuTime() - cpuAtStart).Seconds() * 1e6 / float64(m.Rows)
 	m.Progress("merging")
 	if err := m.waitForMerges(ctx, event.ClassTraffic); err != nil {
@@ -143,7 +143,7 @@ func (m *measurement) measureInserts(ctx context.Context) error {
 
 // forEachBatch generates all rows and passes them to send. Every call generates the same rows.
 func (m *measurement) forEachBatch(send func(*event.Batch) error) error {
-	g := newGenerator(m.Rows, m.end, m.CommunityID)
+	g := newGenerator(m.Rows, m.newestEventTime, m.CommunityID)
 	var b event.Batch
 	for n := 0; g.generated < m.Rows; n++ {
 		g.fill(&b, min(batchRows, m.Rows-g.generated))
@@ -171,11 +171,11 @@ func (m *measurement) waitForMerges(ctx context.Context, c event.Class) error {
 		return err
 	}
 	// Wait for two consecutive samples without in-memory parts or active merges.
-	for quiet := 0; quiet < 2; {
+	for quietSamples := 0; quietSamples < 2; {
 		if !task.Sleep(ctx, metricsCacheTTL) {
 			return context.Cause(ctx)
 		}
-		quiet++
+		quietSamples++
 		for _, name := range []string{
 			`vl_storage_parts{type="storage/inmemory"}`,
 			`vl_active_merges{type="storage/small"}`,
@@ -186,7 +186,7 @@ func (m *measurement) waitForMerges(ctx context.Context, c event.Class) error {
 				return err
 			}
 			if n > 0 {
-				quiet = 0
+				quietSamples = 0
 			}
 		}
 	}
@@ -210,7 +210,7 @@ func (m *measurement) measureSize(ctx context.Context) (err error) {
 	if err != nil {
 		return fmt.Errorf("measure the store's size: %w", err)
 	}
-	m.result.Resident, err = m.store.Metric(ctx, event.ClassTraffic, "process_resident_memory_bytes")
+	m.result.EngineResidentBytes, err = m.store.Metric(ctx, event.ClassTraffic, "process_resident_memory_bytes")
 	return err
 }
 
@@ -276,47 +276,47 @@ func (m *measurement) measureQueries(ctx context.Context) error {
 func (m *measurement) searches() []search {
 	const traffic = event.ClassTraffic
 	formatTime := func(t time.Time) string { return t.UTC().Format(time.RFC3339Nano) }
-	start, end := m.end.Add(-span), m.end
-	within := func(query string) victorialogs.Query {
+	start, end := m.newestEventTime.Add(-eventTimeSpan), m.newestEventTime
+	overAllEvents := func(query string) victorialogs.Query {
 		return victorialogs.Query{Query: query, Start: start, End: end}
 	}
-	form := func(query string, more ...string) url.Values {
+	formFor := func(query string, keyValuePairs ...string) url.Values {
 		f := url.Values{"query": {query}, "start": {formatTime(start)}, "end": {formatTime(end)}}
-		for i := 0; i < len(more); i += 2 {
-			f.Set(more[i], more[i+1])
+		for i := 0; i < len(keyValuePairs); i += 2 {
+			f.Set(keyValuePairs[i], keyValuePairs[i+1])
 		}
 		return f
 	}
 	count := func(name, query string) search {
 		return search{
 			name:      name,
-			viaClient: func(ctx context.Context) (uint64, error) { return m.store.Count(ctx, traffic, within(query)) },
+			viaClient: func(ctx context.Context) (uint64, error) { return m.store.Count(ctx, traffic, overAllEvents(query)) },
 			path:      "/select/logsql/query",
-			form:      form(query + " | count() n"),
+			form:      formFor(query + " | count() n"),
 		}
 	}
 	top := func(name, field string) search {
 		return search{
 			name: name,
 			viaClient: func(ctx context.Context) (uint64, error) {
-				list, _, err := m.store.Top(ctx, traffic, within("*"), field, 10)
+				list, _, err := m.store.Top(ctx, traffic, overAllEvents("*"), field, 10)
 				return uint64(len(list)), err
 			},
 			path: "/select/logsql/query",
-			form: form("* | top 10 by (" + strconv.Quote(field) + ")"),
+			form: formFor("* | top 10 by (" + strconv.Quote(field) + ")"),
 		}
 	}
 	newest := func(name, query string) search {
 		return search{
 			name: name,
 			viaClient: func(ctx context.Context) (n uint64, err error) {
-				q := within(query)
+				q := overAllEvents(query)
 				q.Limit = 100
 				err = m.store.Query(ctx, traffic, q, func(victorialogs.Row) error { n++; return nil })
 				return n, err
 			},
 			path: "/select/logsql/query",
-			form: form(query, "limit", "100"),
+			form: formFor(query, "limit", "100"),
 		}
 	}
 	return []search{
@@ -325,11 +325,11 @@ func (m *measurement) searches() []search {
 		{
 			name: "histogram, 1 h",
 			viaClient: func(ctx context.Context) (uint64, error) {
-				list, err := m.store.Histogram(ctx, traffic, within("*"), time.Hour, 0 /* offset */)
+				list, err := m.store.Histogram(ctx, traffic, overAllEvents("*"), time.Hour, 0 /* offset */)
 				return uint64(len(list)), err
 			},
 			path: "/select/logsql/hits",
-			form: form("*", "step", "1h"),
+			form: formFor("*", "step", "1h"),
 		},
 		newest("newest 100", "*"),
 		newest("newest 100 matching", "http.response.status_code:=500"),
