@@ -18,35 +18,40 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// Config configures a benchmark run. The engine is the VictoriaLogs process behind the event store. Each event class
-// has its own storage, with its own engine.
+// Config configures a benchmark run. The event store keeps each class of events, such as traffic or logs, in a separate
+// storage. Each storage is served by its own VictoriaLogs process, which is called an engine.
 type Config struct {
 	Rows        int
 	Dir         string   // holds the storages; not cleaned up afterwards
 	Command     []string // command that starts this program as an engine
-	CommunityID bool     // give each flow a community ID
+	CommunityID bool     // give each generated flow a Community ID, the standard flow hash
 	Progress    func(string)
 }
 
-// Result holds the measurements. A ratio compares the store's client with the bare engine in the same run. Bare means
-// that the engine receives already encoded requests, and that its responses are discarded. Because other programs
-// disturb timings, inserts are compared by CPU time and queries by their fastest round.
+// Result holds the measurements.
+//
+// Each ratio is the cost of an operation through the store's client, divided by its cost on the bare engine. Bare means
+// that the engine receives requests that are already encoded, and that its responses are discarded. A ratio of 1 thus
+// means that the client adds no overhead. Other programs disturb timings, so inserts are compared by CPU time, and
+// queries by their fastest round.
 type Result struct {
 	Rows                int     `json:"rows"`
 	RowsPerSecond       float64 `json:"inserted_per_second"`
 	InsertRatio         float64 `json:"insert_ratio"`
-	SenderMicros        float64 `json:"sender_cpu_us_a_row"` // generating, copying and encoding an event
+	SenderMicros        float64 `json:"sender_cpu_us_a_row"` // CPU time of this process to generate, copy and encode one event
 	EngineMicros        float64 `json:"engine_cpu_us_a_row"`
 	BytesPerRow         float64 `json:"bytes_a_row"`
 	EngineResidentBytes float64 `json:"engine_resident_bytes"`
 	Queries             []Query `json:"questions"`
 }
 
-// Query is the result of one search with warm caches: the median of at least five rounds.
+// Query is the result of one search, repeated for at least five rounds with warm caches. Seconds is the median duration
+// of a round. Found is the number that the search returned: a count, or its number of results.
 type Query struct {
 	Name    string  `json:"name"`
 	Seconds float64 `json:"seconds"`
-	// if the cores are otherwise idle, Seconds is about this value divided by their number
+	// CPU is the engine's mean CPU time per round. On an otherwise idle machine, Seconds is about CPU divided by the
+	// number of cores.
 	CPU   float64 `json:"engine_cpu_seconds"`
 	Ratio float64 `json:"ratio"`
 	Found uint64  `json:"found"`
@@ -60,7 +65,7 @@ const (
 	baselineClass = event.ClassLog // class whose otherwise unused storage receives the bare inserts
 
 	engineCPU       = "engine_cpu_seconds_total"
-	metricsCacheTTL = 1100 * time.Millisecond // the engine caches its other metrics for a second
+	metricsCacheTTL = 1100 * time.Millisecond // the engine caches all metrics except engineCPU for a second
 )
 
 // Run runs the benchmark.
@@ -101,8 +106,8 @@ type measurement struct {
 }
 
 // measureInserts inserts all rows through the client. For comparison, it then sends the same rows as encoded requests
-// to the storage of baselineClass. That storage needs all the rows too: with fewer, it would merge less and write
-// shorter blocks.
+// to the storage of baselineClass. The baseline must receive all the rows, not a sample. With fewer rows, its engine
+// would merge less and write shorter blocks, so the costs would not be comparable.
 func (m *measurement) measureInserts(ctx context.Context) error {
 	r := &m.result
 	began := time.Now()
@@ -137,6 +142,8 @@ func (m *measurement) measureInserts(ctx context.Context) error {
 	}
 	bareCPU, err := m.store.Metric(ctx, baselineClass, engineCPU)
 	r.EngineMicros = viaClientCPU * 1e6 / float64(m.Rows)
+	// The client's cost is its engine's CPU time plus the CPU time for encoding. The encoding was timed during the
+	// baseline pass, where it is a separate step.
 	r.InsertRatio = (viaClientCPU + encoding.Seconds()) / bareCPU
 	return err
 }
@@ -170,7 +177,8 @@ func (m *measurement) waitForMerges(ctx context.Context, c event.Class) error {
 	if err := m.store.Flush(ctx, c); err != nil {
 		return err
 	}
-	// Wait for two consecutive samples without in-memory parts or active merges.
+	// Sample the metrics until two consecutive samples show no in-memory parts and no active merges. Any activity
+	// resets the count.
 	for quietSamples := 0; quietSamples < 2; {
 		if !task.Sleep(ctx, metricsCacheTTL) {
 			return context.Cause(ctx)
@@ -260,7 +268,7 @@ func (m *measurement) measureQueries(ctx context.Context) error {
 			}
 			bareTimes = append(bareTimes, time.Since(began))
 		}
-		slices.Sort(viaClientTimes[1:]) // the first round only warms the caches
+		slices.Sort(viaClientTimes[1:]) // element 0 is the warm-up round; after this, element 1 is the fastest round
 		m.result.Queries = append(m.result.Queries, Query{
 			Name: q.name,
 			// Seconds is the median, CPU the mean, and Ratio compares the fastest rounds after the warm-up.
@@ -273,6 +281,7 @@ func (m *measurement) measureQueries(ctx context.Context) error {
 	return nil
 }
 
+// searches returns the queries to measure. Each covers the whole time range of the generated events.
 func (m *measurement) searches() []search {
 	const traffic = event.ClassTraffic
 	formatTime := func(t time.Time) string { return t.UTC().Format(time.RFC3339Nano) }
@@ -320,6 +329,8 @@ func (m *measurement) searches() []search {
 		}
 	}
 	return []search{
+		// address(10, 3) is the generator's third address in 10.0.0.0/8. "needle" is a rare word that the generator
+		// puts into some events.
 		count("equality", "source.ip:="+address(10, 3).String()),
 		count("keyword in any field", "*:needle"),
 		{
