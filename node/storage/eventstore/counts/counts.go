@@ -129,10 +129,10 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	}
 	r.Mark = to
 	r.Days = days
-	for name, d := range r.Days {
-		if r.Expired(name, to.At) {
+	for dayKey, d := range r.Days {
+		if r.Expired(dayKey, to.At) {
 			r.LostEarlier += d.Acknowledged - d.Found
-			delete(r.Days, name)
+			delete(r.Days, dayKey)
 		}
 	}
 	return nil
@@ -147,17 +147,17 @@ func (r *Record) addCounts(
 	if err != nil {
 		return 0, fmt.Errorf("count new events: %w", err)
 	}
-	for name, n := range found {
-		days[name] = Day{Acknowledged: days[name].Acknowledged + n, Found: days[name].Found + n}
+	for dayKey, n := range found {
+		days[dayKey] = Day{Acknowledged: days[dayKey].Acknowledged + n, Found: days[dayKey].Found + n}
 		sum += n
 	}
 	return sum, nil
 }
 
 // Expired reports whether the engine has deleted a day or may do so within the next hour.
-func (r *Record) Expired(name string, now time.Time) bool {
+func (r *Record) Expired(dayKey string, now time.Time) bool {
 	oldestRetainedDay := now.Add(time.Hour - r.Retention).UTC().Format(dayLayout)
-	return name < r.ExpiredBefore || name < oldestRetainedDay
+	return dayKey < r.ExpiredBefore || dayKey < oldestRetainedDay
 }
 
 // Recount counts all days again, up to the mark.
@@ -169,14 +169,14 @@ func (r *Record) Recount(ctx context.Context, c Counter, now time.Time) error {
 	if err != nil {
 		return fmt.Errorf("count stored events: %w", err)
 	}
-	for name, d := range r.Days {
-		if !r.Expired(name, now) {
-			r.Days[name] = Day{Acknowledged: d.Acknowledged, Found: found[name]}
+	for dayKey, d := range r.Days {
+		if !r.Expired(dayKey, now) {
+			r.Days[dayKey] = Day{Acknowledged: d.Acknowledged, Found: found[dayKey]}
 		}
 	}
-	for name, n := range found {
-		if n > r.Days[name].Acknowledged {
-			r.Days[name] = Day{Acknowledged: n, Found: n}
+	for dayKey, n := range found {
+		if n > r.Days[dayKey].Acknowledged {
+			r.Days[dayKey] = Day{Acknowledged: n, Found: n}
 		}
 	}
 	r.Recounted = now
@@ -188,9 +188,9 @@ func (r *Record) Gaps(dir string, now time.Time) ([]Gap, error) {
 	var accepted map[string]uint64
 	err := readJSON(filepath.Join(dir, acceptFile), &accepted)
 	var gaps []Gap
-	for _, name := range slices.Sorted(maps.Keys(r.Days)) {
-		if d := r.Days[name]; d.Found+accepted[name] < d.Acknowledged && !r.Expired(name, now) {
-			gaps = append(gaps, Gap{Day: name, Acknowledged: d.Acknowledged - accepted[name], Found: d.Found})
+	for _, dayKey := range slices.Sorted(maps.Keys(r.Days)) {
+		if d := r.Days[dayKey]; d.Found+accepted[dayKey] < d.Acknowledged && !r.Expired(dayKey, now) {
+			gaps = append(gaps, Gap{Day: dayKey, Acknowledged: d.Acknowledged - accepted[dayKey], Found: d.Found})
 		}
 	}
 	return gaps, err
@@ -199,9 +199,9 @@ func (r *Record) Gaps(dir string, now time.Time) ([]Gap, error) {
 // Accept marks the currently missing events as accepted losses. Any further loss is reported again.
 func (r *Record) Accept(dir string) error {
 	accepted := map[string]uint64{}
-	for name, d := range r.Days {
+	for dayKey, d := range r.Days {
 		if d.Found < d.Acknowledged {
-			accepted[name] = d.Acknowledged - d.Found
+			accepted[dayKey] = d.Acknowledged - d.Found
 		}
 	}
 	return writeJSON(filepath.Join(dir, acceptFile), accepted)
