@@ -1,11 +1,14 @@
 // Package counts detects lost events by comparing how many events a storage holds with how many it has acknowledged. A
 // storage is the data directory of one instance of the event store's database engine.
 //
-// Events reach the store from the journal, which records only the total number of acknowledged events. That total
-// cannot be compared directly, because the store deletes whole days as they expire. Each range of sequence numbers is
-// therefore counted soon after it was stored. The sum is compared with the journal's total for the range, and the count
-// of each day is recorded. From then on a day must hold at least that many events until it expires. A higher count is
-// not an error, because a restore adds events.
+// Events reach the store from the node's journal, which gives each event a sequence number. The journal records only
+// the total number of events that the store has acknowledged. That total cannot be compared with the store's contents,
+// because the store deletes whole days as they expire.
+//
+// The newly stored events, which form a range of sequence numbers, are therefore counted soon after they were stored.
+// Their number is compared with the growth of the journal's total, and the count for each day is recorded. From then on
+// a day must hold at least that many events until it expires. A higher count is not an error, because a restore adds
+// events.
 package counts
 
 import (
@@ -36,7 +39,8 @@ type Counter interface {
 	Count(ctx context.Context, node string, first, next uint64) (map[string]uint64, error)
 }
 
-// Mark records that the store had acknowledged Stored events before the sequence number Next.
+// Mark is a checkpoint in the journal, taken at time At. Next is a sequence number. Stored is the total number of
+// events before Next that the store has acknowledged.
 type Mark struct {
 	Next   uint64    `json:"next"`
 	Stored uint64    `json:"stored"`
@@ -49,13 +53,14 @@ type Day struct {
 	Found        uint64 `json:"found"`
 }
 
-// Record holds the counts of one storage.
+// Record holds the counts of one storage. Mark is the checkpoint up to which events have been counted, and Recounted is
+// the time of the last Recount.
 type Record struct {
 	Node      string         `json:"node"`
 	Retention time.Duration  `json:"retention"`
 	Mark      Mark           `json:"mark"`
 	Recounted time.Time      `json:"recounted"`
-	Days      map[string]Day `json:"days"` // nil before the first count
+	Days      map[string]Day `json:"days"` // by UTC day (20060102); nil before the first count
 
 	// Hourly means that the keys of Days, and of the Counter's results, are hours (2006010215).
 	Hourly bool `json:"hourly,omitempty"`
@@ -97,10 +102,11 @@ func Load(dir string) (Record, error) {
 // Save writes the record.
 func (r *Record) Save(dir string) error { return writeJSON(filepath.Join(dir, recordFile), r) }
 
-// Advance counts the events stored between the record's mark and to. On error the record is unchanged.
+// Advance counts the events stored between r.Mark and the newer checkpoint to, which then becomes r.Mark. It also drops
+// the expired days. On error the record is unchanged.
 func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	from, days := r.Mark, maps.Clone(r.Days)
-	if to.Next < from.Next || to.Stored < from.Stored { // a new journal restarts its numbering
+	if to.Next < from.Next || to.Stored < from.Stored { // a new journal has restarted the numbering, so start over
 		from, days = to, nil
 	}
 	// This is the first count. Events from before the record began, such as those of an earlier release, are taken as
@@ -154,7 +160,8 @@ func (r *Record) addCounts(
 	return sum, nil
 }
 
-// Expired reports whether the engine has deleted a day or may do so within the next hour.
+// Expired reports whether the engine has deleted the day with the given key in Days, or may do so within the next hour.
+// The keys sort chronologically as strings.
 func (r *Record) Expired(dayKey string, now time.Time) bool {
 	oldestRetainedDay := now.Add(time.Hour - r.Retention).UTC().Format(dayLayout)
 	return dayKey < r.ExpiredBefore || dayKey < oldestRetainedDay
@@ -175,6 +182,7 @@ func (r *Record) Recount(ctx context.Context, c Counter, now time.Time) error {
 		}
 	}
 	for dayKey, n := range found {
+		// A day with more events than expected, as after a restore, must keep the higher count from now on.
 		if n > r.Days[dayKey].Acknowledged {
 			r.Days[dayKey] = Day{Acknowledged: n, Found: n}
 		}
@@ -185,6 +193,7 @@ func (r *Record) Recount(ctx context.Context, c Counter, now time.Time) error {
 
 // Gaps lists the days that lack events, oldest first, without losses that were accepted.
 func (r *Record) Gaps(dir string, now time.Time) ([]Gap, error) {
+	// accepted holds the number of accepted losses by day.
 	var accepted map[string]uint64
 	err := readJSON(filepath.Join(dir, acceptFile), &accepted)
 	var gaps []Gap
