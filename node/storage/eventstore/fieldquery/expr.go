@@ -50,11 +50,11 @@ func (w bareWord) match(r *Row) bool {
 	return false
 }
 
-// anyOf is the node for "field in (a, b, …)". It has one comparison for each listed value.
-type anyOf []node
+// inNode is the node for "field in (a, b, …)". It has one comparison for each listed value.
+type inNode []node
 
-func (o anyOf) match(r *Row) bool {
-	for _, m := range o {
+func (n inNode) match(r *Row) bool {
+	for _, m := range n {
 		if m.match(r) {
 			return true
 		}

@@ -183,7 +183,7 @@ func (p *parser) parseOr(depth int) (node, error) {
 
 // parseAnd parses terms joined by "and". The keyword is optional between adjacent terms.
 func (p *parser) parseAnd(depth int) (node, error) {
-	left, err := p.parseNot(depth)
+	left, err := p.parseTerm(depth)
 	for err == nil && p.tok.kind != tokEnd && p.tok.kind != tokClose && !p.tok.is("or") {
 		if p.tok.is("and") {
 			if err = p.next(); err != nil {
@@ -191,7 +191,7 @@ func (p *parser) parseAnd(depth int) (node, error) {
 			}
 		}
 		var right node
-		right, err = p.parseNot(depth)
+		right, err = p.parseTerm(depth)
 		if err == nil {
 			left = andNode{left, right}
 		}
@@ -199,8 +199,8 @@ func (p *parser) parseAnd(depth int) (node, error) {
 	return left, err
 }
 
-// parseNot parses one term: a negation, an expression in brackets, a comparison, or a bare or quoted word.
-func (p *parser) parseNot(depth int) (node, error) {
+// parseTerm parses one term: a negation, an expression in brackets, a comparison, or a bare or quoted word.
+func (p *parser) parseTerm(depth int) (node, error) {
 	if depth > depthMax {
 		return nil, p.errorAt(p.tok.pos, "nested deeper than %d", depthMax)
 	}
@@ -214,7 +214,7 @@ func (p *parser) parseNot(depth int) (node, error) {
 	}
 	switch {
 	case t.is("not"):
-		n, err := p.parseNot(depth + 1)
+		n, err := p.parseTerm(depth + 1)
 		return notNode{n}, err
 	case t.is("and"), t.is("or"):
 		return nil, p.errorAt(t.pos, "%s has nothing on its left", t)
@@ -259,7 +259,7 @@ func (p *parser) parseComparison(name token) (node, error) {
 	if p.tok.kind != tokOpen {
 		return nil, p.errorAt(p.tok.pos, "in wants a list in brackets")
 	}
-	var list anyOf
+	var list inNode
 	for {
 		if err := p.next(); err != nil {
 			return nil, err
