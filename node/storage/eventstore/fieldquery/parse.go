@@ -48,6 +48,7 @@ func Parse(source string, now time.Time) (*Expr, error) {
 	if p.tok.kind != tokEnd {
 		return nil, p.errorAt(p.tok.pos, "%s does not belong here", p.tok)
 	}
+	// A nil root matches every row.
 	if _, all := root.(everything); all {
 		root = nil
 	}
@@ -96,7 +97,7 @@ type parser struct {
 	terms int
 	now   time.Time
 
-	hasComparison, hasLogsQLWord bool // see Expr
+	hasComparison, hasLogsQLWord bool // whether a term compares a field with a value, and whether a bare word looks like LogsQL, the other query language
 }
 
 func (p *parser) errorAt(pos int, format string, args ...any) error {
