@@ -40,27 +40,27 @@ func Expand(text string) Expansion {
 	if len(text) > textMax {
 		return x
 	}
-	valid := x.Err == nil
-	normalized := &rewriter{src: text}
-	if !valid {
-		normalized = normalizePunctuation(text)
-		x.Normalized = normalized.out.String()
-		x.Err = remainingError(x.Normalized, valid, normalized)
+	validAsTyped := x.Err == nil
+	punctuationFix := &rewriter{src: text}
+	if !validAsTyped {
+		punctuationFix = normalizePunctuation(text)
+		x.Normalized = punctuationFix.out.String()
+		x.Err = remainingError(x.Normalized, validAsTyped, punctuationFix)
 	}
 	if x.Err != nil {
 		return x
 	}
 	// The corrected query is valid. Run the expander on it with widening turned on.
 	const widen = true
-	e := expand(x.Normalized, valid, widen)
+	e := expand(x.Normalized, validAsTyped, widen)
 	x.UnknownFields = e.unknownFields
 	x.NarrowNegations = e.narrowNegations
-	x.valid = valid
+	x.valid = validAsTyped
 	if plain := e.out.String(); plain != text {
 		x.Text = typedPrefix + strconv.Quote(text) + "\n" + plain
 		if _, err := Parse(x.Text, time.Now(), nil); err != nil { // it has grown too long or too deep
 			x.Text = text
-			if !valid {
+			if !validAsTyped {
 				x.Err = &Error{Column: 1, Reason: "too long or too deeply nested"}
 			}
 		}
@@ -71,9 +71,9 @@ func Expand(text string) Expansion {
 // remainingError returns the error that a query still has after its punctuation and comparisons are corrected. text is
 // the query after the rewriter normalized has corrected its punctuation. The error's column is mapped back through both
 // corrections to the original input.
-func remainingError(text string, valid bool, normalized *rewriter) error {
+func remainingError(text string, validAsTyped bool, punctuationFix *rewriter) error {
 	const widen = false
-	e := expand(text, valid, widen)
+	e := expand(text, validAsTyped, widen)
 	plain := e.out.String()
 	_, err := Parse(plain, time.Now(), nil)
 	var queryErr *Error
@@ -82,8 +82,8 @@ func remainingError(text string, valid bool, normalized *rewriter) error {
 	}
 	runes := []rune(plain)
 	beforeError := string(runes[:min(queryErr.Column-1, len(runes))])
-	inputOffset := normalized.sourceOffset(e.sourceOffset(len(beforeError)))
-	return &Error{Column: column(normalized.src, inputOffset), Reason: queryErr.Reason}
+	inputOffset := punctuationFix.sourceOffset(e.sourceOffset(len(beforeError)))
+	return &Error{Column: column(punctuationFix.src, inputOffset), Reason: queryErr.Reason}
 }
 
 // OriginalInput returns the user's original input if text is the Text of an Expansion, and otherwise text itself.
@@ -117,7 +117,7 @@ type expander struct {
 // expand runs an expander over src. valid means that src is already valid LogsQL. With widen, search terms also get the
 // alternatives of widenedFilter; without it, only invalid syntax is corrected.
 func expand(src string, valid, widen bool) *expander {
-	e := &expander{rewriter: rewriter{src: src, tok: tokenize(src)}, validSource: valid, widen: widen}
+	e := &expander{rewriter: rewriter{src: src, tokens: tokenize(src)}, validSource: valid, widen: widen}
 	e.expandFilters()
 	return e
 }
@@ -135,11 +135,11 @@ func (e *expander) expandFilters() {
 }
 
 // expandTerms expands filters until it reaches one of stopTokens. name is their field, or "" for any field.
-func (e *expander) expandTerms(name string, negated bool, stopTokens ...string) {
-	for e.pos < len(e.tok) && !e.current().is(stopTokens...) {
+func (e *expander) expandTerms(field string, negated bool, stopTokens ...string) {
+	for e.pos < len(e.tokens) && !e.current().is(stopTokens...) {
 		before := e.pos
 		if !e.current().is("and", "or", ")") {
-			e.expandTerm(name, negated)
+			e.expandTerm(field, negated)
 		}
 		if e.pos == before {
 			e.pos++
@@ -149,9 +149,9 @@ func (e *expander) expandTerms(name string, negated bool, stopTokens ...string) 
 
 // expandTerm consumes and expands one filter. name is its field, or "" if none has been read yet. negated is true under
 // an odd number of negations.
-func (e *expander) expandTerm(name string, negated bool) {
+func (e *expander) expandTerm(field string, negated bool) {
 	if e.depth >= depthMax { // too deeply nested: stop here, and let Parse report the error
-		e.pos = len(e.tok)
+		e.pos = len(e.tokens)
 		return
 	}
 	e.depth++
@@ -159,29 +159,29 @@ func (e *expander) expandTerm(name string, negated bool) {
 	switch first := e.current(); {
 	case first.is("not", "!", "-"):
 		e.pos++
-		e.expandTerm(name, !negated)
+		e.expandTerm(field, !negated)
 	case first.is("{"):
 		e.skipBrackets()
 	case first.is("("):
 		e.pos++
-		e.expandTerms(name, negated, ")")
+		e.expandTerms(field, negated, ")")
 		e.pos++
 	default:
-		if consumed := e.expandIPv6(name, negated); consumed {
+		if consumed := e.expandIPv6(field, negated); consumed {
 			return
 		}
-		if name == "" {
+		if field == "" {
 			if consumed := e.expandFieldFilter(negated); consumed {
 				return
 			}
 		}
-		e.expandValue(name, negated)
+		e.expandValue(field, negated)
 	}
 }
 
 // expandIPv6 rewrites an unquoted IPv6 address or network, which LogsQL would read as a field name or reject. It
 // reports whether it found one.
-func (e *expander) expandIPv6(name string, negated bool) bool {
+func (e *expander) expandIPv6(field string, negated bool) bool {
 	begin, start := e.pos, e.current().start
 	text := e.readAddress()
 	if !isIPv6(text) {
@@ -198,13 +198,13 @@ func (e *expander) expandIPv6(name string, negated bool) bool {
 	case e.validSource && negated:
 		e.recordNarrowNegation(text)
 		return true
-	case e.validSource && name != "":
+	case e.validSource && field != "":
 		filter = text
 	case e.validSource && validAlone:
 		filter = text + " or " + filter
 	}
 	if e.widen || isNetwork {
-		filter = joinOr(filter, e.widenedFilter(name, text, false /* prefix */))
+		filter = joinOr(filter, e.widenedFilter(field, text, false /* prefix */))
 	}
 	e.replace(start, e.peek(-1).end, filter)
 	return true
@@ -213,7 +213,7 @@ func (e *expander) expandIPv6(name string, negated bool) bool {
 // readAddress consumes and returns a run of words and address punctuation without spaces between them.
 func (e *expander) readAddress() string {
 	begin := e.pos
-	for ; e.pos < len(e.tok); e.pos++ {
+	for ; e.pos < len(e.tokens); e.pos++ {
 		t := e.current()
 		afterSpace := e.pos > begin && t.spaceBefore
 		inAddress := t.isWord() || t.is(":", ".", "/")
@@ -224,7 +224,7 @@ func (e *expander) readAddress() string {
 	if e.pos == begin {
 		return ""
 	}
-	return e.src[e.tok[begin].start:e.peek(-1).end]
+	return e.src[e.tokens[begin].start:e.peek(-1).end]
 }
 
 // expandFieldFilter expands a filter that begins with a field name, and reports whether it found one.
@@ -251,7 +251,7 @@ func (e *expander) expandFieldFilter(negated bool) bool {
 		}
 		return true
 	case e.atComparison(name, begin, negated):
-		e.expandComparison(name, e.tok[begin].start)
+		e.expandComparison(name, e.tokens[begin].start)
 		return true
 	}
 	e.pos = begin
@@ -273,14 +273,14 @@ func (e *expander) atComparison(name string, nameIndex int, negated bool) bool {
 	}
 	// In a valid query, it is a comparison only for a standard field that is not negated. In LogsQL, "not a = b"
 	// negates a alone.
-	followsNegation := nameIndex > 0 && e.tok[nameIndex-1].is("not", "!", "-")
+	followsNegation := nameIndex > 0 && e.tokens[nameIndex-1].is("not", "!", "-")
 	return !negated && !followsNegation && isStandardField(name)
 }
 
 // expandComparison rewrites field=value, field!=value and field>value as LogsQL. start is the offset of the field name.
 func (e *expander) expandComparison(name string, start int) {
 	e.recordUnknownField(name)
-	field, operator := e.src[start:e.peek(-1).end], e.current().text
+	fieldAsTyped, operator := e.src[start:e.peek(-1).end], e.current().text
 	e.pos++
 	if e.current().is("=") && !e.current().spaceBefore {
 		e.pos++
@@ -293,7 +293,7 @@ func (e *expander) expandComparison(name string, start int) {
 		e.pos++
 	} else {
 		// An unquoted value runs up to the next space, bracket, separator or quote.
-		for ; e.pos < len(e.tok); e.pos++ {
+		for ; e.pos < len(e.tokens); e.pos++ {
 			t := e.current()
 			afterSpace := e.pos > begin && t.spaceBefore
 			if afterSpace || t.is("(", ")", "|", ";") || t.isQuoted() {
@@ -305,9 +305,9 @@ func (e *expander) expandComparison(name string, start int) {
 		return
 	}
 	end := e.peek(-1).end
-	text, quoted := e.src[e.tok[begin].start:end], e.tok[begin].isQuoted()
+	text, quoted := e.src[e.tokens[begin].start:end], e.tokens[begin].isQuoted()
 	if quoted {
-		text = e.tok[begin].value()
+		text = e.tokens[begin].value()
 	}
 	var filter string
 	withoutStars := strings.Trim(text, "*")
@@ -315,7 +315,7 @@ func (e *expander) expandComparison(name string, start int) {
 	// The cases are, in order: an ordering comparison, an exact value, any value (*), a substring (*x*) and a prefix
 	// (x*).
 	case operator != "=" && operator != "!=":
-		filter = operator + e.src[e.tok[begin].start:end]
+		filter = operator + e.src[e.tokens[begin].start:end]
 	case quoted || !strings.HasSuffix(text, "*"):
 		filter = joinOr("="+strconv.Quote(text), e.networkFilter(name, text, true /* wholeValue */))
 	case withoutStars == "":
@@ -325,7 +325,7 @@ func (e *expander) expandComparison(name string, start int) {
 	default:
 		filter = "=" + strconv.Quote(withoutStars) + "*"
 	}
-	filter = field + ":" + filter
+	filter = fieldAsTyped + ":" + filter
 	if operator == "!=" {
 		filter = "!(" + filter + ")"
 	}
@@ -337,10 +337,10 @@ func (e *expander) expandComparison(name string, start int) {
 }
 
 // expandValue consumes the condition on a field, and widens it if it is a word, a phrase, a prefix or a network.
-func (e *expander) expandValue(name string, negated bool) {
+func (e *expander) expandValue(field string, negated bool) {
 	// a filter function such as in(…); a space may precede the bracket
 	if e.peek(1).is("(", "[") && e.current().is(filterFunctions()...) {
-		e.mayMatchWordsField = e.mayMatchWordsField || name == ""
+		e.mayMatchWordsField = e.mayMatchWordsField || field == ""
 		e.pos++
 		e.skipBrackets()
 		return
@@ -359,9 +359,9 @@ func (e *expander) expandValue(name string, negated bool) {
 	// The value is plain text if the word or phrase, with an optional trailing "*", is the whole condition. A filter on
 	// all fields might match WordsField if it is blank or not plain text, unless it is a bare "*".
 	isPlainText := e.pos == end || isPrefix
-	if name == "" {
+	if field == "" {
 		isBlank := strings.TrimSpace(text) == ""
-		isBareStar := end == begin+1 && e.tok[begin].is("*")
+		isBareStar := end == begin+1 && e.tokens[begin].is("*")
 		if (isBlank || !isPlainText) && !isBareStar {
 			e.mayMatchWordsField = true
 		}
@@ -370,12 +370,12 @@ func (e *expander) expandValue(name string, negated bool) {
 	if !isPlainText || text == "" || !e.widen {
 		return
 	}
-	widened := e.widenedFilter(name, text, isPrefix)
+	widened := e.widenedFilter(field, text, isPrefix)
 	// An exact match (=) is widened only if it names a network or an address.
 	if exact {
 		widened = ""
 		if !isPrefix {
-			widened = e.networkFilter(name, text, true /* wholeValue */)
+			widened = e.networkFilter(field, text, true /* wholeValue */)
 		}
 	}
 	if widened == "" { // the value has no alternatives
@@ -385,7 +385,7 @@ func (e *expander) expandValue(name string, negated bool) {
 		e.recordNarrowNegation(text)
 		return
 	}
-	if _, isNetwork := networkOf(text); e.useIndex && name == "" && !isNetwork {
+	if _, isNetwork := networkOf(text); e.useIndex && field == "" && !isNetwork {
 		if prefilter := bloomPrefilter(text, isPrefix); prefilter != "" {
 			widened = prefilter + " " + widened
 			e.addedPrefilter = true

@@ -25,7 +25,7 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 		return "", false
 	}
 	e := &expander{
-		rewriter:    rewriter{src: expansion.Normalized, tok: tokenize(expansion.Normalized)},
+		rewriter:    rewriter{src: expansion.Normalized, tokens: tokenize(expansion.Normalized)},
 		validSource: expansion.valid,
 		widen:       true,
 		useIndex:    true,
@@ -35,8 +35,8 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 		return "", false
 	}
 	mayExposeWordsField := e.mayMatchWordsField ||
-		slices.ContainsFunc(e.tok, mayAccessWordsField) ||
-		!hasOnlyPlainPipes(e.tok)
+		slices.ContainsFunc(e.tokens, mayAccessWordsField) ||
+		!hasOnlyPlainPipes(e.tokens)
 	if mayExposeWordsField {
 		return "", false
 	}
@@ -60,9 +60,9 @@ func mayAccessWordsField(t token) bool {
 
 // hasOnlyPlainPipes reports whether every pipe works only on its input rows. Subqueries and some pipes read the store
 // themselves.
-func hasOnlyPlainPipes(list []token) bool {
+func hasOnlyPlainPipes(tokens []token) bool {
 	depth := 0
-	for i, t := range list {
+	for i, t := range tokens {
 		switch {
 		case t.is("(", "["):
 			depth++
@@ -72,10 +72,10 @@ func hasOnlyPlainPipes(list []token) bool {
 			return false
 		case t.is("|"):
 			inSubquery := depth != 0
-			if inSubquery || i+1 == len(list) {
+			if inSubquery || i+1 == len(tokens) {
 				return false
 			}
-			isPlainPipe := list[i+1].is("stats", "count", "sort", "top", "uniq", "fields", "keep", "delete", "rename",
+			isPlainPipe := tokens[i+1].is("stats", "count", "sort", "top", "uniq", "fields", "keep", "delete", "rename",
 				"limit", "head", "first", "last", "filter", "math", "extract", "format")
 			if !isPlainPipe {
 				return false

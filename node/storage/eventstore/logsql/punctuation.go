@@ -9,9 +9,9 @@ import (
 // normalizePunctuation replaces the full-width punctuation of a Chinese keyboard with that of LogsQL. Quoted text is
 // left unchanged. A Chinese sentence keeps its punctuation too, and is put in quotes.
 func normalizePunctuation(src string) *rewriter {
-	rw := &rewriter{src: src, tok: tokenize(src)}
+	rw := &rewriter{src: src, tokens: tokenize(src)}
 	openLists := 0 // open brackets of functions and ranges, in which a comma separates values
-	for rw.pos < len(rw.tok) {
+	for rw.pos < len(rw.tokens) {
 		t := rw.current()
 		if rw.rewriteCurlyQuotes() {
 			continue
@@ -68,8 +68,8 @@ func (r *rewriter) rewriteCurlyQuotes() bool {
 		if !strings.Contains(pair, open.text) {
 			continue
 		}
-		for i := r.pos + 1; i < len(r.tok); i++ {
-			if t := r.tok[i]; strings.Contains(pair, t.text) {
+		for i := r.pos + 1; i < len(r.tokens); i++ {
+			if t := r.tokens[i]; strings.Contains(pair, t.text) {
 				r.replace(open.start, t.end, strconv.Quote(r.src[open.end:t.start]))
 				r.pos = i + 1
 				return true
@@ -97,7 +97,7 @@ func (r *rewriter) quoteSentence() bool {
 	if !isSentence {
 		return false
 	}
-	stop := r.tok[end-1].end
+	stop := r.tokens[end-1].end
 	r.replace(first.start, stop, strconv.Quote(r.src[first.start:stop]))
 	r.pos = end
 	return true
@@ -110,8 +110,8 @@ func (r *rewriter) scanSentence() (end int, isSentence bool) {
 	openParens := 0
 	hasPunctuation := false
 	isProse := false
-	for end = r.pos; end < len(r.tok); end++ {
-		t := r.tok[end]
+	for end = r.pos; end < len(r.tokens); end++ {
+		t := r.tokens[end]
 		isFirst := end == r.pos
 		if !isFirst && t.spaceBefore {
 			break

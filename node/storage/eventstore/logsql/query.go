@@ -26,7 +26,7 @@ type Error struct {
 func (e *Error) Error() string { return fmt.Sprintf("query, column %d: %s", e.Column, e.Reason) }
 
 // column converts a byte offset in s to a column, counted in characters from 1.
-func column(s string, at int) int { return utf8.RuneCountInString(s[:at]) + 1 }
+func column(s string, offset int) int { return utf8.RuneCountInString(s[:offset]) + 1 }
 
 // Query is a validated LogsQL query, rewritten for the storage engine (VictoriaLogs).
 type Query struct {
@@ -42,8 +42,8 @@ type Query struct {
 
 // Parse validates a query and rewrites it for the engine. Relative times count from now. sealed maps search terms to
 // their encrypted forms, and is nil if the store encrypts no values. The error is an *Error.
-func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
-	rw, err := prepare(text, sealed)
+func Parse(text string, now time.Time, encryptedTerms Sealed) (*Query, error) {
+	rw, err := prepare(text, encryptedTerms)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +57,7 @@ func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
 		MatchesSubstring: rw.matchesSubstring,
 	}
 	q.ReadsOtherFields = rw.hasBareWord ||
-		slices.ContainsFunc(rw.tok, func(t token) bool {
+		slices.ContainsFunc(rw.tokens, func(t token) bool {
 			return t.is("|", "options", "eq_field", "le_field", "lt_field")
 		})
 	parsed, err := logstorage.ParseQueryAtTimestamp(q.Text, now.UnixNano())
@@ -72,7 +72,7 @@ func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
 }
 
 // prepare rewrites a query. An empty query matches everything.
-func prepare(text string, sealed Sealed) (*rewriter, error) {
+func prepare(text string, encryptedTerms Sealed) (*rewriter, error) {
 	switch {
 	case len(text) > textMax:
 		return nil, &Error{Column: 1, Reason: fmt.Sprintf("longer than %d bytes", textMax)}
@@ -81,7 +81,7 @@ func prepare(text string, sealed Sealed) (*rewriter, error) {
 	case strings.TrimSpace(text) == "":
 		text = "*"
 	}
-	rw := rewrite(text, false /* splitTimes */, sealed)
+	rw := rewrite(text, false /* splitTimes */, encryptedTerms)
 	if rw.syntaxErr != nil {
 		return nil, rw.syntaxErr
 	}
@@ -109,20 +109,20 @@ func (r *rewriter) locateError(text string, err error) error {
 		lastRead = strings.TrimSuffix(lastRead, "]")
 	}
 	// The parser stopped at the end of lastRead.
-	at := len(lastRead)
+	stopOffset := len(lastRead)
 	if i := strings.Index(text, lastRead); i > 0 {
-		at += i
+		stopOffset += i
 	}
 	for _, t := range tokenize(text) { // the offending token is the last one that the parser read
-		if t.end >= at {
-			at = t.start
+		if t.end >= stopOffset {
+			stopOffset = t.start
 			break
 		}
 	}
 	if before, _, hasLink := strings.Cut(message, "; see https://"); hasLink {
 		message = before
 	}
-	sourceOffset := r.sourceOffset(min(at, len(text)))
+	sourceOffset := r.sourceOffset(min(stopOffset, len(text)))
 	return &Error{Column: column(r.src, sourceOffset), Reason: message}
 }
 

@@ -16,7 +16,7 @@ const depthMax = 100
 // report the error.
 type rewriter struct {
 	src              string
-	tok              []token
+	tokens           []token
 	pos              int
 	out              strings.Builder
 	copied           int    // bytes of src already written to out
@@ -38,18 +38,18 @@ type rewriter struct {
 
 // edit records one replacement. From the offset source on, text appears shift bytes later in the output than in the
 // source.
-type edit struct{ source, shift int }
+type edit struct{ sourceOffset, shift int }
 
 // rewrite rewrites a query for the engine. The result is in the out field of the returned rewriter.
 func rewrite(src string, splitTimes bool, encryptedTerms Sealed) *rewriter {
-	r := &rewriter{src: src, tok: tokenize(src), splitTimes: splitTimes, encryptedTerms: encryptedTerms}
+	r := &rewriter{src: src, tokens: tokenize(src), splitTimes: splitTimes, encryptedTerms: encryptedTerms}
 	// Skip the query's leading options(...) clause, if it has one.
 	if r.current().is("options") && r.peek(1).is("(") {
 		r.pos++
 		r.skipBrackets()
 	}
-	for r.pos < len(r.tok) && !r.current().is("|", ";") {
-		before := r.pos
+	for r.pos < len(r.tokens) && !r.current().is("|", ";") {
+		posBefore := r.pos
 		isOperator := r.atOperator()
 		if isOperator && r.current().is("or") {
 			r.hasTopLevelOr = true
@@ -57,7 +57,7 @@ func rewrite(src string, splitTimes bool, encryptedTerms Sealed) *rewriter {
 		if !isOperator && !r.current().is(")") {
 			r.rewriteFilter(false /* named */)
 		}
-		if r.pos == before {
+		if r.pos == posBefore {
 			r.pos++
 		}
 	}
@@ -68,8 +68,8 @@ func rewrite(src string, splitTimes bool, encryptedTerms Sealed) *rewriter {
 
 // peek returns the token n places from the current one, or an empty token past the end.
 func (r *rewriter) peek(n int) token {
-	if r.pos+n < len(r.tok) {
-		return r.tok[r.pos+n]
+	if r.pos+n < len(r.tokens) {
+		return r.tokens[r.pos+n]
 	}
 	return token{start: len(r.src), end: len(r.src), spaceBefore: true}
 }
@@ -101,7 +101,7 @@ func (r *rewriter) replace(start, end int, text string) {
 func (r *rewriter) sourceOffset(at int) int {
 	shift := 0
 	for _, e := range r.edits {
-		if at < e.source+e.shift {
+		if at < e.sourceOffset+e.shift {
 			break
 		}
 		shift = e.shift
@@ -111,13 +111,13 @@ func (r *rewriter) sourceOffset(at int) int {
 
 // skipBrackets skips a pair of brackets and their content.
 func (r *rewriter) skipBrackets() {
-	open := 0
-	for ; r.pos < len(r.tok); r.pos++ {
+	openBrackets := 0
+	for ; r.pos < len(r.tokens); r.pos++ {
 		if r.current().is("(", "[", "{") {
-			open++
+			openBrackets++
 		} else if r.current().is(")", "]", "}") {
-			open--
-			if open <= 0 {
+			openBrackets--
+			if openBrackets <= 0 {
 				r.pos++
 				return
 			}
@@ -133,7 +133,7 @@ func (r *rewriter) rewriteFilter(named bool) {
 			Column: column(r.src, r.current().start),
 			Reason: fmt.Sprintf("brackets within more than %d brackets", depthMax),
 		}
-		r.pos = len(r.tok)
+		r.pos = len(r.tokens)
 		return
 	}
 	defer func() { r.depth-- }()
@@ -147,12 +147,12 @@ func (r *rewriter) rewriteFilter(named bool) {
 		r.selective = true
 	case first.is("("):
 		r.pos++
-		for r.pos < len(r.tok) && !r.current().is(")") {
-			before := r.pos
+		for r.pos < len(r.tokens) && !r.current().is(")") {
+			posBefore := r.pos
 			if !r.atOperator() {
 				r.rewriteFilter(named)
 			}
-			if r.pos == before {
+			if r.pos == posBefore {
 				r.pos++
 			}
 		}
@@ -177,25 +177,25 @@ func (r *rewriter) atFieldName() bool {
 
 // rewriteFieldOrWord rewrites a filter that has no field yet: it either begins with a field name, or is a bare word.
 func (r *rewriter) rewriteFieldOrWord(first token) {
-	begin := r.pos
+	firstPos := r.pos
 	text := r.readCompound(true /* isFieldName */)
 	// A "*" may stand alone, or directly follow the text.
-	star := r.current().is("*") && (text == "" || !r.current().spaceBefore)
-	if star {
+	hasWildcard := r.current().is("*") && (text == "" || !r.current().spaceBefore)
+	if hasWildcard {
 		r.pos++
 	}
-	if r.current().is(":") && r.pos > begin {
+	if r.current().is(":") && r.pos > firstPos {
 		r.pos++
-		if star {
+		if hasWildcard {
 			text += "*"
 		}
 		r.rewriteField(text, first.start)
 		return
 	}
 	// No colon follows, so the text was not a field name. Go back and read it as a value.
-	r.pos = begin
+	r.pos = firstPos
 	nextTokenEndsFilter := r.peek(1).spaceBefore || r.peek(1).is(")", "|", ";", "")
-	if star && text == "" && nextTokenEndsFilter { // a bare "*" matches everything
+	if hasWildcard && text == "" && nextTokenEndsFilter { // a bare "*" matches everything
 		r.pos++
 		return
 	}
@@ -213,20 +213,20 @@ func (r *rewriter) readCompound(isFieldName bool) string {
 		r.pos++
 		return r.peek(-1).value()
 	}
-	begin := r.pos
-	for ; r.pos < len(r.tok); r.pos++ {
+	firstPos := r.pos
+	for ; r.pos < len(r.tokens); r.pos++ {
 		t := r.current()
-		afterSpace := r.pos > begin && t.spaceBefore
+		afterSpace := r.pos > firstPos && t.spaceBefore
 		isInnerColon := !isFieldName && t.is(":")
 		belongs := t.isWord() || t.is("+", "-", "/", ".", "$") || isInnerColon
 		if afterSpace || !belongs {
 			break
 		}
 	}
-	if r.pos == begin {
+	if r.pos == firstPos {
 		return ""
 	}
-	return r.src[r.tok[begin].start:r.tok[r.pos-1].end]
+	return r.src[r.tokens[firstPos].start:r.tokens[r.pos-1].end]
 }
 
 // rewriteValue rewrites the condition on a field.
@@ -253,9 +253,9 @@ func (r *rewriter) rewriteValue() {
 			r.pos++
 		}
 	}
-	before := r.pos
+	posBefore := r.pos
 	text := r.readCompound(false /* isFieldName */)
-	if r.pos == before {
+	if r.pos == posBefore {
 		return
 	}
 	switch {
@@ -279,15 +279,15 @@ func (r *rewriter) rewriteValue() {
 // rewriteField rewrites a filter on a named field, translating our field names to the engine's. start is the offset of
 // the name.
 func (r *rewriter) rewriteField(name string, start int) {
-	outer := r.fieldName
+	outerFieldName := r.fieldName
 	r.fieldName, r.fieldNames = name, append(r.fieldNames, name)
-	defer func() { r.fieldName = outer }()
+	defer func() { r.fieldName = outerFieldName }()
 	value := r.current()
 	if name != "_time" {
 		r.selective = r.selective || !value.is("*")
 	}
-	standardName, _ := event.Lookup(name)
-	_, isList := standardName.Type()
+	dictionaryName, _ := event.Lookup(name)
+	_, isList := dictionaryName.Type()
 	switch {
 	case name == "_time":
 		r.hasTimeFilter = true
@@ -323,7 +323,7 @@ func (r *rewriter) skipTimeRange() {
 		r.matchesSubstring = matchesSubstring
 	}()
 	if r.current().is("[", "(") {
-		for r.pos < len(r.tok) && !r.current().is("]", ")") {
+		for r.pos < len(r.tokens) && !r.current().is("]", ")") {
 			r.pos++
 		}
 		r.pos++
@@ -339,7 +339,7 @@ func (r *rewriter) skipTimeRange() {
 // rewriteEventID rewrites a filter on the event.id that users see. An alert stores its ID in a column; any other
 // event's ID consists of its node and sequence number.
 func (r *rewriter) rewriteEventID(start int) {
-	begin := r.pos
+	firstPos := r.pos
 	if r.current().is("=") {
 		r.pos++
 	}
@@ -351,7 +351,7 @@ func (r *rewriter) rewriteEventID(start int) {
 		if r.depth == 1 { // outside all brackets and negations
 			r.requiredID = text
 		}
-		r.pos = begin
+		r.pos = firstPos
 		r.rewriteFilter(true /* named */)
 		return
 	}
@@ -379,9 +379,9 @@ func parseSeverity(word string) (event.Severity, bool) {
 
 // rewriteSeverity rewrites a filter on event.severity, replacing severity names with numbers.
 func (r *rewriter) rewriteSeverity() {
-	begin := r.pos
+	firstPos := r.pos
 	r.rewriteFilter(true /* named */)
-	for _, t := range r.tok[begin:min(r.pos, len(r.tok))] {
+	for _, t := range r.tokens[firstPos:min(r.pos, len(r.tokens))] {
 		if severity, ok := parseSeverity(t.value()); ok {
 			r.replace(t.start, t.end, strconv.Itoa(int(severity)))
 		}

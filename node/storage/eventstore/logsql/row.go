@@ -14,18 +14,18 @@ import (
 // Row is an event in the form in which the engine would store it, for evaluation by a Filter. One row can be matched
 // against any number of filters.
 type Row struct {
-	fields []logstorage.Field
-	text   []byte
-	// ends holds a pair for each value in text: the index of its field, and the offset at which the value ends.
-	ends []int
+	fields    []logstorage.Field
+	formatted []byte
+	// indexEndPairs holds a pair for each value in text: the index of its field, and the offset at which the value ends.
+	indexEndPairs []int
 }
 
 // Set fills the row from an event that the given node (site/node) received. The row is valid until e or the row
 // changes.
 func (r *Row) Set(e *event.Event, node string) {
 	r.fields = r.fields[:0]
-	r.text = r.text[:0]
-	r.ends = r.ends[:0]
+	r.formatted = r.formatted[:0]
+	r.indexEndPairs = r.indexEndPairs[:0]
 	// _time must be the first field; see Filter.Match.
 	r.addFormatted("_time", func(b []byte) []byte { return e.When().AppendFormat(b, time.RFC3339Nano) })
 	r.add("event.dataset", e.Kind)
@@ -88,17 +88,17 @@ func (r *Row) add(name, value string) {
 // addFormatted adds a field whose value write appends to r.text. The buffer may still move, so resolveFormatted sets
 // the value later.
 func (r *Row) addFormatted(name string, write func([]byte) []byte) {
-	r.text = write(r.text)
-	r.ends = append(r.ends, len(r.fields), len(r.text))
+	r.formatted = write(r.formatted)
+	r.indexEndPairs = append(r.indexEndPairs, len(r.fields), len(r.formatted))
 	r.add(name, "")
 }
 
 // resolveFormatted points the fields from addFormatted at their values, once r.text is complete.
 func (r *Row) resolveFormatted() {
 	begin := 0
-	for i := 0; i < len(r.ends); i += 2 {
-		fieldIndex, end := r.ends[i], r.ends[i+1]
-		value := r.text[begin:end]
+	for i := 0; i < len(r.indexEndPairs); i += 2 {
+		fieldIndex, end := r.indexEndPairs[i], r.indexEndPairs[i+1]
+		value := r.formatted[begin:end]
 		r.fields[fieldIndex].Value = unsafe.String(unsafe.SliceData(value), len(value))
 		begin = end
 	}

@@ -57,17 +57,17 @@ func (r *rewriter) rewriteValueList() {
 	first := r.pos + 1
 	r.skipBrackets()
 	last := r.pos - 1
-	if r.encryptedTerms == nil || last < first || !r.tok[last].is(")") {
+	if r.encryptedTerms == nil || last < first || !r.tokens[last].is(")") {
 		return
 	}
 	var more strings.Builder
 	// Each iteration reads one item, which ends at a comma and may consist of several tokens.
 	for i := first; i < last; i++ {
 		begin := i
-		for i < last && !r.tok[i].is(",") {
+		for i < last && !r.tokens[i].is(",") {
 			// A pipe, a bracket or a space within an item shows that this is a subquery.
-			hasInnerSpace := i > begin && r.tok[i].spaceBefore
-			if r.tok[i].is("|", "(") || hasInnerSpace {
+			hasInnerSpace := i > begin && r.tokens[i].spaceBefore
+			if r.tokens[i].is("|", "(") || hasInnerSpace {
 				return
 			}
 			i++
@@ -76,10 +76,10 @@ func (r *rewriter) rewriteValueList() {
 		// The item is empty.
 		case i == begin:
 		case i == begin+1:
-			more.WriteString(r.encryptedListItems(r.tok[begin].value()))
+			more.WriteString(r.encryptedListItems(r.tokens[begin].value()))
 		default:
-			more.WriteString(r.encryptedListItems(r.src[r.tok[begin].start:r.tok[i-1].end]))
+			more.WriteString(r.encryptedListItems(r.src[r.tokens[begin].start:r.tokens[i-1].end]))
 		}
 	}
-	r.replace(r.tok[last].start, r.tok[last].start, more.String())
+	r.replace(r.tokens[last].start, r.tokens[last].start, more.String())
 }

@@ -34,16 +34,16 @@ func findTimeFilters(query string) []timeFilter {
 		return nil
 	}
 	var filters []timeFilter
-	w := &rewriter{src: query, tok: tokenize(query)}
-	for w.pos < len(w.tok) {
-		name := w.current()
-		startsFilter := w.pos == 0 || name.spaceBefore || w.peek(-1).is("(", ")", "!", "-", "|")
-		w.pos++
-		if name.value() != "_time" || !startsFilter || !w.current().is(":") {
+	r := &rewriter{src: query, tokens: tokenize(query)}
+	for r.pos < len(r.tokens) {
+		name := r.current()
+		startsFilter := r.pos == 0 || name.spaceBefore || r.peek(-1).is("(", ")", "!", "-", "|")
+		r.pos++
+		if name.value() != "_time" || !startsFilter || !r.current().is(":") {
 			continue
 		}
-		w.pos++
-		if filter, ok := w.readTimeFilter(name.start); ok {
+		r.pos++
+		if filter, ok := r.readTimeFilter(name.start); ok {
 			filters = append(filters, filter)
 		}
 	}

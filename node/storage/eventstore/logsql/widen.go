@@ -107,24 +107,24 @@ func caseInsensitivePrefilter(text string) string {
 			// length, prefer fewer letters, because each spelling costs one pass over the data.
 			const selectiveBytes = 5
 			const byteWeight = maxPrefilterLetters + 1 // one more byte outweighs any number of letters
-			if s := min(size, selectiveBytes)*byteWeight - letters; s > bestScore {
+			if score := min(size, selectiveBytes)*byteWeight - letters; score > bestScore {
 				best = runes[i : j+1]
-				bestScore = s
+				bestScore = score
 			}
 		}
 	}
-	forms := []string{""}
+	spellings := []string{""}
 	for _, r := range best {
 		var longer []string
-		for _, f := range forms {
+		for _, f := range spellings {
 			longer = append(longer, f+string(unicode.ToLower(r)), f+string(unicode.ToUpper(r)))
 		}
-		forms = slices.Compact(longer)
+		spellings = slices.Compact(longer)
 	}
-	for i, f := range forms {
-		forms[i] = substring(f)
+	for i, f := range spellings {
+		spellings[i] = substring(f)
 	}
-	return "(" + strings.Join(forms, " or ") + ")"
+	return "(" + strings.Join(spellings, " or ") + ")"
 }
 
 func networkOf(text string) (netip.Prefix, bool) {

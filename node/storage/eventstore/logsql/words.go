@@ -50,28 +50,28 @@ const (
 	notASCII
 )
 
-// byteKinds maps each byte to its character classes. It is read-only.
-var byteKinds = func() (kinds [256]uint8) {
-	for c := range kinds {
+// byteClasses maps each byte to its character classes. It is read-only.
+var byteClasses = func() (classes [256]uint8) {
+	for c := range classes {
 		switch {
 		case c >= utf8.RuneSelf:
-			kinds[c] = notASCII
+			classes[c] = notASCII
 		case c >= 'a' && c <= 'z':
-			kinds[c] = inWord | lowerCase
+			classes[c] = inWord | lowerCase
 		case c >= 'A' && c <= 'Z':
-			kinds[c] = inWord | upperCase
+			classes[c] = inWord | upperCase
 		case isASCIIWordByte(byte(c)):
-			kinds[c] = inWord
+			classes[c] = inWord
 		}
 	}
-	return kinds
+	return classes
 }()
 
 // Add collects the words of one of the row's values, which must be in its stored form.
 func (w *Words) Add(value []byte) {
 	var classes uint8
 	for _, c := range value {
-		classes |= byteKinds[c]
+		classes |= byteClasses[c]
 	}
 	// ASCII text in a single case has no words to list.
 	hasBothCases := classes&lowerCase != 0 && classes&upperCase != 0
@@ -79,7 +79,7 @@ func (w *Words) Add(value []byte) {
 		return
 	}
 	for i := 0; i < len(value) && !w.mustScan; {
-		first := byteKinds[value[i]]
+		first := byteClasses[value[i]]
 		if first&inWord == 0 {
 			// A search for k or s also matches these two characters, which no word list can express.
 			w.mustScan = first == notASCII && (startsWith(value[i:], kelvin) || startsWith(value[i:], longS))
@@ -88,8 +88,8 @@ func (w *Words) Add(value []byte) {
 		}
 		// first holds the classes of the word's first byte, and rest those of all its other bytes.
 		begin, rest := i, uint8(0)
-		for i++; i < len(value) && byteKinds[value[i]]&inWord != 0; i++ {
-			rest |= byteKinds[value[i]]
+		for i++; i < len(value) && byteClasses[value[i]]&inWord != 0; i++ {
+			rest |= byteClasses[value[i]]
 		}
 		letters := (first | rest) & (lowerCase | upperCase)
 		afterNonASCII := begin > 0 && value[begin-1] >= utf8.RuneSelf
