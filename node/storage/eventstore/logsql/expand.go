@@ -69,8 +69,8 @@ func Expand(text string) Expansion {
 }
 
 // remainingError returns the error that a query still has after its punctuation and comparisons are corrected. text is
-// the query after the rewriter normalized has corrected its punctuation. The error's column is mapped back through both
-// corrections to the original input.
+// the output of punctuationFix, the rewriter that corrected the punctuation. The error's column is mapped back through
+// both corrections to the original input.
 func remainingError(text string, validAsTyped bool, punctuationFix *rewriter) error {
 	const widen = false
 	e := expand(text, validAsTyped, widen)
@@ -109,8 +109,9 @@ type expander struct {
 
 	useIndex       bool // put a bloom filter lookup (see bloomPrefilter) before each case-insensitive word
 	addedPrefilter bool // at least one such lookup was added
-	// mayMatchWordsField is set if a filter might accidentally match WordsField, the internal column of word hashes
-	// that the bloom filter lookups use. That can happen if the filter applies to several fields and is not plain text.
+	// mayMatchWordsField is set if a filter might accidentally match WordsField. That is the internal column of word
+	// hashes which the bloom filter lookups use. A match can happen if the filter applies to several fields and is not
+	// plain text.
 	mayMatchWordsField bool
 }
 
@@ -134,7 +135,8 @@ func (e *expander) expandFilters() {
 	e.replace(len(e.src), len(e.src), "")
 }
 
-// expandTerms expands filters until it reaches one of stopTokens. name is their field, or "" for any field.
+// expandTerms expands filters until it reaches one of stopTokens. field is the field that they apply to, or "" for any
+// field.
 func (e *expander) expandTerms(field string, negated bool, stopTokens ...string) {
 	for e.pos < len(e.tokens) && !e.current().is(stopTokens...) {
 		before := e.pos
@@ -147,8 +149,8 @@ func (e *expander) expandTerms(field string, negated bool, stopTokens ...string)
 	}
 }
 
-// expandTerm consumes and expands one filter. name is its field, or "" if none has been read yet. negated is true under
-// an odd number of negations.
+// expandTerm consumes and expands one filter. field is the field that it applies to, or "" if no field name has been
+// read yet. negated is true under an odd number of negations.
 func (e *expander) expandTerm(field string, negated bool) {
 	if e.depth >= depthMax { // too deeply nested: stop here, and let Parse report the error
 		e.pos = len(e.tokens)
@@ -190,8 +192,9 @@ func (e *expander) expandIPv6(field string, negated bool) bool {
 	}
 	filter := strconv.Quote(text)
 	_, isNetwork := networkOf(text)
-	// If the whole query is valid, the unquoted text already has a meaning in LogsQL, which must be kept. A negated
-	// term is then left unchanged, and elsewhere the unquoted text stays as one alternative.
+	// The address normally becomes a quoted phrase. But if the whole query is valid, the unquoted text already has a
+	// meaning in LogsQL, which must be kept. A negated term is then left unchanged. After a field name, the text stays
+	// unquoted. Elsewhere, both forms become alternatives, provided that the unquoted text is a valid filter by itself.
 	_, err := Parse(text, time.Time{}, nil)
 	validAlone := err == nil
 	switch {
@@ -346,7 +349,8 @@ func (e *expander) expandValue(field string, negated bool) {
 		return
 	}
 	begin, start := e.pos, e.current().start
-	// rewriteValue is used only to find the end of the condition. The condition is then read again from its start.
+	// Find the end of the condition by letting the embedded rewriter consume it. Then read the condition again from its
+	// start.
 	e.rewriteValue()
 	end := e.pos
 	e.pos = begin
@@ -356,10 +360,10 @@ func (e *expander) expandValue(field string, negated bool) {
 	}
 	text := e.readCompound(false /* isFieldName */)
 	isPrefix := e.pos == end-1 && e.current().is("*")
-	// The value is plain text if the word or phrase, with an optional trailing "*", is the whole condition. A filter on
-	// all fields might match WordsField if it is blank or not plain text, unless it is a bare "*".
+	// The value is plain text if the word or phrase, with an optional trailing "*", is the whole condition.
 	isPlainText := e.pos == end || isPrefix
 	if field == "" {
+		// A filter on all fields might match WordsField if it is blank or not plain text, unless it is a bare "*".
 		isBlank := strings.TrimSpace(text) == ""
 		isBareStar := end == begin+1 && e.tokens[begin].is("*")
 		if (isBlank || !isPlainText) && !isBareStar {

@@ -15,8 +15,11 @@ const indexedWordsMax = 4
 // an Expansion: a user's query whose terms Expand has widened to match other spellings too. The returned query finds
 // the same rows as the one that Parse makes from text. sealed supplies the encrypted forms of search terms.
 //
-// The returned query uses the internal field WordsField, which must stay hidden from users. ok is therefore false if
-// the user's query could read or match that field. It is also false if the bloom filters cannot help.
+// The bloom filters index whole words, case-sensitively. A word in mixed case or next to non-ASCII text cannot be
+// looked up there, so each stored row lists hashes of such words in the internal field WordsField.
+//
+// The returned query uses WordsField, which must stay hidden from users. ok is therefore false if the user's query
+// could read or match that field. It is also false if the bloom filters cannot help.
 func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) {
 	original := OriginalInput(text)
 	expansion := Expand(original)
@@ -24,6 +27,7 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 	if original == text || expansion.Text != text {
 		return "", false
 	}
+	// Expand the query's filters again. With useIndex, the expander adds a bloomPrefilter to the terms that allow one.
 	e := &expander{
 		rewriter:    rewriter{src: expansion.Normalized, tokens: tokenize(expansion.Normalized)},
 		validSource: expansion.valid,
@@ -42,8 +46,8 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 	}
 	rewritten := e.out.String()
 	// Insert a pipe that deletes WordsField between the filters and the user's pipes, so that the field is not in the
-	// results. The user's pipes were copied unchanged. Their start is therefore as far from the end of the rewritten
-	// query as from the end of the source.
+	// results. The expander has stopped at the token where the user's pipes begin, and they were copied unchanged.
+	// Their start is therefore as far from the end of the rewritten query as from the end of the source.
 	pipesStart := len(rewritten) - len(expansion.Normalized) + e.current().start
 	q, err := Parse(rewritten[:pipesStart]+"\n| delete "+WordsField+" "+rewritten[pipesStart:], now, sealed)
 	if err != nil { // the query has grown too long or too deeply nested
@@ -53,7 +57,7 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 }
 
 // mayAccessWordsField reports whether t could name WordsField, which begins with "_stream", or match the hashes in it,
-// or set query options.
+// or set query options. The hashes are written with rare Unicode letters, which hasHashLetter detects.
 func mayAccessWordsField(t token) bool {
 	return t.is("options") || strings.Contains(t.value(), "_stream") || hasHashLetter(t.value())
 }
@@ -118,8 +122,9 @@ func bloomPrefilter(text string, prefix bool) string {
 	if len(lookups) == 0 {
 		return ""
 	}
-	// A row passes if its stream has no word lists (its PartField is not PartBytes long), if it is marked for scanning,
-	// or if it has all the words.
+	// A row passes in three cases. Its log stream has no word lists, because an earlier release wrote it, which shows
+	// in a PartField that is not PartBytes long. Or its WordsField holds scanMarker, which replaces the list in a row
+	// that must always be scanned. Or it has all the words.
 	return fmt.Sprintf(`(!%s:len_range(%d,%[2]d) or %s:"%s" or %s)`, PartField, PartBytes, WordsField, scanMarker,
 		strings.Join(lookups, " "))
 }

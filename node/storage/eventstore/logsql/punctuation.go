@@ -7,7 +7,8 @@ import (
 )
 
 // normalizePunctuation replaces the full-width punctuation of a Chinese keyboard with that of LogsQL. Quoted text is
-// left unchanged. A Chinese sentence keeps its punctuation too, and is put in quotes.
+// left unchanged. A Chinese sentence keeps its punctuation too, and is put in quotes. The returned rewriter holds the
+// result.
 func normalizePunctuation(src string) *rewriter {
 	rw := &rewriter{src: src, tokens: tokenize(src)}
 	openLists := 0 // open brackets of functions and ranges, in which a comma separates values
@@ -24,7 +25,8 @@ func normalizePunctuation(src string) *rewriter {
 			// The full-width forms have the same order as their ASCII counterparts.
 			ascii = string(r - '！' + '!')
 		} else if i := strings.Index("。【】、", ascii); i >= 0 {
-			// Each of the four Chinese characters takes three bytes in UTF-8.
+			// These four characters map to the ASCII characters at the same positions below. i is a byte offset, and
+			// each of them takes three bytes in UTF-8.
 			ascii = ".[],"[i/3 : i/3+1]
 		}
 		// A list is opened by a square bracket, or by a parenthesis that follows a range name, is inside another list,
@@ -84,8 +86,8 @@ func (r *rewriter) rewriteCurlyQuotes() bool {
 func (r *rewriter) quoteSentence() bool {
 	first := r.current()
 	atTermStart := r.pos == 0 || first.spaceBefore || !r.peek(-1).isWord()
-	// A sentence begins with a word, or with prose punctuation that is not attached to a preceding word. It cannot
-	// begin a range.
+	// A sentence begins with a word, or with prose punctuation that is not attached to a preceding word. It is not a
+	// sentence if its first or second token is the opening bracket of a range.
 	beginsSentence := first.isWord()
 	if !beginsSentence && atTermStart {
 		beginsSentence = first.isProsePunctuation() || r.atProseParenthesis()

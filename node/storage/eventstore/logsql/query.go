@@ -40,8 +40,8 @@ type Query struct {
 	MatchesSubstring bool     // it matches substrings or compares order, which cannot work on encrypted values
 }
 
-// Parse validates a query and rewrites it for the engine. Relative times count from now. sealed maps search terms to
-// their encrypted forms, and is nil if the store encrypts no values. The error is an *Error.
+// Parse validates a query and rewrites it for the engine. Relative times count from now. encryptedTerms maps search
+// terms to their encrypted forms, and is nil if the store encrypts no values. The error is an *Error.
 func Parse(text string, now time.Time, encryptedTerms Sealed) (*Query, error) {
 	rw, err := prepare(text, encryptedTerms)
 	if err != nil {
@@ -56,6 +56,9 @@ func Parse(text string, now time.Time, encryptedTerms Sealed) (*Query, error) {
 		FieldNames:       rw.fieldNames,
 		MatchesSubstring: rw.matchesSubstring,
 	}
+	// FieldNames covers only the fields that the filter names directly. A bare word is a search term without a field
+	// name. Pipes ("|") and a leading options(...) can refer to further fields, and the *_field filters compare a field
+	// with a second one.
 	q.ReadsOtherFields = rw.hasBareWord ||
 		slices.ContainsFunc(rw.tokens, func(t token) bool {
 			return t.is("|", "options", "eq_field", "le_field", "lt_field")
@@ -91,7 +94,7 @@ func prepare(text string, encryptedTerms Sealed) (*rewriter, error) {
 // locateError converts an error of the engine's parser into an *Error with a column. It finds the column from the
 // parser's message, which quotes up to 50 bytes of the text read last.
 func (r *rewriter) locateError(text string, err error) error {
-	if text != r.src { // the message must not quote text that the rewriting added
+	if text != r.src { // The query was rewritten. Report the error of the original query if it has one too, so that the message does not quote text that the rewriting added.
 		if _, srcErr := logstorage.ParseQuery(r.src); srcErr != nil {
 			return (&rewriter{src: r.src}).locateError(r.src, srcErr)
 		}
@@ -101,6 +104,7 @@ func (r *rewriter) locateError(text string, err error) error {
 	reason := err.Error()
 	message, rest, found := strings.Cut(reason, "; context: [")
 	lastRead := strings.TrimSuffix(rest, "]")
+	// Take lastRead from the last context instead of the first, and cut off the tail.
 	if i := strings.LastIndex(reason, "context: ["); found && i >= 0 {
 		lastRead = reason[i+len("context: ["):]
 		if tail := strings.Index(lastRead, "]; tail: ["); tail >= 0 {
@@ -108,7 +112,7 @@ func (r *rewriter) locateError(text string, err error) error {
 		}
 		lastRead = strings.TrimSuffix(lastRead, "]")
 	}
-	// The parser stopped at the end of lastRead.
+	// The parser stopped at the end of lastRead. Find the offset of that point in text.
 	stopOffset := len(lastRead)
 	if i := strings.Index(text, lastRead); i > 0 {
 		stopOffset += i
@@ -175,8 +179,8 @@ func (f *Filter) String() string { return f.source }
 // MatchesAll reports whether the filter matches every event.
 func (f *Filter) MatchesAll() bool { return f.timeFilter == nil && f.filter.String() == "*" }
 
-// ID returns the event.id that every match must have, or "" if there is none. Readers use it to skip data that cannot
-// contain that event.
+// ID returns the event.id that every match must have, or "" if the filter requires no particular ID. Readers use it to
+// skip data that cannot contain that event.
 func (f *Filter) ID() string { return f.id }
 
 // Match reports whether the row matches the filter.

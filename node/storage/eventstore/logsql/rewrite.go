@@ -14,6 +14,9 @@ const depthMax = 100
 // rewriter translates a user's LogsQL query into the query that is sent to the storage engine. It walks the filters as
 // the engine's parser does. It copies any text that it does not understand, and leaves it to the engine's parser to
 // report the error.
+//
+// pos is the index of the current token. The loops over filters skip one token whenever a step has consumed none, so
+// that they always end.
 type rewriter struct {
 	src              string
 	tokens           []token
@@ -36,8 +39,7 @@ type rewriter struct {
 	syntaxErr        *Error
 }
 
-// edit records one replacement. From the offset source on, text appears shift bytes later in the output than in the
-// source.
+// edit records one replacement. Text from sourceOffset on appears shift bytes later in the output than in the source.
 type edit struct{ sourceOffset, shift int }
 
 // rewrite rewrites a query for the engine. The result is in the out field of the returned rewriter.
@@ -76,8 +78,8 @@ func (r *rewriter) peek(n int) token {
 
 func (r *rewriter) current() token { return r.peek(0) }
 
-// atOperator reports whether the current token joins two filters. "and" and "or" can also begin a name, as in
-// or.code:5.
+// atOperator reports whether the current token is an "and" or "or" that joins two filters. Where a filter is expected,
+// these words can instead begin a field name, as in or.code:5.
 func (r *rewriter) atOperator() bool {
 	if !r.current().is("and", "or") {
 		return false
@@ -142,6 +144,7 @@ func (r *rewriter) rewriteFilter(named bool) {
 	case first.is("not", "!", "-"):
 		r.pos++
 		r.rewriteFilter(named)
+	// A filter in braces selects log streams, and is copied unchanged.
 	case first.is("{"):
 		r.skipBrackets()
 		r.selective = true
@@ -259,7 +262,7 @@ func (r *rewriter) rewriteValue() {
 		return
 	}
 	switch {
-	case r.current().is("(", "[") && !r.current().spaceBefore && r.peek(-1).isWord(): // a function
+	case r.current().is("(", "[") && !r.current().spaceBefore && r.peek(-1).isWord(): // a function call, as in in(a, b)
 		if r.peek(-1).is("in", "contains_any") {
 			r.rewriteValueList()
 			return
@@ -270,6 +273,7 @@ func (r *rewriter) rewriteValue() {
 		r.matchesSubstring = true
 		r.pos++
 	case operator == "" || operator == "=" || operator == "!=":
+		// A whole value is compared, so the filter must also cover the encrypted forms in which it may be stored.
 		r.addEncryptedAlternatives(start, operator, text)
 	default:
 		r.matchesSubstring = true
@@ -286,6 +290,7 @@ func (r *rewriter) rewriteField(name string, start int) {
 	if name != "_time" {
 		r.selective = r.selective || !value.is("*")
 	}
+	// The dictionary of standard fields says whether the field holds a list.
 	dictionaryName, _ := event.Lookup(name)
 	_, isList := dictionaryName.Type()
 	switch {

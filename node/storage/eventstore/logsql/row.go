@@ -11,12 +11,13 @@ import (
 	"fengsui/capture/event"
 )
 
-// Row is an event in the form in which the engine would store it, for evaluation by a Filter. One row can be matched
-// against any number of filters.
+// Row is an event in the form in which the storage engine (VictoriaLogs) would store it, for evaluation by a Filter.
+// One row can be matched against any number of filters.
 type Row struct {
 	fields    []logstorage.Field
 	formatted []byte
-	// indexEndPairs holds a pair for each value in text: the index of its field, and the offset at which the value ends.
+	// formatted holds, back to back, the values that had to be converted to text. indexEndPairs has two consecutive
+	// numbers for each of these values: its index in fields, and the offset in formatted at which it ends.
 	indexEndPairs []int
 }
 
@@ -30,6 +31,7 @@ func (r *Row) Set(e *event.Event, node string) {
 	r.addFormatted("_time", func(b []byte) []byte { return e.When().AppendFormat(b, time.RFC3339Nano) })
 	r.add("event.dataset", e.Kind)
 	r.add(event.Node.String(), node)
+	// _stream is the engine's label for the log stream, in the form {event.dataset="…",fengsui.node="…"}.
 	r.addFormatted("_stream", func(b []byte) []byte {
 		b = strconv.AppendQuote(append(b, `{event.dataset=`...), e.Kind)
 		return append(strconv.AppendQuote(append(b, `,fengsui.node=`...), node), '}')
@@ -42,14 +44,14 @@ func (r *Row) Set(e *event.Event, node string) {
 	}
 	fields := e.Fields()
 	for i := 0; i < len(fields); {
-		// A list occupies several fields of the event, from i up to end.
+		// A list occupies several fields of the event, from i up to end. Any other value occupies one field.
 		f, end := &fields[i], e.End(i)
 		name := e.NameOf(f)
 		if f.Name() == event.Message {
 			name = "_msg"
 		}
 		switch raw := e.Raw(f); {
-		// The first field of a name wins.
+		// The row already has a field of this name. Keep that one, and skip f.
 		case r.has(name):
 		case f.InList():
 			r.addFormatted(name, func(b []byte) []byte {
@@ -62,6 +64,7 @@ func (r *Row) Set(e *event.Event, node string) {
 				}
 				return append(b, ']')
 			})
+		// The value is text. Refer to the event's own bytes without copying them.
 		case raw != nil:
 			r.add(name, unsafe.String(unsafe.SliceData(raw), len(raw)))
 		default:
@@ -85,15 +88,15 @@ func (r *Row) add(name, value string) {
 	r.fields = append(r.fields, logstorage.Field{Name: name, Value: value})
 }
 
-// addFormatted adds a field whose value write appends to r.text. The buffer may still move, so resolveFormatted sets
-// the value later.
+// addFormatted adds a field. The function write appends the field's value to r.formatted. A later append may reallocate
+// that buffer, so the field stays empty until resolveFormatted sets it.
 func (r *Row) addFormatted(name string, write func([]byte) []byte) {
 	r.formatted = write(r.formatted)
 	r.indexEndPairs = append(r.indexEndPairs, len(r.fields), len(r.formatted))
 	r.add(name, "")
 }
 
-// resolveFormatted points the fields from addFormatted at their values, once r.text is complete.
+// resolveFormatted points the fields from addFormatted at their values, once r.formatted is complete.
 func (r *Row) resolveFormatted() {
 	begin := 0
 	for i := 0; i < len(r.indexEndPairs); i += 2 {

@@ -17,9 +17,11 @@ var timeWithoutZone = regexp.MustCompile(`^(19|2\d)\d\d(-\d\d(-\d\d(T\d\d(:\d\d(
 // span is a part of a query, in bytes.
 type span struct{ start, end int }
 
-// timeFilter is a filter on _time, anywhere in a query. start is its byte offset. end and hasOffset are set only for a
-// range in brackets: end is the offset after the closing bracket, and hasOffset reports whether an "offset" clause
-// follows.
+// timeFilter is a filter on the field _time, anywhere in a LogsQL query. Examples are _time:5m, _time:[2026-01-01,
+// 2026-02-01) and _time:day_range[08:00, 18:00].
+//
+// start is the filter's byte offset. end and hasOffset are set only for a range in brackets. end is the position after
+// the closing bracket, and hasOffset reports whether the keyword "offset", which shifts the times, follows there.
 type timeFilter struct {
 	start       int
 	values      []span // one time or duration, or the two ends of a range
@@ -28,12 +30,14 @@ type timeFilter struct {
 	hasOffset   bool
 }
 
-// findTimeFilters returns the filters on _time in a query. It skips malformed ones, which the engine's parser reports.
+// findTimeFilters returns the filters on _time in a query. It skips malformed ones, which the parser of the storage
+// engine (VictoriaLogs) reports.
 func findTimeFilters(query string) []timeFilter {
 	if !strings.Contains(query, "_time") {
 		return nil
 	}
 	var filters []timeFilter
+	// The rewriter serves only as a cursor over the tokens here.
 	r := &rewriter{src: query, tokens: tokenize(query)}
 	for r.pos < len(r.tokens) {
 		name := r.current()
@@ -50,7 +54,8 @@ func findTimeFilters(query string) []timeFilter {
 	return filters
 }
 
-// readTimeFilter reads the part of a filter that follows "_time:".
+// readTimeFilter reads the part of a filter that follows "_time:". start is the filter's byte offset. It returns false
+// if the filter is malformed.
 func (r *rewriter) readTimeFilter(start int) (timeFilter, bool) {
 	filter := timeFilter{start: start, isRecurring: r.current().is("day_range", "week_range")}
 	if filter.isRecurring {
@@ -120,6 +125,7 @@ func checkTimeRanges(query string, now time.Time) error {
 		}
 		start := query[filter.values[0].start:filter.values[0].end]
 		end := query[filter.values[1].start:filter.values[1].end]
+		// Let the engine's parser resolve the two ends to timestamps.
 		closedRange := addChinaZone(fmt.Sprintf("_time:[%q, %q]", start, end))
 		parsed, err := logstorage.ParseQueryAtTimestamp(closedRange, now.UnixNano())
 		if err != nil {

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 )
 
-// token is a lexical token of a query, split as the engine's lexer does.
+// token is a lexical token of a LogsQL query. Queries are split in the same way as by the storage engine, VictoriaLogs.
 type token struct {
 	text        string // as written
 	start, end  int
@@ -91,7 +91,8 @@ func tokenize(s string) []token {
 }
 
 // tokenLen returns the length in bytes of the token at the start of s. r is the first rune of s, and size is its
-// length.
+// length. A token is a word, a quoted string, a two-character operator, or else a single character. A quote that starts
+// no valid string is a single character too.
 func tokenLen(s string, r rune, size int) int {
 	n := 0
 	next, nextSize := r, size

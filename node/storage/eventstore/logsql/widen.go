@@ -35,14 +35,17 @@ func holdsText(name string) bool {
 	return !known || typ == event.TypeText
 }
 
-// widenedFilter returns a filter for the matches of a search term that the engine's own word search would miss, or ""
-// if there are none. Examples are a word inside Chinese text, and the addresses of a network. name is the field to
-// search, and prefix means that text may be only the start of a word.
+// widenedFilter returns a LogsQL filter for the matches of a search term that the word search of the storage engine,
+// VictoriaLogs, would miss. It returns "" if there are none. Examples are a word inside Chinese text, and the addresses
+// of a network.
+//
+// name is the field to search, and prefix means that text may be only the start of a word.
 func (e *expander) widenedFilter(name, text string, prefix bool) string {
 	if _, isNetwork := networkOf(text); isNetwork && !prefix {
 		return e.networkFilter(name, text, false /* wholeValue */)
 	}
 	filter := wordInTextFilter(name, text, prefix)
+	// For an IPv6 address in another spelling, also search for its canonical form.
 	if stored := storedIPv6(text); stored != "" && !prefix {
 		if filter != "" {
 			filter += " or "
@@ -74,7 +77,7 @@ func wordInTextFilter(name, text string, prefix bool) string {
 			pattern = `\b` + pattern
 		}
 		if isASCIIWordByte(text[len(text)-1]) && !prefix {
-			pattern += `(?:\W|$)` // \b would fail: the engine matches the part after a literal separately
+			pattern += `(?:\W|$)` // not \b: the engine matches the rest of a pattern separately from a leading literal, so \b would not see the literal's last character
 		}
 	// Chinese text has no word boundaries, so the substring filter is enough unless case is ignored.
 	case !anyCase:
@@ -119,6 +122,7 @@ func caseInsensitivePrefilter(text string) string {
 		for _, f := range spellings {
 			longer = append(longer, f+string(unicode.ToLower(r)), f+string(unicode.ToUpper(r)))
 		}
+		// A rune without case yields the same spelling twice, so remove the duplicates.
 		spellings = slices.Compact(longer)
 	}
 	for i, f := range spellings {
@@ -164,13 +168,16 @@ func (e *expander) networkFilter(name, text string, wholeValue bool) string {
 		filter = "ipv6_range(" + strconv.Quote(p.String()) + ")"
 	}
 	n, _ := event.Lookup(name)
-	// A list is stored as one string, so its addresses are always inside text.
+	// The second result of Type reports whether the field is a list. A list is stored as one string, so its addresses
+	// are always inside text.
 	_, isList := n.Type()
 	matchInsideText := !wholeValue && holdsText(name)
 	if !isList && !matchInsideText {
 		return filter
 	}
 	if p.Addr().Is6() {
+		// The pattern for an IPv6 network inside text is large and slow to compile, so a query gets at most
+		// ipv6TextsMax of them. Further networks match only whole values.
 		e.ipv6Texts++
 		if e.ipv6Texts > ipv6TextsMax {
 			return filter
@@ -182,6 +189,8 @@ func (e *expander) networkFilter(name, text string, wholeValue bool) string {
 	var octets []string
 	literalPrefix := ""
 	for i, b := range p.Addr().As4() {
+		// freeBits is the number of host bits up to the end of this octet. The octet is fixed if there are none, and
+		// arbitrary if there are 8 or more. Otherwise, list its possible values.
 		switch freeBits := 8*(i+1) - p.Bits(); {
 		case freeBits <= 0:
 			octets = append(octets, strconv.Itoa(int(b)))
@@ -217,7 +226,7 @@ func NearestField(name string) string {
 	}
 	// A name is close if at most a third of its bytes need to be edited.
 	best, minDistance := "", len(name)/3+1
-	for i := 1; i < event.Names(); i++ { // name 0 is not in the dictionary
+	for i := 1; i < event.Names(); i++ { // the standard fields are numbered from 1
 		known := event.Name(i).String()
 		if d := editDistance(strings.ToLower(name), known); d < minDistance {
 			best, minDistance = known, d

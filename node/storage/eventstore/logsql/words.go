@@ -8,20 +8,25 @@ import (
 
 // The storage engine, VictoriaLogs, indexes whole words in bloom filters, case-sensitively. A case-insensitive search
 // can look up the lower-case, upper-case and capitalised spellings of a word. Those lookups miss words in mixed case
-// and words next to non-ASCII text, so each stored row lists such words in the extra field WordsField. The following
-// constants are part of the on-disk format.
+// and words next to non-ASCII text, so each stored row lists such words in the extra field WordsField.
+//
+// If a row's words cannot be listed, the row is marked instead. Every case-insensitive search must then scan its text.
+//
+// The following constants are part of the on-disk format.
 const (
 	// WordsField holds a hash of each such word.
 	WordsField = "_stream_words"
-	// PartField is a tag of every log stream. The length of its value shows whether the stream's rows have word lists:
-	// if they do, it is PartBytes long. Earlier releases, which listed no words, wrote a shorter value or none.
+	// PartField is a field that every log stream has. Here only the length of its value matters, which serves as a
+	// format version. If the value is PartBytes long, the stream's rows have word lists. Earlier releases, which listed
+	// no words, wrote a shorter value or none.
 	PartField = "_stream_part"
 	PartBytes = 13
 
 	wordsMax = 128 // per row; a row with more is always scanned
 
-	// A hash is written as two of 4 096 Tangut letters. The engine treats them as a word, and a search for ordinary
-	// text in every field cannot match them.
+	// A hash is written as two letters of the Tangut script, out of the 4096 that begin at firstHashLetter. Each letter
+	// encodes hashBits bits. The engine treats the pair as a word, and a search for ordinary text in every field cannot
+	// match it.
 	firstHashLetter = 0x17000
 	hashBits        = 12
 	scanMarker      = string(rune(firstHashLetter)) // replaces the list in a row that must be scanned
@@ -81,7 +86,8 @@ func (w *Words) Add(value []byte) {
 	for i := 0; i < len(value) && !w.mustScan; {
 		first := byteClasses[value[i]]
 		if first&inWord == 0 {
-			// A search for k or s also matches these two characters, which no word list can express.
+			// A search for k or s also matches the Kelvin sign or the long s. No word list can express that, so such a
+			// row must be scanned.
 			w.mustScan = first == notASCII && (startsWith(value[i:], kelvin) || startsWith(value[i:], longS))
 			i++
 			continue
