@@ -25,7 +25,7 @@ func (m *Module) repairStore(ctx context.Context, dir, lastEngineOutput string) 
 		m.Log.Error("the event store could not be repaired", "dir", dir, "error", err)
 	}
 	for _, r := range repairs {
-		m.Log.Error("the event store is damaged", "path", r.Path, "why", r.Why)
+		m.Log.Error("the event store is damaged", "path", r.Path, "why", r.Reason)
 		loss := datadir.Loss{Kind: "store", Problem: datadir.Unreadable, MovedTo: r.QuarantinePath}
 		loss.File, _ = filepath.Rel(m.Config.Data, r.Path) // cannot fail: the path is inside the data directory
 		// An empty QuarantinePath means that nothing was moved to quarantine. The loss is then reported as already

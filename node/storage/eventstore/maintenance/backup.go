@@ -45,12 +45,12 @@ type CopySummary struct {
 // engine, and engine is nil if that is not running. storageName identifies the storage; the files of one storage cannot
 // be decrypted as those of another.
 func Backup(
-	ctx context.Context, dir, to, storageName string, engine Engine, vault sealfile.Vault,
+	ctx context.Context, storageDir, backupDir, storageName string, engine Engine, vault sealfile.Vault,
 ) (out CopySummary, err error) {
-	days, err := Days(dir)
+	days, err := Days(storageDir)
 	for _, day := range days {
 		if err = ctx.Err(); err == nil {
-			err = backupDay(ctx, dir, to, storageName, day, engine, vault, &out)
+			err = backupDay(ctx, storageDir, backupDir, storageName, day, engine, vault, &out)
 		}
 		if err != nil {
 			return out, fmt.Errorf("copy the events of %s: %w", day, err)
@@ -61,64 +61,64 @@ func Backup(
 }
 
 func backupDay(
-	ctx context.Context, dir, to, storageName, day string, engine Engine, vault sealfile.Vault, out *CopySummary,
+	ctx context.Context, storageDir, backupDir, storageName, day string, engine Engine, vault sealfile.Vault, out *CopySummary,
 ) (err error) {
-	from := dayPath(dir, day)
-	target := filepath.Join(to, day)
+	partsDir := dayPath(storageDir, day)
+	dayBackupDir := filepath.Join(backupDir, day)
 	if engine != nil {
-		from, err = engine.Snapshot(ctx, day)
+		partsDir, err = engine.Snapshot(ctx, day)
 		if err != nil {
 			return err
 		}
-		defer func() { err = errors.Join(err, engine.DeleteSnapshot(context.WithoutCancel(ctx), from)) }()
+		defer func() { err = errors.Join(err, engine.DeleteSnapshot(context.WithoutCancel(ctx), partsDir)) }()
 	}
-	current, err := newDayIndex(dir, from, day)
+	newIndex, err := newDayIndex(storageDir, partsDir, day)
 	if err != nil {
 		return err
 	}
-	old, err := readDayIndex(target, storageName, day, vault)
+	oldIndex, err := readDayIndex(dayBackupDir, storageName, day, vault)
 	if _, newer := errors.AsType[*format.NewerError](err); newer {
 		return err
 	}
 	// The current day covers its old backup if the day has only grown since. An old backup that is unreadable or not
 	// covered is kept under another name, because it may be the only copy of events that the store has lost.
 	hasOldBackup := !errors.Is(err, fs.ErrNotExist)
-	supersedesOld := err == nil && current.covers(old)
+	supersedesOld := err == nil && newIndex.covers(oldIndex)
 	if hasOldBackup && !supersedesOld {
 		archivedName := day + "." + strconv.FormatInt(time.Now().UnixNano(), 10)
-		if err := durable.Move(target, filepath.Join(to, archivedName)); err != nil {
+		if err := durable.Move(dayBackupDir, filepath.Join(backupDir, archivedName)); err != nil {
 			return err
 		}
 		out.Archived = append(out.Archived, archivedName)
 	}
-	if err := os.MkdirAll(target, 0o700); err != nil {
+	if err := os.MkdirAll(dayBackupDir, 0o700); err != nil {
 		return err
 	}
 	wantedFiles := []string{dayIndexFile}
-	for partName := range current.Parts {
+	for partName := range newIndex.Parts {
 		file := strings.ReplaceAll(partName, "/", "-") + encryptedSuffix
 		wantedFiles = append(wantedFiles, file)
 		// Skip a part whose file exists and has the size that the old index gives, if any. Parts are immutable, and a
 		// file gets its final name only when it is complete.
-		info, statErr := os.Stat(filepath.Join(target, file))
-		recordedSize := old.Parts[partName]
+		info, statErr := os.Stat(filepath.Join(dayBackupDir, file))
+		recordedSize := oldIndex.Parts[partName]
 		if statErr == nil && (recordedSize == 0 || recordedSize == info.Size()) {
-			current.Parts[partName] = info.Size()
+			newIndex.Parts[partName] = info.Size()
 			out.AlreadyPresent++
 			continue
 		}
-		current.Parts[partName], err = writeEncrypted(filepath.Join(target, file), vault,
+		newIndex.Parts[partName], err = writeEncrypted(filepath.Join(dayBackupDir, file), vault,
 			encryptionPurpose(storageName, day, partName),
-			func(w io.Writer) error { return packPart(w, filepath.Join(from, partName)) })
+			func(w io.Writer) error { return packPart(w, filepath.Join(partsDir, partName)) })
 		if err != nil {
 			return err
 		}
 		out.Parts++
-		out.Bytes += current.Parts[partName]
+		out.Bytes += newIndex.Parts[partName]
 	}
-	text, err := json.Marshal(current)
+	text, err := json.Marshal(newIndex)
 	if err == nil {
-		_, err = writeEncrypted(filepath.Join(target, dayIndexFile), vault, encryptionPurpose(storageName, day, ""),
+		_, err = writeEncrypted(filepath.Join(dayBackupDir, dayIndexFile), vault, encryptionPurpose(storageName, day, ""),
 			func(w io.Writer) error {
 				_, err := w.Write(text)
 				return err
@@ -127,33 +127,33 @@ func backupDay(
 	if err != nil {
 		return err
 	}
-	entries, err := os.ReadDir(target)
+	entries, err := os.ReadDir(dayBackupDir)
 	// Remove the files of parts that no longer exist, because the engine has merged them since the last backup.
 	for _, e := range entries {
 		if !slices.Contains(wantedFiles, e.Name()) {
-			err = errors.Join(err, os.Remove(filepath.Join(target, e.Name())))
+			err = errors.Join(err, os.Remove(filepath.Join(dayBackupDir, e.Name())))
 		}
 	}
 	return err
 }
 
 // newDayIndex returns the backup index of the day whose parts are in from. The file sizes are filled in later.
-func newDayIndex(dir, from, day string) (dayIndex, error) {
+func newDayIndex(storageDir, partsDir, day string) (dayIndex, error) {
 	index := dayIndex{Format: format.Current, Parts: map[string]int64{}}
-	list, err := listParts(from)
+	list, err := listParts(partsDir)
 	if err != nil {
 		return index, err
 	}
 	for _, p := range list {
 		index.Parts[p] = 0
 		// the rows of an unreadable part count as lost
-		if meta, err := readMetadata(filepath.Join(from, p)); err == nil {
+		if meta, err := readMetadata(filepath.Join(partsDir, p)); err == nil {
 			index.Rows += meta.RowsCount
 		}
 	}
 	// Sources lists the storages from which the day's events came: this one, and any whose backups were restored into
 	// it.
-	index.Sources, err = sourcesOfDay(dir, day)
+	index.Sources, err = sourcesOfDay(storageDir, day)
 	return index, err
 }
 
@@ -184,14 +184,14 @@ func writeEncrypted(
 }
 
 // packPart writes the files of a part to w as a tar archive.
-func packPart(w io.Writer, part string) error {
-	names, err := listFiles(part)
+func packPart(w io.Writer, partDir string) error {
+	names, err := listFiles(partDir)
 	if err != nil {
 		return err
 	}
 	out := tar.NewWriter(w)
 	for _, fileName := range names {
-		if err := packFile(out, filepath.Join(part, fileName), fileName); err != nil {
+		if err := packFile(out, filepath.Join(partDir, fileName), fileName); err != nil {
 			return err
 		}
 	}

@@ -64,25 +64,25 @@ func (m *Move) Run(
 	}
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		className := classNames[class]
-		list, err := days(className)
+		storedDays, err := days(className)
 		if err != nil {
 			return rows, err
 		}
 		// A checkpoint shows that an earlier run has worked on this class. That run may have been interrupted inside
 		// the next chunk, so that chunk must be deduplicated.
 		_, dedupe := checkpoint.Done[className]
-		for _, day := range list {
-			at, err := time.Parse(dayLayout, day)
+		for _, day := range storedDays {
+			dayStart, err := time.Parse(dayLayout, day)
 			if err != nil {
 				return rows, err
 			}
-			n, err := m.moveDay(ctx, class, className, at, &checkpoint, &dedupe)
+			n, err := m.moveDay(ctx, class, className, dayStart, &checkpoint, &dedupe)
 			rows += n
 			if err != nil {
-				return rows, fmt.Errorf("move the %s of %s: %w", className, at.Format(time.DateOnly), err)
+				return rows, fmt.Errorf("move the %s of %s: %w", className, dayStart.Format(time.DateOnly), err)
 			}
 			if m.OnDayDone != nil {
-				m.OnDayDone(className, at, n)
+				m.OnDayDone(className, dayStart, n)
 			}
 		}
 	}
@@ -167,12 +167,12 @@ func (m *Move) moveChunk(
 		}
 	}
 	var batch []victorialogs.Row
-	size := 0
+	pendingBytes := 0
 	send := func() error {
 		err := m.To.Copy(ctx, class, batch)
 		rows += uint64(len(batch))
 		batch = batch[:0]
-		size = 0
+		pendingBytes = 0
 		return err
 	}
 	err = m.From.Query(ctx, class, q, func(r victorialogs.Row) error {
@@ -181,9 +181,9 @@ func (m *Move) moveChunk(
 		}
 		batch = append(batch, r)
 		for _, v := range r {
-			size += len(v.Name) + len(v.Text)
+			pendingBytes += len(v.Name) + len(v.Text)
 		}
-		if len(batch) >= batchRows || size >= batchBytes {
+		if len(batch) >= batchRows || pendingBytes >= batchBytes {
 			return send()
 		}
 		return nil

@@ -51,8 +51,8 @@ func dayPath(dir, day string) string { return filepath.Join(dir, partitionsDir, 
 
 // listParts lists the parts of a day by their path relative to the day's directory, such as datadb/18A2….
 func listParts(dayDir string) (list []string, err error) {
-	for _, partDir := range partDirs() {
-		text, err := os.ReadFile(filepath.Join(dayDir, partDir, partsFile))
+	for _, subdir := range partDirs() {
+		text, err := os.ReadFile(filepath.Join(dayDir, subdir, partsFile))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // the engine was stopped while it was creating the day
 		}
@@ -67,7 +67,7 @@ func listParts(dayDir string) (list []string, err error) {
 			if n != filepath.Base(n) {
 				return nil, fmt.Errorf("list the parts of %s: %q is not a valid name", dayDir, n)
 			}
-			list = append(list, partDir+"/"+n)
+			list = append(list, subdir+"/"+n)
 		}
 	}
 	slices.Sort(list)
@@ -75,15 +75,15 @@ func listParts(dayDir string) (list []string, err error) {
 }
 
 // listFiles returns the names of a part's files, sorted.
-func listFiles(part string) ([]string, error) {
-	entries, err := os.ReadDir(part)
+func listFiles(partPath string) ([]string, error) {
+	entries, err := os.ReadDir(partPath)
 	if err != nil {
 		return nil, err
 	}
 	var names []string
 	for _, e := range entries {
 		if !e.Type().IsRegular() {
-			return nil, fmt.Errorf("%s holds %s, which is not a file", part, e.Name())
+			return nil, fmt.Errorf("%s holds %s, which is not a file", partPath, e.Name())
 		}
 		names = append(names, e.Name())
 	}
@@ -91,14 +91,14 @@ func listFiles(part string) ([]string, error) {
 }
 
 // partDigest returns the SM3 digest of the names, lengths and contents of a part's files, and their total size.
-func partDigest(part string) (sum string, size int64, err error) {
-	names, err := listFiles(part)
+func partDigest(partPath string) (sum string, size int64, err error) {
+	names, err := listFiles(partPath)
 	if err != nil {
 		return "", 0, err
 	}
 	h := gmcrypto.NewSM3()
 	for _, name := range names {
-		f, err := os.Open(filepath.Join(part, name))
+		f, err := os.Open(filepath.Join(partPath, name))
 		if err != nil {
 			return "", 0, err
 		}
@@ -122,8 +122,8 @@ type partMetadata struct {
 	MinTimestamp, MaxTimestamp int64
 }
 
-func readMetadata(part string) (meta partMetadata, err error) {
-	text, err := os.ReadFile(filepath.Join(part, metadataFile))
+func readMetadata(partPath string) (meta partMetadata, err error) {
+	text, err := os.ReadFile(filepath.Join(partPath, metadataFile))
 	if err == nil {
 		err = json.Unmarshal(text, &meta)
 	}
@@ -131,22 +131,22 @@ func readMetadata(part string) (meta partMetadata, err error) {
 }
 
 // holdsEvents reports whether a part holds events, as opposed to the index of streams.
-func holdsEvents(part string) bool { return strings.HasPrefix(part, "datadb/") }
+func holdsEvents(relativePath string) bool { return strings.HasPrefix(relativePath, "datadb/") }
 
 // checkSize verifies that a part with events has the size that its metadata gives. This is the only check possible
 // before the part is signed.
-func checkSize(part string) error {
-	meta, err := readMetadata(part)
+func checkSize(partPath string) error {
+	meta, err := readMetadata(partPath)
 	if err != nil {
 		return err
 	}
-	names, err := listFiles(part)
+	names, err := listFiles(partPath)
 	if err != nil {
 		return err
 	}
 	var size int64
 	for _, name := range names {
-		info, err := os.Stat(filepath.Join(part, name))
+		info, err := os.Stat(filepath.Join(partPath, name))
 		if err != nil {
 			return err
 		}
@@ -162,20 +162,20 @@ func checkSize(part string) error {
 
 // writeParts writes the engine's lists of a day's parts. The index list is written first, because events cannot be
 // found without their stream's index entry.
-func writeParts(dayDir string, list []string) error {
-	for _, partDir := range slices.Backward(partDirs()) {
+func writeParts(dayDir string, parts []string) error {
+	for _, subdir := range slices.Backward(partDirs()) {
 		names := []string{}
-		for _, p := range list {
-			if name, ours := strings.CutPrefix(p, partDir+"/"); ours {
+		for _, p := range parts {
+			if name, inSubdir := strings.CutPrefix(p, subdir+"/"); inSubdir {
 				names = append(names, name)
 			}
 		}
 		text, err := json.Marshal(names)
 		if err == nil {
-			err = os.MkdirAll(filepath.Join(dayDir, partDir), 0o700)
+			err = os.MkdirAll(filepath.Join(dayDir, subdir), 0o700)
 		}
 		if err == nil {
-			err = durable.WriteFile(filepath.Join(dayDir, partDir, partsFile), text, 0o600)
+			err = durable.WriteFile(filepath.Join(dayDir, subdir, partsFile), text, 0o600)
 		}
 		if err != nil {
 			return err

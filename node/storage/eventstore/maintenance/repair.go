@@ -28,15 +28,15 @@ var (
 type Repaired struct {
 	Path           string // of the part or the list of parts
 	QuarantinePath string // its path in quarantine; "" if nothing was left of it
-	Why            string
+	Reason         string
 }
 
 // Repair quarantines the parts that would crash the engine at every start or query. It checks sizes and modification
 // times, and reads only files that were modified after their part was finished. crashOutput is the engine's output from
 // its last crash; a part named there also counts as damaged. Repair does nothing while an engine is running.
-func Repair(ctx context.Context, dir, crashOutput string, verify VerifyFunc) (done []Repaired, err error) {
-	release, locked := lockEngine(filepath.Join(dir, "data", "flock.lock"))
-	if !locked {
+func Repair(ctx context.Context, dir, crashOutput string, verify VerifyFunc) (repaired []Repaired, err error) {
+	release, lockAcquired := lockEngine(filepath.Join(dir, "data", "flock.lock"))
+	if !lockAcquired {
 		return nil, nil
 	}
 	defer release()
@@ -54,7 +54,7 @@ func Repair(ctx context.Context, dir, crashOutput string, verify VerifyFunc) (do
 		}
 		err = errors.Join(err, r.repairDay(ctx, day))
 	}
-	return r.done, err
+	return r.repaired, err
 }
 
 type repair struct {
@@ -62,7 +62,7 @@ type repair struct {
 	verify     VerifyFunc
 	crashPart  string // the part named in the crash output, as day/part
 	readBudget int64
-	done       []Repaired
+	repaired   []Repaired
 }
 
 func (r *repair) repairDay(ctx context.Context, day string) error {
@@ -72,17 +72,17 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 			return err
 		}
 	}
-	list, err := listParts(path)
+	parts, err := listParts(path)
 	if err != nil {
 		return err
 	}
 	// The reverse order puts the index parts first, because damage to one of them quarantines the whole day.
-	for _, part := range slices.Backward(list) {
-		damageErr := r.check(day, part)
+	for _, part := range slices.Backward(parts) {
+		damageErr := r.findDamage(day, part)
 		if damageErr == nil {
 			continue
 		}
-		found := Repaired{Path: filepath.Join(path, part), Why: damageErr.Error()}
+		found := Repaired{Path: filepath.Join(path, part), Reason: damageErr.Error()}
 		if _, statErr := os.Stat(found.Path); errors.Is(statErr, fs.ErrNotExist) {
 			// Create an empty directory, so that a missing part is quarantined like any other.
 			if err := os.MkdirAll(found.Path, 0o700); err != nil {
@@ -90,16 +90,16 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 			}
 		}
 		if !holdsEvents(part) {
-			earlier := filepath.Join(r.dir, "quarantine", day)
+			previousCopy := filepath.Join(r.dir, "quarantine", day)
 			// A damaged index part moves the whole day to quarantine. Rename any earlier quarantined copy of the day
 			// first; usually there is none, so the error is ignored.
-			_ = os.Rename(earlier, earlier+"-"+time.Now().UTC().Format("20060102T150405"))
+			_ = os.Rename(previousCopy, previousCopy+"-"+time.Now().UTC().Format("20060102T150405"))
 		}
 		found.QuarantinePath, err = Quarantine(ctx, r.dir, nil, Damage{Day: day, Part: part})
 		if err != nil {
 			return err
 		}
-		r.done = append(r.done, found)
+		r.repaired = append(r.repaired, found)
 		if !holdsEvents(part) {
 			break
 		}
@@ -120,7 +120,7 @@ func (r *repair) rebuildPartList(day, partDir string) error {
 	names := []string{}
 	entries, _ := os.ReadDir(dir) // the engine may have been stopped while it was creating the day
 	for _, e := range entries {
-		if e.IsDir() && r.check(day, partDir+"/"+e.Name()) == nil {
+		if e.IsDir() && r.findDamage(day, partDir+"/"+e.Name()) == nil {
 			names = append(names, e.Name())
 		}
 	}
@@ -131,29 +131,29 @@ func (r *repair) rebuildPartList(day, partDir string) error {
 	if err != nil {
 		return err
 	}
-	r.done = append(r.done, Repaired{
-		Path: filepath.Join(dir, partsFile),
-		Why:  "the list of parts was lost and is made anew",
+	r.repaired = append(r.repaired, Repaired{
+		Path:   filepath.Join(dir, partsFile),
+		Reason: "the list of parts was lost and is made anew",
 	})
 	return durable.WriteFile(filepath.Join(dir, partsFile), text, 0o600)
 }
 
-// check returns an error if a part is damaged. File system errors other than a missing file do not count as damage.
-func (r *repair) check(day, part string) error {
+// findDamage returns an error if a part is damaged. File system errors other than a missing file do not count as damage.
+func (r *repair) findDamage(day, part string) error {
 	if r.crashPart == day+"/"+part {
 		return errors.New("the engine cannot read it")
 	}
-	err := r.inspect(day, part)
+	err := r.inspectFiles(day, part)
 	if errors.As(err, new(*fs.PathError)) && !errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	return err
 }
 
-// inspect checks a part's size against its metadata. If the directory or a file was modified more than a second after
+// inspectFiles checks a part's size against its metadata. If the directory or a file was modified more than a second after
 // the metadata, inspect also checks the content, within the read budget. It compares a signed part with its digest, and
 // searches the modified files of an unsigned part for runs of zeros.
-func (r *repair) inspect(day, part string) error {
+func (r *repair) inspectFiles(day, part string) error {
 	path := filepath.Join(dayPath(r.dir, day), part)
 	meta, err := readMetadata(path)
 	if err != nil {

@@ -26,54 +26,54 @@ import (
 //
 // Damaged items in the backup are reported, and do not prevent the rest from being restored.
 func Restore(
-	ctx context.Context, from, dir, storageName string, engine Engine, vault sealfile.Vault,
-) (out CopySummary, err error) {
-	entries, err := os.ReadDir(from)
+	ctx context.Context, backupDir, storageDir, storageName string, engine Engine, vault sealfile.Vault,
+) (summary CopySummary, err error) {
+	entries, err := os.ReadDir(backupDir)
 	if err != nil {
-		return out, fmt.Errorf("read the backup: %w", err)
+		return summary, fmt.Errorf("read the backup: %w", err)
 	}
 	for _, e := range entries {
 		// A directory is named after its day. An earlier backup of the same day that Backup has kept is named
 		// day.timestamp.
 		day, _, _ := strings.Cut(e.Name(), ".")
-		index, err := readDayIndex(filepath.Join(from, e.Name()), storageName, day, vault)
+		index, err := readDayIndex(filepath.Join(backupDir, e.Name()), storageName, day, vault)
 		if !e.IsDir() || errors.Is(err, fs.ErrNotExist) {
 			continue // an interrupted backup, or not a day
 		}
 		if _, newer := errors.AsType[*format.NewerError](err); newer {
-			return out, err
+			return summary, err
 		}
 		if err != nil {
-			out.Damaged = append(out.Damaged, fmt.Sprintf("%s: %v", e.Name(), err))
+			summary.Damaged = append(summary.Damaged, fmt.Sprintf("%s: %v", e.Name(), err))
 			continue
 		}
 		// A running engine cannot gain parts for an existing day. The day would have to be detached, and the engine
 		// drops events for a detached day.
-		if _, err := os.Stat(dayPath(dir, day)); err == nil && engine != nil {
-			out.Skipped = append(out.Skipped, day)
+		if _, err := os.Stat(dayPath(storageDir, day)); err == nil && engine != nil {
+			summary.Skipped = append(summary.Skipped, day)
 			continue
 		}
-		stagingDir := filepath.Join(dir, "restored", day)
+		stagingDir := filepath.Join(storageDir, "restored", day)
 		disjoint := false
 		if err = ctx.Err(); err == nil {
-			err = unpackDay(filepath.Join(from, e.Name()), stagingDir, storageName, day, index, vault, &out)
+			err = unpackDay(filepath.Join(backupDir, e.Name()), stagingDir, storageName, day, index, vault, &summary)
 		}
 		if err == nil {
 			// A day's sources are the storages that its events came from. Record the backup's sources for the day. If
 			// all of them are new to it (disjoint), the backup shares no event with the stored day.
-			disjoint, err = addSources(dir, day, index.Sources)
+			disjoint, err = addSources(storageDir, day, index.Sources)
 		}
 		if err == nil {
-			err = mergeDay(stagingDir, dayPath(dir, day), disjoint, &out)
+			err = mergeDay(stagingDir, dayPath(storageDir, day), disjoint, &summary)
 		}
 		if err == nil && engine != nil {
 			err = engine.Attach(ctx, day)
 		}
 		if err != nil {
-			return out, fmt.Errorf("restore the events of %s: %w", day, err)
+			return summary, fmt.Errorf("restore the events of %s: %w", day, err)
 		}
 	}
-	return out, nil
+	return summary, nil
 }
 
 // mergeDay moves an unpacked day into the store. The store may already have that day, for example if the node was
@@ -81,14 +81,14 @@ func Restore(
 //
 // If the sources are disjoint, the existing day gains all parts. Otherwise it gains only the parts whose time range
 // overlaps none of its own parts, so that no event is duplicated.
-func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error {
+func mergeDay(stagingDir, dayDir string, disjoint bool, summary *CopySummary) error {
 	candidates, err := listParts(stagingDir)
 	if err != nil {
 		return err
 	}
 	if _, err := os.Stat(dayDir); errors.Is(err, fs.ErrNotExist) {
-		out.Days = out.Days + 1
-		out.Parts = out.Parts + len(candidates)
+		summary.Days = summary.Days + 1
+		summary.Parts = summary.Parts + len(candidates)
 		if err := os.MkdirAll(filepath.Dir(dayDir), 0o700); err != nil {
 			return err
 		}
@@ -104,7 +104,7 @@ func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error 
 	}
 	added := slices.DeleteFunc(slices.Clone(candidates), mayDuplicateEvents)
 	if len(added) < len(candidates) {
-		out.Skipped = append(out.Skipped, filepath.Base(dayDir))
+		summary.Skipped = append(summary.Skipped, filepath.Base(dayDir))
 	}
 	// A part holds either events or an index of log streams. Index parts are added only if at least one part with
 	// events is added too.
@@ -118,8 +118,8 @@ func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error 
 		if err := writeParts(dayDir, append(existingParts, added...)); err != nil {
 			return err
 		}
-		out.Days = out.Days + 1
-		out.Parts = out.Parts + len(added)
+		summary.Days = summary.Days + 1
+		summary.Parts = summary.Parts + len(added)
 	}
 	return os.RemoveAll(stagingDir)
 }
@@ -145,29 +145,29 @@ func overlaps(part, dayDir string, existingParts []string) bool {
 
 // unpackDay decrypts the parts of a day into stagingDir. It leaves out damaged parts and reports them in out.
 func unpackDay(
-	from, stagingDir, storageName, day string, index dayIndex, vault sealfile.Vault, out *CopySummary,
+	dayBackupDir, stagingDir, storageName, day string, index dayIndex, vault sealfile.Vault, summary *CopySummary,
 ) error {
 	if err := os.RemoveAll(stagingDir); err != nil {
 		return err
 	}
 	var intact []string
-	for _, p := range slices.Sorted(maps.Keys(index.Parts)) {
-		partDir, part, ok := strings.Cut(p, "/")
+	for _, partPath := range slices.Sorted(maps.Keys(index.Parts)) {
+		partDir, part, ok := strings.Cut(partPath, "/")
 		if !ok || !slices.Contains(partDirs(), partDir) || part != filepath.Base(part) {
-			return fmt.Errorf("%q is not a part", p)
+			return fmt.Errorf("%q is not a part", partPath)
 		}
-		size, err := unpackPart(filepath.Join(from, partDir+"-"+part+encryptedSuffix), filepath.Join(stagingDir, p),
-			vault, encryptionPurpose(storageName, day, p))
+		size, err := unpackPart(filepath.Join(dayBackupDir, partDir+"-"+part+encryptedSuffix), filepath.Join(stagingDir, partPath),
+			vault, encryptionPurpose(storageName, day, partPath))
 		if err == nil {
-			intact = append(intact, p)
-			out.Bytes = out.Bytes + size
+			intact = append(intact, partPath)
+			summary.Bytes = summary.Bytes + size
 			continue
 		}
 		// A full disk or a failed removal is a local failure, not damage in the backup.
-		if removeErr := os.RemoveAll(filepath.Join(stagingDir, p)); removeErr != nil || errors.Is(err, syscall.ENOSPC) {
+		if removeErr := os.RemoveAll(filepath.Join(stagingDir, partPath)); removeErr != nil || errors.Is(err, syscall.ENOSPC) {
 			return errors.Join(err, removeErr)
 		}
-		out.Damaged = append(out.Damaged, fmt.Sprintf("%s %s: %v", day, p, err))
+		summary.Damaged = append(summary.Damaged, fmt.Sprintf("%s %s: %v", day, partPath, err))
 	}
 	return writeParts(stagingDir, intact)
 }
@@ -185,7 +185,7 @@ func readEncrypted(path string, vault sealfile.Vault, purpose string) ([]byte, e
 	return io.ReadAll(r)
 }
 
-func unpackPart(path, to string, vault sealfile.Vault, purpose string) (size int64, err error) {
+func unpackPart(path, destDir string, vault sealfile.Vault, purpose string) (size int64, err error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return 0, err
@@ -193,16 +193,16 @@ func unpackPart(path, to string, vault sealfile.Vault, purpose string) (size int
 	defer f.Close()
 	r, err := vault.Unseal(bufio.NewReaderSize(f, 256<<10), purpose)
 	if err == nil {
-		err = os.MkdirAll(to, 0o700)
+		err = os.MkdirAll(destDir, 0o700)
 	}
 	if err != nil {
 		return 0, err
 	}
-	in := tar.NewReader(r)
+	archive := tar.NewReader(r)
 	for {
-		h, err := in.Next()
+		h, err := archive.Next()
 		if errors.Is(err, io.EOF) {
-			return size, durable.SyncDir(to)
+			return size, durable.SyncDir(destDir)
 		}
 		if err != nil {
 			return size, err
@@ -210,12 +210,12 @@ func unpackPart(path, to string, vault sealfile.Vault, purpose string) (size int
 		if h.Name != filepath.Base(h.Name) {
 			return size, fmt.Errorf("%q is not a file of a part", h.Name)
 		}
-		out, err := os.OpenFile(filepath.Join(to, h.Name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+		file, err := os.OpenFile(filepath.Join(destDir, h.Name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {
 			return size, err
 		}
-		n, err := io.Copy(out, in)
-		if err = errors.Join(err, out.Sync(), out.Close()); err != nil {
+		n, err := io.Copy(file, archive)
+		if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
 			return size, err
 		}
 		size += n

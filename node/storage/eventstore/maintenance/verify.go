@@ -85,22 +85,22 @@ func signDay(dir, day string, sign SignFunc, verify VerifyFunc) error {
 	if err != nil {
 		return err
 	}
-	list, err := listParts(dayPath(dir, day))
+	parts, err := listParts(dayPath(dir, day))
 	if err != nil {
 		return err
 	}
 	digests := map[string]string{}
-	for _, p := range list {
-		if signed := signedDigests[p]; signed != "" {
-			digests[p] = signed
+	for _, part := range parts {
+		if signed := signedDigests[part]; signed != "" {
+			digests[part] = signed
 			continue
 		}
 		// A part holds either events or the index of log streams. A part with events is damaged if its size differs
 		// from the size in its metadata. Leave it out, because a signature would make it look intact.
-		if holdsEvents(p) && checkSize(filepath.Join(dayPath(dir, day), p)) != nil {
+		if holdsEvents(part) && checkSize(filepath.Join(dayPath(dir, day), part)) != nil {
 			continue
 		}
-		digests[p], _, err = partDigest(filepath.Join(dayPath(dir, day), p))
+		digests[part], _, err = partDigest(filepath.Join(dayPath(dir, day), part))
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil // merged in the meantime; the next run signs the resulting part
 		} else if err != nil {
@@ -111,8 +111,8 @@ func signDay(dir, day string, sign SignFunc, verify VerifyFunc) error {
 		return nil
 	}
 	text := []byte(day + "\n")
-	for _, p := range slices.Sorted(maps.Keys(digests)) {
-		text = fmt.Appendf(text, "sm3 %s  %s\n", digests[p], p)
+	for _, part := range slices.Sorted(maps.Keys(digests)) {
+		text = fmt.Appendf(text, "sm3 %s  %s\n", digests[part], part)
 	}
 	signature, err := sign(text)
 	if err != nil {
@@ -161,19 +161,19 @@ func Verify(ctx context.Context, dir string, verify VerifyFunc) (out Findings, e
 		if err != nil {
 			return out, fmt.Errorf("verify the events of %s: %w", day, err)
 		}
-		list, err := listParts(dayPath(dir, day))
+		parts, err := listParts(dayPath(dir, day))
 		if err != nil {
 			return out, err
 		}
-		for _, p := range list {
+		for _, part := range parts {
 			if ctx.Err() != nil {
 				return out, ctx.Err()
 			}
-			path := filepath.Join(dayPath(dir, day), p)
-			if err := out.check(path, p, signedDigests[p]); err != nil {
+			path := filepath.Join(dayPath(dir, day), part)
+			if err := out.check(path, part, signedDigests[part]); err != nil {
 				// A part that is no longer listed was merged in the meantime, and is not damaged.
-				if still, _ := listParts(dayPath(dir, day)); slices.Contains(still, p) {
-					out.Damaged = append(out.Damaged, newDamage(day, p, path, err))
+				if currentParts, _ := listParts(dayPath(dir, day)); slices.Contains(currentParts, part) {
+					out.Damaged = append(out.Damaged, newDamage(day, part, path, err))
 				}
 			}
 		}
@@ -246,10 +246,10 @@ func Quarantine(ctx context.Context, dir string, engine Engine, d Damage) (moved
 		movedTo = filepath.Join(quarantineDir, d.Day)
 		return movedTo, durable.Move(day, movedTo)
 	}
-	list, err := listParts(day)
+	parts, err := listParts(day)
 	if err == nil {
 		// Update the list before moving the part, because the engine does not start if a listed part is missing.
-		err = writeParts(day, slices.DeleteFunc(list, func(p string) bool { return p == d.Part }))
+		err = writeParts(day, slices.DeleteFunc(parts, func(part string) bool { return part == d.Part }))
 	}
 	if err == nil {
 		movedTo = filepath.Join(quarantineDir, d.Day+"-"+name)
