@@ -41,9 +41,10 @@ type CopySummary struct {
 	Damaged  []string `json:"damaged,omitempty"` // damaged items in the backup, each with the reason
 }
 
-// Backup copies the days of the storage in dir to the directory to, encrypted. A storage is the data directory of one
-// engine, and engine is nil if that is not running. storageName identifies the storage; the files of one storage cannot
-// be decrypted as those of another.
+// Backup copies the days of the storage in storageDir to backupDir, encrypted. A storage is the data directory of one
+// database engine. engine is nil if that engine is not running.
+//
+// storageName identifies the storage. The files of one storage cannot be decrypted as those of another.
 func Backup(
 	ctx context.Context, storageDir, backupDir, storageName string, engine Engine, vault sealfile.Vault,
 ) (out CopySummary, err error) {
@@ -60,6 +61,9 @@ func Backup(
 	return out, err
 }
 
+// backupDay updates the backup of one day, and adds the result to out. The backup consists of one encrypted file for
+// each part, and an index. The index records the day's number of rows, and maps each part's name to the size of its
+// file.
 func backupDay(
 	ctx context.Context, storageDir, backupDir, storageName, day string, engine Engine, vault sealfile.Vault, out *CopySummary,
 ) (err error) {
@@ -80,8 +84,9 @@ func backupDay(
 	if _, newer := errors.AsType[*format.NewerError](err); newer {
 		return err
 	}
-	// The current day covers its old backup if the day has only grown since. An old backup that is unreadable or not
-	// covered is kept under another name, because it may be the only copy of events that the store has lost.
+	// The new index covers the old one if the day has only grown since: it has at least as many rows, and still has the
+	// events of the same storages. An old backup that is unreadable or not covered is kept under another name, because
+	// it may be the only copy of events that the store has lost.
 	hasOldBackup := !errors.Is(err, fs.ErrNotExist)
 	supersedesOld := err == nil && newIndex.covers(oldIndex)
 	if hasOldBackup && !supersedesOld {
@@ -98,7 +103,8 @@ func backupDay(
 	for partName := range newIndex.Parts {
 		file := strings.ReplaceAll(partName, "/", "-") + encryptedSuffix
 		wantedFiles = append(wantedFiles, file)
-		// Skip a part whose file exists and has the size that the old index gives, if any. Parts are immutable, and a
+		// Skip a part whose file already exists, unless the old index records a different size for it. recordedSize is
+		// 0 if the old index does not list the part. An existing file can be trusted, because parts are immutable and a
 		// file gets its final name only when it is complete.
 		info, statErr := os.Stat(filepath.Join(dayBackupDir, file))
 		recordedSize := oldIndex.Parts[partName]
@@ -137,7 +143,8 @@ func backupDay(
 	return err
 }
 
-// newDayIndex returns the backup index of the day whose parts are in from. The file sizes are filled in later.
+// newDayIndex returns the backup index of the day whose parts are in partsDir. The file sizes are 0 until backupDay
+// fills them in.
 func newDayIndex(storageDir, partsDir, day string) (dayIndex, error) {
 	index := dayIndex{Format: format.Current, Parts: map[string]int64{}}
 	list, err := listParts(partsDir)
@@ -146,7 +153,7 @@ func newDayIndex(storageDir, partsDir, day string) (dayIndex, error) {
 	}
 	for _, p := range list {
 		index.Parts[p] = 0
-		// the rows of an unreadable part count as lost
+		// If a part's metadata is unreadable, its rows are left out of the total, as if they had been lost.
 		if meta, err := readMetadata(filepath.Join(partsDir, p)); err == nil {
 			index.Rows += meta.RowsCount
 		}
@@ -157,7 +164,8 @@ func newDayIndex(storageDir, partsDir, day string) (dayIndex, error) {
 	return index, err
 }
 
-// encryptionPurpose returns the string that binds an encrypted file to its storage, day and part.
+// encryptionPurpose returns the string that binds an encrypted file to its storage, day and part. part is empty for the
+// day's index.
 func encryptionPurpose(storageName, day, part string) string {
 	return "event store " + storageName + " " + day + " " + part
 }

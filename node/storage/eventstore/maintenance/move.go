@@ -28,7 +28,7 @@ const (
 // so that none is duplicated.
 type Move struct {
 	Dir       string // directory of the checkpoint file
-	Node      string // site/node
+	Node      string // identifies the node, as site/node
 	From      *victorialogs.Store
 	To        *victorialogs.Store
 	OnDayDone func(class string, moveDay time.Time, rows uint64) // called when a day is done
@@ -90,7 +90,8 @@ func (m *Move) Run(
 }
 
 // moveDay moves one day in chunks of whole minutes, each with about chunkRows rows, and saves a checkpoint after each.
-// *dedupe applies only to the first chunk, which an earlier run may have moved in part.
+// If *dedupe is true, an earlier run may have moved part of the next chunk. moveDay deduplicates that chunk, and then
+// clears *dedupe for all later chunks and days.
 func (m *Move) moveDay(
 	ctx context.Context, class event.Class, className string, day time.Time, checkpoint *moveCheckpoint, dedupe *bool,
 ) (rows uint64, err error) {
@@ -154,6 +155,8 @@ func (m *Move) moveChunk(
 		return n
 	}
 	if dedupe {
+		// Collect the sequence numbers of this node's events that the cluster has. Flush makes recent inserts visible
+		// to the query.
 		if err := m.To.Flush(ctx, class); err != nil {
 			return 0, err
 		}

@@ -16,7 +16,8 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// File names in a storage directory.
+// File names in a storage directory, which is the data directory of one instance of the storage engine (VictoriaLogs).
+// partitionsDir has one directory for each day.
 const (
 	partitionsDir = "data/partitions"
 	partsFile     = "parts.json"
@@ -64,6 +65,7 @@ func listParts(dayDir string) (list []string, err error) {
 			return nil, fmt.Errorf("list the parts of %s: %w", dayDir, err)
 		}
 		for _, n := range names {
+			// A name must not contain a path.
 			if n != filepath.Base(n) {
 				return nil, fmt.Errorf("list the parts of %s: %q is not a valid name", dayDir, n)
 			}
@@ -130,11 +132,12 @@ func readMetadata(partPath string) (meta partMetadata, err error) {
 	return meta, err
 }
 
-// holdsEvents reports whether a part holds events, as opposed to the index of streams.
+// holdsEvents reports whether a part holds events, as opposed to the index of streams. relativePath is as returned by
+// listParts.
 func holdsEvents(relativePath string) bool { return strings.HasPrefix(relativePath, "datadb/") }
 
 // checkSize verifies that a part with events has the size that its metadata gives. This is the only check possible
-// before the part is signed.
+// until the part's digest has been recorded and signed.
 func checkSize(partPath string) error {
 	meta, err := readMetadata(partPath)
 	if err != nil {

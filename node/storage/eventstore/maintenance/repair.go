@@ -16,7 +16,9 @@ import (
 	"fengsui/federation/durable"
 )
 
-// maxRepairReadBytes limits how much one Repair reads of files that were modified after their part was finished.
+// maxRepairReadBytes limits how many bytes one call of Repair reads to check the content of parts. A part is an
+// immutable directory that the storage engine writes. Each day of events consists of parts that hold events (datadb)
+// and parts that hold an index (indexdb).
 const maxRepairReadBytes = 256 << 20
 
 var (
@@ -31,9 +33,12 @@ type Repaired struct {
 	Reason         string
 }
 
-// Repair quarantines the parts that would crash the engine at every start or query. It checks sizes and modification
-// times, and reads only files that were modified after their part was finished. crashOutput is the engine's output from
-// its last crash; a part named there also counts as damaged. Repair does nothing while an engine is running.
+// Repair quarantines the parts that would crash the storage engine at every start or query. It checks sizes and
+// modification times, and reads only parts that were modified after they were finished. crashOutput is the engine's
+// output from its last crash; a part named there also counts as damaged. verify checks the signature of a day's
+// manifest, which lists the digests of its parts.
+//
+// Repair does nothing while an engine is running, because the engine then holds the lock on its files.
 func Repair(ctx context.Context, dir, crashOutput string, verify VerifyFunc) (repaired []Repaired, err error) {
 	release, lockAcquired := lockEngine(filepath.Join(dir, "data", "flock.lock"))
 	if !lockAcquired {
@@ -107,7 +112,8 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 	return nil
 }
 
-// rebuildPartList rewrites a lost list of parts from the intact parts on disk.
+// rebuildPartList rewrites a lost list of parts from the intact parts on disk. The engine keeps one such list in each
+// partDir of a day (datadb and indexdb).
 func (r *repair) rebuildPartList(day, partDir string) error {
 	dir := filepath.Join(dayPath(r.dir, day), partDir)
 	text, err := os.ReadFile(filepath.Join(dir, partsFile))
@@ -118,7 +124,7 @@ func (r *repair) rebuildPartList(day, partDir string) error {
 		return err
 	}
 	names := []string{}
-	entries, _ := os.ReadDir(dir) // the engine may have been stopped while it was creating the day
+	entries, _ := os.ReadDir(dir) // the directory may be missing if the engine was stopped while it was creating the day
 	for _, e := range entries {
 		if e.IsDir() && r.findDamage(day, partDir+"/"+e.Name()) == nil {
 			names = append(names, e.Name())
@@ -138,7 +144,8 @@ func (r *repair) rebuildPartList(day, partDir string) error {
 	return durable.WriteFile(filepath.Join(dir, partsFile), text, 0o600)
 }
 
-// findDamage returns an error if a part is damaged. File system errors other than a missing file do not count as damage.
+// findDamage returns an error if a part is damaged. File system errors other than a missing file do not count as
+// damage.
 func (r *repair) findDamage(day, part string) error {
 	if r.crashPart == day+"/"+part {
 		return errors.New("the engine cannot read it")
@@ -150,9 +157,9 @@ func (r *repair) findDamage(day, part string) error {
 	return err
 }
 
-// inspectFiles checks a part's size against its metadata. If the directory or a file was modified more than a second after
-// the metadata, inspect also checks the content, within the read budget. It compares a signed part with its digest, and
-// searches the modified files of an unsigned part for runs of zeros.
+// inspectFiles checks a part's size against its metadata. If the directory or a file was modified more than a second
+// after the metadata, it also checks the content, within the read budget. If the day's signed manifest has a digest for
+// the part, the part is compared with that digest. Otherwise its modified files are searched for runs of zeros.
 func (r *repair) inspectFiles(day, part string) error {
 	path := filepath.Join(dayPath(r.dir, day), part)
 	meta, err := readMetadata(path)
@@ -188,13 +195,14 @@ func (r *repair) inspectFiles(day, part string) error {
 		return nil
 	}
 	r.readBudget -= size
-	// without a valid manifest the part counts as unsigned
+	// The error is ignored: without a valid manifest, the part just has no digest.
 	if digests, _ := readManifest(r.dir, day, r.verify); digests[part] != "" {
-		// Only the error is needed, so the counts in Findings are discarded.
+		// Findings.check compares the part with its digest. Only its error is needed, so the counts that it collects
+		// are discarded.
 		return new(Findings).check(path, part, digests[part])
 	}
-	// A file counts as zeroed if it has 512 zero bytes in a row, or if it is shorter, has at least 8 bytes, and is all
-	// zeros.
+	// A file counts as zeroed if it has 512 zero bytes in a row. A shorter file counts as zeroed if it has at least 8
+	// bytes and all of them are zero.
 	for _, name := range modifiedLater {
 		const minFileBytes, zeroRunBytes = 8, 512
 		content, _ := os.ReadFile(filepath.Join(path, name))

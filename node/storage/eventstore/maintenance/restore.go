@@ -20,8 +20,8 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// Restore copies from the backup directory from into the storage at dir the days that the storage lacks. The events of
-// a day are stored in parts, which are immutable directories written by the storage engine. If no engine is running
+// Restore copies the days of events that the storage at storageDir lacks from the backup in backupDir. The events of a
+// day are stored in parts, which are immutable directories written by the storage engine. If no engine is running
 // (engine is nil), Restore also adds missing parts to existing days.
 //
 // Damaged items in the backup are reported, and do not prevent the rest from being restored.
@@ -33,13 +33,14 @@ func Restore(
 		return summary, fmt.Errorf("read the backup: %w", err)
 	}
 	for _, e := range entries {
-		// A directory is named after its day. An earlier backup of the same day that Backup has kept is named
-		// day.timestamp.
+		// Each directory of the backup is named after its day. If Backup has also kept an earlier backup of that day,
+		// its name is day.timestamp.
 		day, _, _ := strings.Cut(e.Name(), ".")
 		index, err := readDayIndex(filepath.Join(backupDir, e.Name()), storageName, day, vault)
 		if !e.IsDir() || errors.Is(err, fs.ErrNotExist) {
 			continue // an interrupted backup, or not a day
 		}
+		// A backup in the format of a newer release is not damaged, but this release cannot restore it.
 		if _, newer := errors.AsType[*format.NewerError](err); newer {
 			return summary, err
 		}
@@ -59,8 +60,9 @@ func Restore(
 			err = unpackDay(filepath.Join(backupDir, e.Name()), stagingDir, storageName, day, index, vault, &summary)
 		}
 		if err == nil {
-			// A day's sources are the storages that its events came from. Record the backup's sources for the day. If
-			// all of them are new to it (disjoint), the backup shares no event with the stored day.
+			// A day's sources are the storages that its events came from. Add the backup's sources to those of the
+			// stored day. disjoint is true if the stored day had none of them, so that it shares no event with the
+			// backup.
 			disjoint, err = addSources(storageDir, day, index.Sources)
 		}
 		if err == nil {
@@ -143,7 +145,7 @@ func overlaps(part, dayDir string, existingParts []string) bool {
 	})
 }
 
-// unpackDay decrypts the parts of a day into stagingDir. It leaves out damaged parts and reports them in out.
+// unpackDay decrypts the parts of a day into stagingDir. It leaves out damaged parts and reports them in summary.
 func unpackDay(
 	dayBackupDir, stagingDir, storageName, day string, index dayIndex, vault sealfile.Vault, summary *CopySummary,
 ) error {
@@ -185,6 +187,8 @@ func readEncrypted(path string, vault sealfile.Vault, purpose string) ([]byte, e
 	return io.ReadAll(r)
 }
 
+// unpackPart extracts the encrypted tar archive at path into destDir, and returns the total size of its files. purpose
+// must be the string with which the archive was encrypted. It binds the archive to its storage, day and part.
 func unpackPart(path, destDir string, vault sealfile.Vault, purpose string) (size int64, err error) {
 	f, err := os.Open(path)
 	if err != nil {

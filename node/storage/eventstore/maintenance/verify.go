@@ -31,7 +31,8 @@ type (
 
 var errManifest = errors.New("its manifest is not as the node signed it")
 
-// readManifest verifies the manifest of a day, and returns the digests of its parts by name.
+// readManifest verifies the manifest of a day, and returns the digests of its parts by name. It returns a nil map and
+// no error if the day has no manifest yet.
 func readManifest(dir, day string, verify VerifyFunc) (map[string]string, error) {
 	b, err := os.ReadFile(filepath.Join(dir, "manifests", day))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -242,6 +243,7 @@ func Quarantine(ctx context.Context, dir string, engine Engine, d Damage) (moved
 		}
 	}
 	partDir, name := filepath.Split(d.Part)
+	// The whole day is moved, so nothing remains to attach again.
 	if partDir == "indexdb/" {
 		movedTo = filepath.Join(quarantineDir, d.Day)
 		return movedTo, durable.Move(day, movedTo)
