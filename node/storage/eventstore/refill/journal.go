@@ -20,7 +20,7 @@ const (
 // round, which is one check of the replicas for one class of events.
 type resender struct {
 	*round
-	target  *replica
+	target  *storeCopy
 	batch   event.Batch
 	span    victorialogs.Span // the smallest span that covers the batch
 	missing event.Batch
@@ -30,7 +30,7 @@ type resender struct {
 // resendFromJournal sends target the events that it lacks, provided that the journal still has them. It considers only
 // the sequence numbers from span.First to before span.Next, and only the hours for which wanted returns true.
 func (r *round) resendFromJournal(
-	ctx context.Context, target *replica, span victorialogs.Span, wanted func(hour string) bool,
+	ctx context.Context, target *storeCopy, span victorialogs.Span, wanted func(hour string) bool,
 ) (sent uint64, err error) {
 	reader, err := r.Journal.Reader(wal.ReaderConfig{Class: &r.class})
 	if err != nil {

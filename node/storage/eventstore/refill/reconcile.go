@@ -49,7 +49,7 @@ func (e expectation) lacks(found hourCounts, foundTotal uint64, hour string) boo
 
 // isRetained reports whether an hour is still within the retention period, so that its events should exist.
 func (r *round) isRetained(hour string) bool {
-	for _, rep := range r.all {
+	for _, rep := range r.copies {
 		if hour < rep.pool.ExpiredBefore() {
 			return false
 		}
@@ -57,18 +57,18 @@ func (r *round) isRetained(hour string) bool {
 	return !r.state.Record.Expired(hour, r.Clock.Now())
 }
 
-// count flushes a replica, so that its newest rows are visible, and then counts its events in span by hour.
-func (r *round) count(ctx context.Context, rep *replica, span victorialogs.Span) (hourCounts, error) {
+// flushAndCount flushes a replica, so that its newest rows are visible, and then counts its events in span by hour.
+func (r *round) flushAndCount(ctx context.Context, rep *storeCopy, span victorialogs.Span) (hourCounts, error) {
 	if err := rep.store.Flush(ctx, r.class); err != nil {
 		return nil, err
 	}
 	return rep.store.CountByHour(ctx, span)
 }
 
-func (r *round) countSources(ctx context.Context, span victorialogs.Span) (map[*replica]hourCounts, error) {
-	found := map[*replica]hourCounts{}
+func (r *round) countSources(ctx context.Context, span victorialogs.Span) (map[*storeCopy]hourCounts, error) {
+	found := map[*storeCopy]hourCounts{}
 	for _, source := range r.sources {
-		hours, err := r.count(ctx, source, span)
+		hours, err := r.flushAndCount(ctx, source, span)
 		if err != nil {
 			return nil, err
 		}
@@ -78,7 +78,7 @@ func (r *round) countSources(ctx context.Context, span victorialogs.Span) (map[*
 }
 
 // highestCounts returns the highest count of each hour.
-func highestCounts(found map[*replica]hourCounts) hourCounts {
+func highestCounts(found map[*storeCopy]hourCounts) hourCounts {
 	highest := hourCounts{}
 	for _, hours := range found {
 		for hour, n := range hours {
@@ -100,7 +100,7 @@ func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expe
 		return nil, err
 	}
 	for _, target := range r.targets {
-		if target.suspicion == "" {
+		if target.suspectToken == "" {
 			continue
 		}
 		if err := r.refill(ctx, target, span, want, found); err != nil {
@@ -126,44 +126,44 @@ func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expe
 // refill sends target the acknowledged events that it lacks, first from the other replica and then from the journal.
 func (r *round) refill(
 	ctx context.Context,
-	target *replica,
+	target *storeCopy,
 	span victorialogs.Span,
 	want expectation,
-	found map[*replica]hourCounts,
+	found map[*storeCopy]hourCounts,
 ) error {
 	total := found[target].sum()
-	isShort := func(hour string) bool { return want.lacks(found[target], total, hour) && r.isRetained(hour) }
-	if _, err := r.copyHours(ctx, target, span, found, func(_ *replica, hour string) bool {
-		return isShort(hour)
+	mayLackEvents := func(hour string) bool { return want.lacks(found[target], total, hour) && r.isRetained(hour) }
+	if _, err := r.copyHours(ctx, target, span, found, func(_ *storeCopy, hour string) bool {
+		return mayLackEvents(hour)
 	}); err != nil {
 		return err
 	}
 	// Copying has updated found[target]. The closure above sees the new total too.
 	total = found[target].sum()
 	countedHours := slices.Collect(maps.Keys(want.hours))
-	isComplete := total >= want.total && !slices.ContainsFunc(countedHours, isShort)
+	isComplete := total >= want.total && !slices.ContainsFunc(countedHours, mayLackEvents)
 	if isComplete {
 		return nil
 	}
-	sent, err := r.resendFromJournal(ctx, target, span, isShort)
+	sent, err := r.resendFromJournal(ctx, target, span, mayLackEvents)
 	if err != nil || sent == 0 {
 		return err
 	}
 	r.Logger.Info("events were sent again from the journal", "class", r.state.Class, "copy", target.index+1,
 		"events", sent)
-	found[target], err = r.count(ctx, target, span)
+	found[target], err = r.flushAndCount(ctx, target, span)
 	return err
 }
 
 // equalizeReplicas fills each hour of a suspect target in which the other replica has more events.
 func (r *round) equalizeReplicas(
-	ctx context.Context, span victorialogs.Span, found map[*replica]hourCounts,
+	ctx context.Context, span victorialogs.Span, found map[*storeCopy]hourCounts,
 ) (copied uint64, err error) {
 	for _, target := range r.targets {
-		if target.suspicion == "" {
+		if target.suspectToken == "" {
 			continue
 		}
-		n, err := r.copyHours(ctx, target, span, found, func(source *replica, hour string) bool {
+		n, err := r.copyHours(ctx, target, span, found, func(source *storeCopy, hour string) bool {
 			return found[target][hour] < found[source][hour] && r.isRetained(hour)
 		})
 		if err != nil {
@@ -177,10 +177,10 @@ func (r *round) equalizeReplicas(
 // copyHours copies the events that target lacks in the wanted hours, newest first, and updates its counts.
 func (r *round) copyHours(
 	ctx context.Context,
-	target *replica,
+	target *storeCopy,
 	span victorialogs.Span,
-	found map[*replica]hourCounts,
-	wanted func(*replica, string) bool,
+	found map[*storeCopy]hourCounts,
+	wanted func(*storeCopy, string) bool,
 ) (copied uint64, err error) {
 	for _, source := range r.sources {
 		for _, hour := range slices.Backward(slices.Sorted(maps.Keys(found[source]))) {
@@ -199,26 +199,26 @@ func (r *round) copyHours(
 	}
 	r.Logger.Info("events were copied from the other copy", "class", r.state.Class, "copy", target.index+1,
 		"node", span.Node, "events", copied)
-	found[target], err = r.count(ctx, target, span)
+	found[target], err = r.flushAndCount(ctx, target, span)
 	return copied, err
 }
 
 // markShortReplicasSuspect marks each trusted target as suspect if it has fewer events than it had, or than the other
 // replica has. It then returns errStartOver, and the next round refills the target.
-func (r *round) markShortReplicasSuspect(want expectation, found map[*replica]hourCounts) error {
-	known := highestCounts(found)
+func (r *round) markShortReplicasSuspect(want expectation, found map[*storeCopy]hourCounts) error {
+	bestCounts := highestCounts(found)
 	for hour, counted := range want.hours {
-		known[hour] = max(known[hour], counted.Found)
+		bestCounts[hour] = max(bestCounts[hour], counted.Found)
 	}
 	var result error
 	for _, target := range r.targets {
-		short := found[target].sum() < want.total
-		for hour, n := range known {
-			if !short {
-				short = found[target][hour] < n && r.isRetained(hour)
+		lacksEvents := found[target].sum() < want.total
+		for hour, n := range bestCounts {
+			if !lacksEvents {
+				lacksEvents = found[target][hour] < n && r.isRetained(hour)
 			}
 		}
-		if !short || target.suspicion != "" {
+		if !lacksEvents || target.suspectToken != "" {
 			continue
 		}
 		if err := target.pool.MarkSuspect(); err != nil {
@@ -231,15 +231,15 @@ func (r *round) markShortReplicasSuspect(want expectation, found map[*replica]ho
 
 // otherNodes is a snapshot of the next sequence number of each of the site's other nodes.
 type otherNodes struct {
-	next map[string]uint64 // by site/node
-	seen time.Time
+	next    map[string]uint64 // by site/node
+	takenAt time.Time
 }
 
 // findOtherNodes lists the other nodes whose events are in the replicas. The result is empty unless the round is full
 // (it counts all events, not only new ones) and both replicas are reachable.
 func (r *round) findOtherNodes(ctx context.Context) (otherNodes, error) {
 	others := otherNodes{next: map[string]uint64{}}
-	if !r.full || len(r.sources) < 2 {
+	if !r.countAll || len(r.sources) < 2 {
 		return others, nil
 	}
 	for _, source := range r.sources {
@@ -247,11 +247,11 @@ func (r *round) findOtherNodes(ctx context.Context) (otherNodes, error) {
 		if err != nil {
 			return others, err
 		}
-		for node, next := range nodes {
-			others.next[node] = max(others.next[node], next)
+		for node, nextSequence := range nodes {
+			others.next[node] = max(others.next[node], nextSequence)
 		}
 	}
-	others.seen = time.Now()
+	others.takenAt = time.Now()
 	return others, nil
 }
 
@@ -261,7 +261,7 @@ func (r *round) findOtherNodes(ctx context.Context) (otherNodes, error) {
 // A current member of the site refills its own events, so a gap in them is only reported as an error here. The events
 // of nodes that have left the site are refilled by one chosen member (see ownsFormerNodes).
 func (r *round) checkOtherNodes(ctx context.Context, others otherNodes) error {
-	if len(others.next) > 0 && !task.Sleep(ctx, max(0, deliveryGrace-time.Since(others.seen))) {
+	if len(others.next) > 0 && !task.Sleep(ctx, max(0, deliveryGrace-time.Since(others.takenAt))) {
 		return context.Cause(ctx)
 	}
 	var result error
@@ -287,9 +287,9 @@ func (r *round) compareOnly(ctx context.Context, span victorialogs.Span) error {
 	}
 	for _, target := range r.targets {
 		// There are two replicas, and the source is the other one.
-		source := r.all[1-target.index]
+		source := r.copies[1-target.index]
 		for hour, n := range found[source] {
-			if target.suspicion == "" || found[target][hour] >= n || !r.isRetained(hour) {
+			if target.suspectToken == "" || found[target][hour] >= n || !r.isRetained(hour) {
 				continue
 			}
 			err := source.store.FindMissing(ctx, target.store, span.InHour(hour),

@@ -27,23 +27,23 @@ var (
 	errUnsettled = errors.New("the storage nodes are catching up with the journal")
 )
 
-// replica is a round's view of one copy of the store.
-type replica struct {
-	index     int
-	store     *victorialogs.Store
-	pool      *cluster.Pool
-	suspicion string // pool.Suspicion at the start of the round; "" if the copy was not suspect
+// storeCopy is a round's view of one copy of the store.
+type storeCopy struct {
+	index        int
+	store        *victorialogs.Store
+	pool         *cluster.Pool
+	suspectToken string // pool.Suspicion at the start of the round; "" if the copy was not suspect
 }
 
 // round is one check of one class of events. It counts the events in each copy, and refills suspect copies, that is, it
 // restores their missing events. The journal is the write-ahead log through which this node's events reach the copies.
 type round struct {
 	*checker
-	full bool // all events are counted, not only new ones
+	countAll bool // all events are counted, not only new ones
 
-	all     []*replica
-	sources []*replica // copies whose storage nodes are all up
-	targets []*replica // sources that are not behind the journal
+	copies  []*storeCopy
+	sources []*storeCopy // copies whose storage nodes are all up
+	targets []*storeCopy // sources that are not behind the journal
 	// exclusionErr is the reason why a copy is not a target. It is nil if all copies are targets.
 	exclusionErr error
 }
@@ -51,9 +51,9 @@ type round struct {
 func (c *checker) newRound() *round {
 	r := &round{checker: c}
 	for i, store := range c.Store.Copies {
-		rep := &replica{index: i, store: store, pool: c.Store.Pool(i, c.class)}
-		rep.suspicion = rep.pool.SuspectToken()
-		r.all = append(r.all, rep)
+		rep := &storeCopy{index: i, store: store, pool: c.Store.Pool(i, c.class)}
+		rep.suspectToken = rep.pool.SuspectToken()
+		r.copies = append(r.copies, rep)
 		if err := rep.pool.Unreachable(); err != nil {
 			r.exclusionErr = err
 			continue
@@ -71,15 +71,15 @@ func (c *checker) newRound() *round {
 // stateKey summarizes the state of the copies and the site's member nodes. That includes which other node, if any, has
 // reported that a copy lacks its events. When the key changes, a failed round is worth retrying.
 func (r *round) stateKey() string {
-	text := fmt.Sprint(len(r.sources), len(r.targets), r.Members())
+	key := fmt.Sprint(len(r.sources), len(r.targets), r.Members())
 	for _, rep := range r.targets {
-		text += rep.suspicion + r.Store.Router(r.class).ReportedBy(rep.index)
+		key += rep.suspectToken + r.Store.Router(r.class).ReportedBy(rep.index)
 	}
-	return text
+	return key
 }
 
 func (r *round) hasSuspect() bool {
-	return slices.ContainsFunc(r.targets, func(rep *replica) bool { return rep.suspicion != "" })
+	return slices.ContainsFunc(r.targets, func(rep *storeCopy) bool { return rep.suspectToken != "" })
 }
 
 // run counts, refills suspect copies, and records the result.
@@ -87,7 +87,7 @@ func (r *round) run(ctx context.Context) error {
 	if len(r.targets) == 0 {
 		return r.exclusionErr
 	}
-	r.full = r.full || r.hasSuspect()
+	r.countAll = r.countAll || r.hasSuspect()
 	// Mark all inserts of this round as replacements for lost events.
 	ctx = cluster.Refilling(ctx)
 	// The store also holds events that other nodes received. Those are checked after this node's own events.
@@ -110,7 +110,7 @@ func (r *round) run(ctx context.Context) error {
 		return err
 	}
 	for _, rep := range r.sources {
-		if rep.pool.SuspectToken() != rep.suspicion {
+		if rep.pool.SuspectToken() != rep.suspectToken {
 			return errStartOver
 		}
 	}
@@ -135,15 +135,15 @@ func (r *round) run(ctx context.Context) error {
 func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 	var acceptedBySuspects uint64
 	for _, target := range r.targets {
-		if target.suspicion != "" {
+		if target.suspectToken != "" {
 			acceptedBySuspects = max(acceptedBySuspects, r.Pump.Progress(target.index, r.class).Delivered)
 		}
 	}
 	lastMark := r.state.Record.Mark
-	_, stored := r.Pump.Settled(r.class)
+	_, acknowledged := r.Pump.Settled(r.class)
 	// stored and Mark.Stored count the events that the store has acknowledged. If the count has fallen since the last
 	// mark, the journal was replaced, and the last mark does not apply to the new journal.
-	newJournal := stored < lastMark.Stored
+	newJournal := acknowledged < lastMark.Stored
 	ctx, cancel := context.WithTimeoutCause(ctx, settleTimeout, errUnsettled)
 	defer cancel()
 	for {
@@ -179,11 +179,11 @@ func (r *round) oldestSettled() wal.Position {
 	return oldest
 }
 
-// counter adapts a function to counts.Counter.
-type counter func(first, next uint64) (map[string]uint64, error)
+// counterFunc adapts a function to counts.Counter.
+type counterFunc func(first, next uint64) (map[string]uint64, error)
 
 // Count implements counts.Counter.
-func (c counter) Count(_ context.Context, _ string, first, next uint64) (map[string]uint64, error) {
+func (c counterFunc) Count(_ context.Context, _ string, first, next uint64) (map[string]uint64, error) {
 	return c(first, next)
 }
 
@@ -192,7 +192,7 @@ func (c counter) Count(_ context.Context, _ string, first, next uint64) (map[str
 func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Record, error) {
 	record := r.state.Record
 	lastMark := record.Mark
-	for _, rep := range r.all {
+	for _, rep := range r.copies {
 		record.ExpiredBefore = max(record.ExpiredBefore, rep.pool.ExpiredBefore())
 	}
 	span := func(first, next uint64) victorialogs.Span {
@@ -200,7 +200,7 @@ func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Re
 	}
 	// Count the events between the two marks. reconcile refills a span in the suspect copies, and returns its event
 	// count for each hour.
-	err := record.Advance(ctx, counter(func(first, next uint64) (map[string]uint64, error) {
+	err := record.Advance(ctx, counterFunc(func(first, next uint64) (map[string]uint64, error) {
 		var want expectation
 		// The expected total is known only for the exact span between the two marks.
 		if first == lastMark.Next && next == mark.Next && mark.Stored > lastMark.Stored {
@@ -208,11 +208,11 @@ func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Re
 		}
 		return r.reconcile(ctx, span(first, next), want)
 	}), mark)
-	if err != nil || !r.full {
+	if err != nil || !r.countAll {
 		return record, err
 	}
 	// Count all earlier events again, and expect the counts that were recorded for each hour.
-	err = record.Recount(ctx, counter(func(first, next uint64) (map[string]uint64, error) {
+	err = record.Recount(ctx, counterFunc(func(first, next uint64) (map[string]uint64, error) {
 		return r.reconcile(ctx, span(first, next), expectation{hours: record.Days})
 	}), mark.At)
 	return record, err
@@ -238,7 +238,7 @@ func (r *round) commit(record counts.Record) error {
 		}
 	}
 	if len(lost) > 0 {
-		if len(r.sources) < len(r.all) {
+		if len(r.sources) < len(r.copies) {
 			return r.exclusionErr
 		}
 		r.OnLoss(r.class, lost)
@@ -251,11 +251,11 @@ func (r *round) commit(record counts.Record) error {
 
 // clearSuspects marks the refilled copies as trusted, so that their search results count as complete again.
 func (r *round) clearSuspects(ctx context.Context) error {
-	if len(r.sources) < len(r.all) { // the other copy may have events that this node has never counted
+	if len(r.sources) < len(r.copies) { // the other copy may have events that this node has never counted
 		return r.exclusionErr
 	}
 	for _, target := range r.targets {
-		if target.suspicion == "" {
+		if target.suspectToken == "" {
 			continue
 		}
 		if r.class == event.ClassAlert {
@@ -263,7 +263,7 @@ func (r *round) clearSuspects(ctx context.Context) error {
 				return err
 			}
 		}
-		if err := target.pool.ClearSuspect(target.suspicion); err != nil {
+		if err := target.pool.ClearSuspect(target.suspectToken); err != nil {
 			return err
 		}
 		r.Logger.Info("the storage nodes have been checked", "class", r.state.Class, "copy", target.index+1)

@@ -110,11 +110,11 @@ func New(cfg Config) (*Service, error) {
 func (s *Service) Run(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	all := task.Group{Stop: cancel}
+	tasks := task.Group{Stop: cancel}
 	for _, c := range s.classes {
-		all.Go(func() { c.run(ctx) })
+		tasks.Go(func() { c.run(ctx) })
 	}
-	all.Wait()
+	tasks.Wait()
 }
 
 // Request schedules a check of all events. State.Pending is true until it has finished.
@@ -141,7 +141,7 @@ func (s *Service) States() []State {
 func (c *checker) run(ctx context.Context) {
 	retry := task.Backoff{First: 2 * time.Second, Max: maxRetryDelay}
 	var retryAt time.Time
-	var lastKey string
+	var lastStateKey string
 	for task.Sleep(ctx, pollInterval) {
 		c.mu.Lock()
 		requested := c.checkRequested
@@ -152,19 +152,19 @@ func (c *checker) run(ctx context.Context) {
 		// A round is one check of this class. If the copies or the site's members have changed since the last poll, a
 		// failed round is worth retrying at once.
 		r := c.newRound()
-		if key := r.stateKey(); key != lastKey {
-			lastKey = key
+		if key := r.stateKey(); key != lastStateKey {
+			lastStateKey = key
 			retryAt = time.Time{}
 			retry.Reset()
 		}
-		r.full = requested || c.isRecountDue()
+		r.countAll = requested || c.isRecountDue()
 		// A requested round runs at once. Any other waits for the retry delay, and needs a reason: a recount or count
 		// that is due, an earlier failure, or a copy that is suspected of lacking events.
 		if !requested {
 			if time.Now().Before(retryAt) {
 				continue
 			}
-			hasReason := r.full || failed || r.hasSuspect() || c.isCountDue()
+			hasReason := r.countAll || failed || r.hasSuspect() || c.isCountDue()
 			if !hasReason {
 				continue
 			}
@@ -172,7 +172,7 @@ func (c *checker) run(ctx context.Context) {
 		err := r.run(ctx)
 		for errors.Is(err, errStartOver) {
 			r = c.newRound()
-			r.full = true
+			r.countAll = true
 			err = r.run(ctx)
 		}
 		if ctx.Err() != nil {
