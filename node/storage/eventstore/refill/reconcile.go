@@ -14,15 +14,16 @@ import (
 )
 
 const (
-	// maxCopyPasses limits the passes that copy events between the two replicas of the event store. It allows for each
-	// replica having events that the other lacks, and for a last pass that finds nothing to do.
+	// maxCopyPasses limits the passes that copy events between the two replicas of the event store. Two passes are
+	// needed if each replica has events that the other lacks. The third pass confirms that nothing is left to copy.
 	maxCopyPasses = 3
 	// deliveryGrace is how long to wait before comparing the events of other nodes. Such a node may have written an
 	// event to one replica and be about to write it to the other.
 	deliveryGrace = 3 * time.Second
 )
 
-// hourCounts is a number of events for each hour.
+// hourCounts maps an hour to its number of events. An hour is a timestamp in victorialogs.HourLayout, so comparing the
+// strings compares the times.
 type hourCounts map[string]uint64
 
 func (h hourCounts) sum() (total uint64) {
@@ -32,22 +33,28 @@ func (h hourCounts) sum() (total uint64) {
 	return total
 }
 
-// expectation is the expected number of events in a span of sequence numbers. For new events, only the total that the
-// store acknowledged is known. For events that were counted before, hours holds two numbers for each hour: the events
-// that were acknowledged, and those found at the last count. (The type counts.Day serves for hours too.) The zero value
-// expects nothing.
+// expectation is the expected number of events in a span, which is a range of the sequence numbers that one node's
+// event journal assigns. The zero value expects nothing.
+//
+// For new events, only total is known: the number that the store has acknowledged. For events that were counted before,
+// hours holds two numbers per hour. Acknowledged is the number of events that the store accepted, and Found is the
+// number present at the last count. (Despite its name, counts.Day also serves for hours.)
 type expectation struct {
 	total uint64
 	hours map[string]counts.Day
 }
 
-// lacks reports whether an hour may lack acknowledged events. foundTotal is the sum of found. If it is below the
-// expected total, events may be missing from any hour.
+// lacks reports whether a replica with the counts found may lack acknowledged events in an hour. foundTotal is the sum
+// of found. If that sum is below the expected total, events may be missing from any hour.
 func (e expectation) lacks(found hourCounts, foundTotal uint64, hour string) bool {
 	return foundTotal < e.total || found[hour] < e.hours[hour].Acknowledged
 }
 
-// isRetained reports whether an hour is still within the retention period, so that its events should exist.
+// isRetained reports whether an hour is still within the retention period, so that its events should exist. An hour
+// that has expired in either replica is not retained.
+//
+// The receiver, a round, is one check of one class of events in both replicas (r.all). Its sources are the replicas
+// that are reachable. Its targets are the sources that have caught up with the event journal.
 func (r *round) isRetained(hour string) bool {
 	for _, rep := range r.copies {
 		if hour < rep.pool.ExpiredBefore() {
@@ -88,12 +95,11 @@ func highestCounts(found map[*storeCopy]hourCounts) hourCounts {
 	return highest
 }
 
-// reconcile restores the missing events in a span of sequence numbers, and returns the highest resulting count of each
-// hour.
+// reconcile restores the missing events in a span, and returns the highest resulting count of each hour.
 //
-// A round is one check of one class of events. Its sources are the reachable replicas, and its targets are the sources
-// that have caught up with the event journal. A target whose suspicion field is set is suspect: it may lack events, and
-// is refilled. The other targets are trusted and are not refilled.
+// It refills only the suspect targets. A target is suspect if it was marked as possibly lacking events before the round
+// began, in which case its suspicion field is not empty. The other targets are trusted. If a trusted target turns out
+// to lack events, it is marked as suspect for the next round.
 func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expectation) (hourCounts, error) {
 	found, err := r.countSources(ctx, span)
 	if err != nil {
@@ -174,7 +180,8 @@ func (r *round) equalizeReplicas(
 	return copied, nil
 }
 
-// copyHours copies the events that target lacks in the wanted hours, newest first, and updates its counts.
+// copyHours copies the events that target lacks from the other replica, newest hour first. It copies only the hours for
+// which wanted, given the source replica and the hour, returns true. It then updates the target's counts in found.
 func (r *round) copyHours(
 	ctx context.Context,
 	target *storeCopy,
@@ -203,8 +210,9 @@ func (r *round) copyHours(
 	return copied, err
 }
 
-// markShortReplicasSuspect marks each trusted target as suspect if it has fewer events than it had, or than the other
-// replica has. It then returns errStartOver, and the next round refills the target.
+// markShortReplicasSuspect marks each trusted target as suspect if it has fewer events than expected, than it had at
+// the last count, or than the other replica has. If it marks any target, it returns errStartOver, and the next round
+// refills that target.
 func (r *round) markShortReplicasSuspect(want expectation, found map[*storeCopy]hourCounts) error {
 	bestCounts := highestCounts(found)
 	for hour, counted := range want.hours {
@@ -292,6 +300,7 @@ func (r *round) compareOnly(ctx context.Context, span victorialogs.Span) error {
 			if target.suspectToken == "" || found[target][hour] >= n || !r.isRetained(hour) {
 				continue
 			}
+			// FindMissing calls the function only if the target lacks events, and then returns the function's error.
 			err := source.store.FindMissing(ctx, target.store, span.InHour(hour),
 				func(victorialogs.Span, map[uint64]bool) error {
 					return fmt.Errorf("the storage nodes do not have all events of node %s yet", span.Node)

@@ -16,9 +16,10 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// settleTimeout is how long a round waits for the events that a suspect copy has accepted to become settled. A copy is
-// one replica of the event store. It is suspect while it may lack events. An event is settled once it is on the copy's
-// disks.
+// settleTimeout is how long a round waits for the events that a suspect copy has accepted to become settled.
+//
+// The event store is kept in one or two copies. A copy is suspect while it may lack events. A copy first accepts an
+// event into memory. The event is settled once it is on the copy's disks.
 const settleTimeout = 2 * time.Minute
 
 var (
@@ -32,18 +33,21 @@ type storeCopy struct {
 	index        int
 	store        *victorialogs.Store
 	pool         *cluster.Pool
-	suspectToken string // pool.Suspicion at the start of the round; "" if the copy was not suspect
+	suspectToken string // pool.SuspectToken at the start of the round; "" if the copy was not suspect
 }
 
 // round is one check of one class of events. It counts the events in each copy, and refills suspect copies, that is, it
 // restores their missing events. The journal is the write-ahead log through which this node's events reach the copies.
+//
+// The result of a round is a counts.Record. For each hour, the record holds how many events the store has acknowledged
+// and how many were found.
 type round struct {
 	*checker
 	countAll bool // all events are counted, not only new ones
 
 	copies  []*storeCopy
-	sources []*storeCopy // copies whose storage nodes are all up
-	targets []*storeCopy // sources that are not behind the journal
+	sources []*storeCopy // copies whose storage nodes are all up, so that events can be read from them
+	targets []*storeCopy // sources that have caught up with the journal, so that they can be checked and refilled
 	// exclusionErr is the reason why a copy is not a target. It is nil if all copies are targets.
 	exclusionErr error
 }
@@ -126,8 +130,8 @@ func (r *round) run(ctx context.Context) error {
 	return r.exclusionErr
 }
 
-// awaitSettled waits until events can be counted, and returns a mark, which is the journal position up to which to
-// count.
+// awaitSettled waits until events can be counted, and returns a mark. A mark holds the journal position up to which to
+// count (Next), and the number of earlier events that the store has acknowledged (Stored).
 //
 // All events before the mark are settled in every target. The pump, which delivers the journal to the store, will
 // therefore not send them again. The mark also lies after all events that a suspect copy has accepted and may have
@@ -136,13 +140,14 @@ func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 	var acceptedBySuspects uint64
 	for _, target := range r.targets {
 		if target.suspectToken != "" {
+			// Progress.Delivered counts the events that the copy has accepted, including those that are not settled.
 			acceptedBySuspects = max(acceptedBySuspects, r.Pump.Progress(target.index, r.class).Delivered)
 		}
 	}
 	lastMark := r.state.Record.Mark
 	_, acknowledged := r.Pump.Settled(r.class)
-	// stored and Mark.Stored count the events that the store has acknowledged. If the count has fallen since the last
-	// mark, the journal was replaced, and the last mark does not apply to the new journal.
+	// If the number of acknowledged events has fallen since the last mark, the journal was replaced. The last mark does
+	// not apply to the new journal.
 	newJournal := acknowledged < lastMark.Stored
 	ctx, cancel := context.WithTimeoutCause(ctx, settleTimeout, errUnsettled)
 	defer cancel()
@@ -152,7 +157,8 @@ func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 			return counts.Mark{Next: settled.Next, Stored: settled.Delivered, At: r.Clock.Now()}, nil
 		}
 		// Wait until the settled position covers both the events that suspect copies have accepted and the last mark.
-		// TotalsBefore counts, for each class, the journal's events before that position.
+		// TotalsBefore counts, for each class, the journal's events before that position. settled.Delivered counts
+		// those that the store has acknowledged, as Mark.Stored does.
 		coversAccepted := settled.TotalsBefore[r.class] >= acceptedBySuspects
 		coversLastMark := settled.Delivered >= lastMark.Stored
 		if coversAccepted && coversLastMark {
@@ -179,7 +185,8 @@ func (r *round) oldestSettled() wal.Position {
 	return oldest
 }
 
-// counterFunc adapts a function to counts.Counter.
+// counterFunc adapts a function to counts.Counter. The function counts, for each hour, the events whose sequence
+// numbers are in [first, next).
 type counterFunc func(first, next uint64) (map[string]uint64, error)
 
 // Count implements counts.Counter.
@@ -187,8 +194,8 @@ func (c counterFunc) Count(_ context.Context, _ string, first, next uint64) (map
 	return c(first, next)
 }
 
-// countOwnEvents counts and refills the events that this node received: those since the last mark and, in a full round,
-// all earlier ones. It returns the updated record.
+// countOwnEvents counts and refills the events that this node received: those since the last mark and, if r.countAll is
+// set, all earlier ones. It returns the updated record.
 func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Record, error) {
 	record := r.state.Record
 	lastMark := record.Mark
@@ -211,7 +218,8 @@ func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Re
 	if err != nil || !r.countAll {
 		return record, err
 	}
-	// Count all earlier events again, and expect the counts that were recorded for each hour.
+	// Count all earlier events again, and expect the recorded counts. Despite its name, record.Days is keyed by hour
+	// here.
 	err = record.Recount(ctx, counterFunc(func(first, next uint64) (map[string]uint64, error) {
 		return r.reconcile(ctx, span(first, next), expectation{hours: record.Days})
 	}), mark.At)
@@ -258,6 +266,7 @@ func (r *round) clearSuspects(ctx context.Context) error {
 		if target.suspectToken == "" {
 			continue
 		}
+		// Alerts are also kept in the site's ledger, from which RefillAlerts sends them to the copy again.
 		if r.class == event.ClassAlert {
 			if err := r.RefillAlerts(ctx, target.index); err != nil {
 				return err

@@ -49,7 +49,8 @@ type Config struct {
 }
 
 // Service checks the copies (replicas) of the event store for every class of events, and refills them with the events
-// that they have lost.
+// that they have lost. It finds losses by counting the events in each copy. A count covers only the new events, and a
+// recount covers all of them.
 type Service struct{ classes []*checker }
 
 // State is the result of the checks of one class. Record holds the expected event counts, and is saved on disk.
@@ -82,9 +83,9 @@ func New(cfg Config) (*Service, error) {
 		if err != nil {
 			cfg.Logger.Error("the counts of stored events are damaged and begin anew", "error", err)
 		}
-		// If the saved record is missing or belongs to another node, start a new one. Its Mark is the journal position
-		// from which the next count starts: Next is a sequence number, and Stored is the number of events before it
-		// that the store has acknowledged.
+		// If the saved record is missing or belongs to another node, start a new one. Its Mark is the point in the
+		// journal at which the next count starts. Mark.Next is the sequence number at that point. Mark.Stored is the
+		// number of earlier events that the store has acknowledged.
 		if record.Node != cfg.Node {
 			next, stored := cfg.Pump.Settled(c.class)
 			record = counts.Record{
@@ -98,6 +99,8 @@ func New(cfg Config) (*Service, error) {
 			return nil, err
 		}
 		c.state.Record = record
+		// Tell the store's router which copies still wait for events from the journal, and which nodes belong to the
+		// site.
 		router := cfg.Store.Router(c.class)
 		router.Behind = func(copyIndex int) bool { return cfg.Pump.Progress(copyIndex, c.class).Behind }
 		router.IsMember = func(node string) bool { return slices.Contains(cfg.Members(), node) }
@@ -170,6 +173,7 @@ func (c *checker) run(ctx context.Context) {
 			}
 		}
 		err := r.run(ctx)
+		// If a copy became suspect during the round, the counts prove nothing. Start again with a recount.
 		for errors.Is(err, errStartOver) {
 			r = c.newRound()
 			r.countAll = true
@@ -219,7 +223,8 @@ func (c *checker) isRecountDue() bool {
 	return router.ReportedBy(0) != "" || router.ReportedBy(1) != ""
 }
 
-// ownsFormerNodes reports whether this node refills the events of nodes that have left the site.
+// ownsFormerNodes reports whether this node refills the events of nodes that have left the site. That task falls to the
+// member whose name sorts first.
 func (c *checker) ownsFormerNodes() bool {
 	members := c.Members()
 	return len(members) > 0 && slices.Min(members) == c.Node
