@@ -113,7 +113,7 @@ func New(cfg Config) (*Pump, error) {
 
 func (p *Pump) addFeeder(engine Engine, c event.Class, readerName string) (*feeder, error) {
 	// Pins makes the journal retain events until this reader has acknowledged them.
-	r, err := p.cfg.Journal.Reader(wal.ReaderConfig{Name: readerName, Class: &c, Pins: true})
+	r, err := p.cfg.Journal.Reader(wal.ReaderConfig{Name: readerName, Class: &c, PinsEvents: true})
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,7 @@ import (
 func (j *Journal) Commit(ctx context.Context) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	for want := j.next; j.flushed < want; {
+	for want := j.nextSequence; j.flushed < want; {
 		if j.flushErr != nil {
 			return j.flushErr
 		}
@@ -40,7 +40,7 @@ func (j *Journal) Commit(ctx context.Context) error {
 // flush syncs everything written so far to disk. The caller holds mu, which flush releases while it syncs.
 func (j *Journal) flush() {
 	j.flushDone = make(chan struct{})
-	end := j.next
+	end := j.nextSequence
 	var open []*segment
 	var files []*os.File // they stay open, because only a flush closes them
 	syncDir := false

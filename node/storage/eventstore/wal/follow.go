@@ -54,9 +54,9 @@ type follower struct {
 	codec batchCodec
 	batch event.Batch
 
-	file   *os.File
-	first  uint64
-	offset int64
+	file         *os.File
+	segmentStart uint64
+	offset       int64
 }
 
 func (f *follower) close() {
@@ -73,35 +73,35 @@ func (f *follower) open(s *segment) error {
 	}
 	f.close()
 	f.file = file
-	f.first = s.first
+	f.segmentStart = s.first
 	f.offset = 0
 	return nil
 }
 
 // seekToLast moves to the oldest of the newest batches that together hold the given number of events.
 func (f *follower) seekToLast(remaining uint64) error {
-	list, err := listSegments(f.dir)
-	for i := len(list) - 1; i >= 0 && err == nil; i-- {
-		if err = f.open(list[i]); err != nil {
+	segments, err := listSegments(f.dir)
+	for i := len(segments) - 1; i >= 0 && err == nil; i-- {
+		if err = f.open(segments[i]); err != nil {
 			return err
 		}
 		var offsets []int64
 		var eventCounts []uint64
-		r := segmentFile{ReaderAt: f.file, segment: f.first, size: list[i].size}
+		r := segmentFile{ReaderAt: f.file, segment: f.segmentStart, size: segments[i].size}
 		// List the segment's batches, which leaves f.offset after the last one.
-		var at int64
+		var searchFrom int64
 		for {
-			h, found, err := r.find(at)
+			h, headerOffset, err := r.find(searchFrom)
 			if errors.Is(err, io.EOF) {
 				break
 			}
 			if err != nil {
 				return err
 			}
-			at = found + headerBytes + int64(h.size)
-			offsets = append(offsets, found)
+			searchFrom = headerOffset + headerBytes + int64(h.size)
+			offsets = append(offsets, headerOffset)
 			eventCounts = append(eventCounts, h.events.Sum())
-			f.offset = at
+			f.offset = searchFrom
 		}
 		// Step back from the end of the segment, one batch at a time, until enough events follow the offset.
 		for batch := len(offsets) - 1; batch >= 0 && remaining > 0; batch-- {
@@ -118,13 +118,13 @@ func (f *follower) seekToLast(remaining uint64) error {
 // emitNext emits the available batches of the current segment and then opens the next segment. It returns io.EOF when
 // there is nothing more to read yet.
 func (f *follower) emitNext() error {
-	list, err := listSegments(f.dir)
+	segments, err := listSegments(f.dir)
 	if err != nil {
 		return err
 	}
 	var next *segment
-	for _, s := range list {
-		if s.first > f.first {
+	for _, s := range segments {
+		if s.first > f.segmentStart {
 			next = s
 			break
 		}
@@ -134,7 +134,7 @@ func (f *follower) emitNext() error {
 		if err != nil {
 			return err
 		}
-		r := segmentFile{ReaderAt: f.file, segment: f.first, size: info.Size()}
+		r := segmentFile{ReaderAt: f.file, segment: f.segmentStart, size: info.Size()}
 		finished := next != nil // nothing is added to a segment once a newer one exists
 		for err == nil {
 			var h header

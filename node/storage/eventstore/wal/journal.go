@@ -56,17 +56,17 @@ type Journal struct {
 	cfg    Config
 	codecs sync.Pool // *batchCodec
 
-	mu       sync.Mutex
-	segments []*segment // oldest first; only the last is written to, and only if this process created it
-	next     uint64     // the next event's sequence number
-	total    Totals     // events accepted since the journal was created
-	bytes    int64      // allocated on disk
-	readers  map[*Reader]bool
-	changed  chan struct{} // closed and replaced when there is new data or free space
-	dropped  map[string]uint64
-	fullErr  error // why the last batch was rejected; nil if it was accepted
-	flushErr error // set by a failed flush; no more events are accepted
-	closed   bool
+	mu           sync.Mutex
+	segments     []*segment // oldest first; only the last is written to, and only if this process created it
+	nextSequence uint64     // the next event's sequence number
+	total        Totals     // events accepted since the journal was created
+	bytes        int64      // allocated on disk
+	readers      map[*Reader]bool
+	changed      chan struct{} // closed and replaced when there is new data or free space
+	dropped      map[string]uint64
+	lastWriteErr error // why the last batch was rejected; nil if it was accepted
+	flushErr     error // set by a failed flush; no more events are accepted
+	closed       bool
 
 	flushed   uint64        // all events below this sequence number are on disk
 	flushDone chan struct{} // closed when the current flush ends; nil if none is running
@@ -100,8 +100,8 @@ func Open(cfg Config) (*Journal, error) {
 	}
 	// Skip ahead so that no sequence number is used twice: by at least restartSequenceGap, and at least to the current
 	// time in microseconds.
-	j.next = max(j.next+restartSequenceGap, uint64(time.Now().UnixMicro()))
-	j.flushed = j.next
+	j.nextSequence = max(j.nextSequence+restartSequenceGap, uint64(time.Now().UnixMicro()))
+	j.flushed = j.nextSequence
 	return j, nil
 }
 
@@ -109,7 +109,7 @@ func Open(cfg Config) (*Journal, error) {
 // first, it returns ctx's error and nothing was written. The caller may reuse the batch afterwards.
 func (j *Journal) Append(ctx context.Context, b *event.Batch) error {
 	for {
-		changed, err := j.put(b)
+		changed, err := j.tryAppend(b)
 		if !errors.Is(err, ErrFull) {
 			return err
 		}
@@ -124,7 +124,7 @@ func (j *Journal) Append(ctx context.Context, b *event.Batch) error {
 // Offer is the non-blocking form of Append, and reports whether the batch was written. Otherwise its events are dropped
 // and counted by kind.
 func (j *Journal) Offer(b *event.Batch) bool {
-	_, err := j.put(b)
+	_, err := j.tryAppend(b)
 	if err == nil {
 		return true
 	}
@@ -152,9 +152,9 @@ func (j *Journal) countDroppedLocked(kind string, n uint64) {
 	j.dropped[kind] += n
 }
 
-// put encodes a batch without holding the lock, and then writes it under the lock. If the journal is full, changed is
+// tryAppend encodes a batch without holding the lock, and then writes it under the lock. If the journal is full, changed is
 // closed when it is worth retrying.
-func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
+func (j *Journal) tryAppend(b *event.Batch) (changed <-chan struct{}, err error) {
 	if b.Len() == 0 {
 		return nil, nil
 	}
@@ -172,19 +172,19 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 	if j.flushErr != nil {
 		return nil, j.flushErr
 	}
-	h.first, h.totalsBefore = j.next, j.total
-	wasAccepting := j.fullErr == nil
-	j.fullErr = j.write(&h, codec.packed)
-	if j.fullErr != nil {
+	h.first, h.totalsBefore = j.nextSequence, j.total
+	wasAccepting := j.lastWriteErr == nil
+	j.lastWriteErr = j.write(&h, codec.packed)
+	if j.lastWriteErr != nil {
 		if wasAccepting {
-			j.wake() // wake Run, which may be asleep, so that it starts polling for free disk space
+			j.notifyChanged() // wake Run, which may be asleep, so that it starts polling for free disk space
 		}
-		return j.changed, j.fullErr
+		return j.changed, j.lastWriteErr
 	}
 	// Give the batch's events their sequence numbers, starting with h.first.
 	b.Number(h.first)
-	j.next, j.total = h.next(), j.total.plus(h.events)
-	j.wake()
+	j.nextSequence, j.total = h.next(), j.total.plus(h.events)
+	j.notifyChanged()
 	return nil, nil
 }
 
@@ -209,8 +209,8 @@ func (j *Journal) write(h *header, record []byte) error {
 	return fmt.Errorf("write to the event journal: %w", err)
 }
 
-// wake notifies all goroutines that wait on j.changed.
-func (j *Journal) wake() {
+// notifyChanged notifies all goroutines that wait on j.changed.
+func (j *Journal) notifyChanged() {
 	close(j.changed)
 	j.changed = make(chan struct{})
 }
@@ -224,7 +224,7 @@ func (j *Journal) Run(ctx context.Context) error {
 		}
 		j.mu.Lock()
 		changed := j.changed
-		idle := j.flushed == j.next && j.fullErr == nil
+		idle := j.flushed == j.nextSequence && j.lastWriteErr == nil
 		j.mu.Unlock()
 		if idle {
 			select {
@@ -241,9 +241,9 @@ func (j *Journal) Run(ctx context.Context) error {
 		}
 		_ = j.Commit(ctx) // Stats reports a failed flush; the node keeps running
 		j.mu.Lock()
-		if j.fullErr != nil {
+		if j.lastWriteErr != nil {
 			// Let blocked Append calls retry, because disk space may have been freed in the meantime.
-			j.wake()
+			j.notifyChanged()
 		}
 		j.mu.Unlock()
 	}
@@ -257,7 +257,7 @@ func (j *Journal) Close() error {
 		return nil
 	}
 	j.closed = true
-	j.wake()
+	j.notifyChanged()
 	j.mu.Unlock()
 	err := j.Commit(context.Background())
 	j.mu.Lock()
@@ -288,7 +288,7 @@ func (j *Journal) Stats() Stats {
 	defer j.mu.Unlock()
 	st := Stats{
 		Accepted: j.total,
-		Next:     j.next,
+		Next:     j.nextSequence,
 		Bytes:    j.bytes,
 		BytesMax: j.cfg.BytesMax,
 		Segments: len(j.segments),
@@ -296,7 +296,7 @@ func (j *Journal) Stats() Stats {
 		Err:      j.flushErr,
 	}
 	if st.Err == nil {
-		st.Err = j.fullErr
+		st.Err = j.lastWriteErr
 	}
 	for i, s := range j.segments { // a segment is pinned if a reader still needs any event before the segment's end
 		end := j.total

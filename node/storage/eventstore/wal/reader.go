@@ -39,7 +39,7 @@ type ReaderConfig struct {
 	Name       string       // names its position file; "" = the position is not saved
 	Class      *event.Class // only events of this class; nil = all
 	NoTraffic  bool         // if Class is nil: only logs and alerts
-	Pins       bool         // unsettled events are never removed; the journal fills up instead
+	PinsEvents bool         // unsettled events are never removed; the journal fills up instead
 	StartAtEnd bool         // without a saved position, start at the next new event instead of the oldest
 }
 
@@ -89,7 +89,7 @@ func (r *Reader) register(found bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if !found {
-		r.settled = Position{Next: j.next, TotalsBefore: j.total}
+		r.settled = Position{Next: j.nextSequence, TotalsBefore: j.total}
 		if !r.cfg.StartAtEnd {
 			if len(j.segments) > 0 {
 				r.settled = Position{Next: j.segments[0].first, TotalsBefore: j.segments[0].totalsBefore}
@@ -128,7 +128,7 @@ func readPositions(dir string) ([]Position, error) {
 // the counts of the events accepted before it. The caller holds mu.
 func (j *Journal) isPinned(totalsBefore Totals) bool {
 	for r := range j.readers {
-		if r.cfg.Pins && r.countSelected(r.settled.TotalsBefore) < r.countSelected(totalsBefore) {
+		if r.cfg.PinsEvents && r.countSelected(r.settled.TotalsBefore) < r.countSelected(totalsBefore) {
 			return true
 		}
 	}
@@ -158,7 +158,7 @@ func (r *Reader) selectsClass(c event.Class) bool {
 func (r *Reader) Next(ctx context.Context, b *event.Batch) (Position, error) {
 	for {
 		b.Reset()
-		h, changed, err := r.readRecord(b)
+		recordHeader, changed, err := r.readRecord(b)
 		switch {
 		case err != nil:
 			return Position{}, fmt.Errorf("read the event journal: %w", err)
@@ -169,7 +169,7 @@ func (r *Reader) Next(ctx context.Context, b *event.Batch) (Position, error) {
 			case <-changed:
 			}
 		case b.Len() > 0:
-			return r.advancePast(h, true), nil
+			return r.advancePast(recordHeader, true), nil
 		}
 	}
 }
@@ -230,10 +230,10 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 func (r *Reader) advancePast(h *header, toConsumer bool) Position {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
-	accepted := r.countSelected(h.totalsBefore)
-	passed := r.countSelected(r.current.TotalsBefore)
-	if accepted > passed {
-		r.current.Missed += accepted - passed
+	selectedBeforeRecord := r.countSelected(h.totalsBefore)
+	selectedAtPosition := r.countSelected(r.current.TotalsBefore)
+	if selectedBeforeRecord > selectedAtPosition {
+		r.current.Missed += selectedBeforeRecord - selectedAtPosition
 	}
 	r.current.Next, r.current.TotalsBefore = h.next(), h.totalsBefore.plus(h.events)
 	switch {
@@ -313,7 +313,7 @@ func (r *Reader) Acknowledge(at Position, delivered, refused uint64) error {
 	at.Refused = r.settled.Refused + refused
 	at.InFlightLimit = r.settled.InFlightLimit
 	r.settled = at
-	r.j.wake() // segments may have become removable
+	r.j.notifyChanged() // segments may have become removable
 	r.j.mu.Unlock()
 	return r.save(at)
 }
@@ -389,7 +389,7 @@ func (r *Reader) Close() error {
 	r.j.mu.Lock()
 	delete(r.j.readers, r)
 	at := r.settled
-	r.j.wake()
+	r.j.notifyChanged()
 	r.j.mu.Unlock()
 	return r.save(at)
 }

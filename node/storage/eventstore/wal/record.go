@@ -63,7 +63,7 @@ func (t Totals) plus(totals Totals) Totals {
 
 // header precedes each batch on disk.
 type header struct {
-	sealed       bool
+	encrypted    bool
 	size         uint32
 	checksum     uint32
 	first        uint64
@@ -88,7 +88,7 @@ func headerChecksum(b []byte, segment uint64, offset int64) uint32 {
 func (h *header) write(dst []byte, segment uint64, offset int64) {
 	b := append(dst[:0], magic...)
 	size := h.size
-	if h.sealed {
+	if h.encrypted {
 		size |= encryptedFlag
 	}
 	b = binary.LittleEndian.AppendUint32(b, size)
@@ -125,7 +125,7 @@ func parseHeader(b []byte, segment uint64, offset int64) (h header, ok bool) {
 		h.events[i] = uint64(binary.LittleEndian.Uint32(b[eventsAt+4*i:]))
 		h.totalsBefore[i] = binary.LittleEndian.Uint64(b[totalsAt+8*i:])
 	}
-	h.sealed = h.size&encryptedFlag != 0
+	h.encrypted = h.size&encryptedFlag != 0
 	h.size = h.size &^ encryptedFlag
 	return h, h.size <= batchBytesMax
 }
@@ -204,7 +204,7 @@ func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 		c.compressed = s2.Encode(c.compressed[:cap(c.compressed)], c.plain)
 		blankHeader := append(c.packed[:0], make([]byte, headerBytes)...)
 		c.packed = c.sealer.Seal(blankHeader, c.compressed, []byte(batchAAD))
-		h.sealed = true
+		h.encrypted = true
 		h.size = uint32(len(c.packed) - headerBytes)
 		h.checksum = castagnoli(c.packed[headerBytes:])
 		return h, nil
@@ -243,8 +243,8 @@ func (c *batchCodec) unpack(file segmentFile, offset int64, h *header, b *event.
 	if err := c.load(file, offset, h); err != nil {
 		return err
 	}
-	packed := c.packed
-	if h.sealed {
+	compressed := c.packed
+	if h.encrypted {
 		if c.sealer == nil {
 			return errors.New("the event journal is encrypted, and there is no key")
 		}
@@ -253,13 +253,13 @@ func (c *batchCodec) unpack(file segmentFile, offset int64, h *header, b *event.
 		if err != nil {
 			return fmt.Errorf("%w: %w", errDamaged, err)
 		}
-		packed = c.compressed
+		compressed = c.compressed
 	}
-	n, err := s2.DecodedLen(packed)
+	n, err := s2.DecodedLen(compressed)
 	if err != nil || n > batchBytesMax {
 		return errDamaged
 	}
-	c.plain, err = s2.Decode(c.plain[:cap(c.plain)], packed)
+	c.plain, err = s2.Decode(c.plain[:cap(c.plain)], compressed)
 	if err != nil {
 		return errDamaged
 	}

@@ -16,7 +16,7 @@ func TestCountsSurviveAFileWithoutEvents(t *testing.T) {
 		"half the batch": func(whole []byte) []byte { return whole[:len(whole)-3] },
 	} {
 		t.Run(name, func(t *testing.T) {
-			cfg, pump := Config{Dir: t.TempDir()}, ReaderConfig{Name: "pump", Pins: true}
+			cfg, pump := Config{Dir: t.TempDir()}, ReaderConfig{Name: "pump", PinsEvents: true}
 			j := open(t, cfg)
 			r := reader(t, j, pump)
 			add(t, j, "a", "b", "c")

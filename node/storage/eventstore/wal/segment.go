@@ -80,7 +80,7 @@ func (j *Journal) load() error {
 	// Advance the next sequence number and the totals to the readers' saved positions, so that no number is used twice.
 	positions, err := readPositions(j.cfg.Dir)
 	for _, pos := range positions { // a reader may have consumed events that a power cut then erased
-		j.next = max(j.next, pos.Next)
+		j.nextSequence = max(j.nextSequence, pos.Next)
 		for c := range pos.TotalsBefore {
 			j.total[c] = max(j.total[c], pos.TotalsBefore[c])
 		}
@@ -130,23 +130,23 @@ func (j *Journal) loadSegment(s *segment, last bool) error {
 // from that record.
 func (j *Journal) recoverTail(file segmentFile) (end int64, err error) {
 	var codec batchCodec
-	var at int64
+	var offset int64
 	for {
 		var h header
-		h, at, err = file.find(at)
+		h, offset, err = file.find(offset)
 		if err != nil {
 			break
 		}
-		if err = codec.load(file, at, &h); errors.Is(err, errDamaged) {
-			at++ // resume the search for a header just after the start of the damaged record
+		if err = codec.load(file, offset, &h); errors.Is(err, errDamaged) {
+			offset++ // resume the search for a header just after the start of the damaged record
 			continue
 		}
 		if err != nil {
 			break
 		}
-		at += headerBytes + int64(h.size)
-		end = at
-		j.next = h.next()
+		offset += headerBytes + int64(h.size)
+		end = offset
+		j.nextSequence = h.next()
 		j.total = h.totalsBefore.plus(h.events)
 	}
 	if errors.Is(err, io.EOF) && end > 0 {
@@ -176,16 +176,16 @@ func (j *Journal) reserveSpace(h *header, n int64) (*segment, error) {
 		s = &segment{path: path, first: h.first, totalsBefore: h.totalsBefore, file: f}
 		j.segments = append(j.segments, s)
 	}
-	if more := s.size + n - s.allocated; more > 0 {
-		more = max(more, min(allocStepBytes, j.cfg.SegmentBytes-s.allocated))
-		if err := j.evictUntilFits(more); err != nil {
+	if growth := s.size + n - s.allocated; growth > 0 {
+		growth = max(growth, min(allocStepBytes, j.cfg.SegmentBytes-s.allocated))
+		if err := j.evictUntilFits(growth); err != nil {
 			return nil, err
 		}
-		if err := durable.Allocate(s.file, s.allocated, more); err != nil && !errors.Is(err, errors.ErrUnsupported) {
+		if err := durable.Allocate(s.file, s.allocated, growth); err != nil && !errors.Is(err, errors.ErrUnsupported) {
 			return nil, err
 		}
-		s.allocated += more
-		j.bytes += more
+		s.allocated += growth
+		j.bytes += growth
 	}
 	return s, nil
 }

@@ -13,7 +13,7 @@ import (
 func (j *Journal) Next() uint64 {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	return j.next
+	return j.nextSequence
 }
 
 // Since passes the journal's current events to emit, starting with the batch that holds sequence number first. It skips
@@ -30,7 +30,7 @@ func (j *Journal) Since(first uint64, emit func(*event.Event)) error {
 			continue
 		}
 		if err = f.open(list[i]); err == nil {
-			err = f.emitRange(segmentFile{f.file, f.first, list[i].size}, first, end, emit)
+			err = f.emitRange(segmentFile{f.file, f.segmentStart, list[i].size}, first, end, emit)
 		}
 		if errors.Is(err, io.EOF) || errors.Is(err, fs.ErrNotExist) { // removed meanwhile to free space
 			err = nil

@@ -8,7 +8,7 @@ func (r *Reader) SkipTo(at Position) error {
 	// keeps its own value.
 	at.InFlightLimit = r.settled.InFlightLimit
 	r.settled = at
-	r.j.wake() // segments may have become removable
+	r.j.notifyChanged() // segments may have become removable
 	r.j.mu.Unlock()
 	r.Rewind()
 	return r.save(at)
