@@ -47,7 +47,9 @@ func Follow(
 	}
 }
 
-// follower reads segment files directly, without a Journal. first is the first sequence number of the open segment.
+// follower reads segment files directly, without a Journal. A segment is one file of the write-ahead log. It is a
+// series of records, each a header followed by one batch of events. segmentStart is the first sequence number of the
+// open segment, and offset is the position of the next record in it.
 type follower struct {
 	dir   string
 	emit  func(*event.Batch) error
@@ -61,7 +63,7 @@ type follower struct {
 
 func (f *follower) close() {
 	if f.file != nil {
-		_ = f.file.Close() // read only
+		_ = f.file.Close() // the file is read-only, so an error does not matter
 		f.file = nil
 	}
 }
@@ -78,7 +80,8 @@ func (f *follower) open(s *segment) error {
 	return nil
 }
 
-// seekToLast moves to the oldest of the newest batches that together hold the given number of events.
+// seekToLast moves back from the end of the log by whole batches, until at least remaining events follow the position.
+// If the log holds fewer events, it moves to the start.
 func (f *follower) seekToLast(remaining uint64) error {
 	segments, err := listSegments(f.dir)
 	for i := len(segments) - 1; i >= 0 && err == nil; i-- {
@@ -136,6 +139,7 @@ func (f *follower) emitNext() error {
 		}
 		r := segmentFile{ReaderAt: f.file, segment: f.segmentStart, size: info.Size()}
 		finished := next != nil // nothing is added to a segment once a newer one exists
+		// Emit records until an error occurs. io.EOF means that the segment has no further record at present.
 		for err == nil {
 			var h header
 			h, f.offset, err = f.findHeader(r, finished)
@@ -157,6 +161,7 @@ func (f *follower) emitNext() error {
 				err = f.emit(&f.batch)
 			}
 		}
+		// Move on to the next segment only at the end of a finished one.
 		if !errors.Is(err, io.EOF) || !finished {
 			return err
 		}

@@ -27,8 +27,8 @@ const (
 	// restartSequenceGap is how far sequence numbers jump at startup. It exceeds the number of events that a power cut
 	// can lose, so a number that was already visible is never reused.
 	restartSequenceGap = 1 << 24
-	// flushInterval is how often Run flushes the events for which no caller has called Commit, so a power cut loses at
-	// most this much of them. It is also the interval at which a full disk is checked again.
+	// flushInterval is how often Run flushes the events for which no caller has called Commit. A power cut therefore
+	// loses at most the events of one interval. It is also the interval at which a full disk is checked again.
 	flushInterval   = time.Second
 	droppedKindsMax = 256 // kinds with their own counter of dropped events; the rest are counted as "other"
 )
@@ -40,7 +40,8 @@ var (
 	ErrClosed = errors.New("the event journal is closed")
 )
 
-// Config configures a Journal.
+// Config configures a Journal. The journal consists of files called segments. Each finished segment can have a
+// manifest: a file with the segment's digest and a signature, which reveals tampering.
 type Config struct {
 	Dir          string
 	BytesMax     int64                             // total size of all segments; 0 = BytesDefault
@@ -152,8 +153,8 @@ func (j *Journal) countDroppedLocked(kind string, n uint64) {
 	j.dropped[kind] += n
 }
 
-// tryAppend encodes a batch without holding the lock, and then writes it under the lock. If the journal is full, changed is
-// closed when it is worth retrying.
+// tryAppend encodes a batch without holding the lock, and then writes it under the lock. If the journal is full, it
+// returns ErrFull and a channel that is closed when it is worth retrying.
 func (j *Journal) tryAppend(b *event.Batch) (changed <-chan struct{}, err error) {
 	if b.Len() == 0 {
 		return nil, nil
@@ -181,7 +182,8 @@ func (j *Journal) tryAppend(b *event.Batch) (changed <-chan struct{}, err error)
 		}
 		return j.changed, j.lastWriteErr
 	}
-	// Give the batch's events their sequence numbers, starting with h.first.
+	// Give the batch's events their sequence numbers, starting with h.first. h.next returns the number that follows the
+	// batch.
 	b.Number(h.first)
 	j.nextSequence, j.total = h.next(), j.total.plus(h.events)
 	j.notifyChanged()
@@ -192,7 +194,8 @@ func (j *Journal) tryAppend(b *event.Batch) (changed <-chan struct{}, err error)
 func (j *Journal) write(h *header, record []byte) error {
 	s, err := j.reserveSpace(h, int64(len(record)))
 	if err == nil {
-		// Encode the header into the start of the record.
+		// Encode the header into the start of the record. Its checksum covers the record's location: the segment's
+		// first sequence number, and the offset.
 		h.write(record, s.first, s.size)
 		_, err = s.file.WriteAt(record, s.size)
 	}
@@ -209,7 +212,7 @@ func (j *Journal) write(h *header, record []byte) error {
 	return fmt.Errorf("write to the event journal: %w", err)
 }
 
-// notifyChanged notifies all goroutines that wait on j.changed.
+// notifyChanged wakes all goroutines that wait on j.changed. The caller holds mu.
 func (j *Journal) notifyChanged() {
 	close(j.changed)
 	j.changed = make(chan struct{})
@@ -275,7 +278,7 @@ type Stats struct {
 	Accepted    Totals            // events accepted since the journal was created
 	Next        uint64            // sequence number of the next event
 	Bytes       int64             // on disk
-	PinnedBytes int64             // size of the segments that cannot be removed, because the store still needs them
+	PinnedBytes int64             // size of the segments that cannot be removed, because a reader still needs them
 	BytesMax    int64             // the configured limit on Bytes
 	Segments    int               // number of segment files
 	Dropped     map[string]uint64 // events dropped since Open, by kind
@@ -298,7 +301,8 @@ func (j *Journal) Stats() Stats {
 	if st.Err == nil {
 		st.Err = j.lastWriteErr
 	}
-	for i, s := range j.segments { // a segment is pinned if a reader still needs any event before the segment's end
+	for i, s := range j.segments { // a segment is pinned if a reader still needs any event up to the segment's end
+		// The end of a segment is expressed as the counts of all events accepted up to that point.
 		end := j.total
 		if i+1 < len(j.segments) {
 			end = j.segments[i+1].totalsBefore

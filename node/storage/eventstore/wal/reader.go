@@ -16,17 +16,18 @@ import (
 
 const positionSuffix = ".position"
 
-// Position is a point between two batches, with a reader's counts up to that point. The reader's selected events are
-// those of the classes that its ReaderConfig chooses.
+// Position is a point between two batches of the journal, with a reader's counts up to that point. The reader's
+// selected events are those of the classes that its ReaderConfig chooses. An event is settled once the consumer has
+// passed a later position to [Reader.Acknowledge].
 type Position struct {
-	Next uint64 `json:"next"` // sequence number of the first event after it
-	// counts, by class, of the events that the journal accepted before it
+	Next uint64 `json:"next"` // sequence number of the first event after this point
+	// TotalsBefore counts, by class, the events that the journal accepted before this point.
 	TotalsBefore Totals `json:"before"`
 	Delivered    uint64 `json:"kept"`              // selected events that were delivered to the reader's destination
 	Refused      uint64 `json:"refused,omitempty"` // selected events that the destination rejected
 	Missed       uint64 `json:"missed,omitempty"`  // selected events that could no longer be read
-	// InFlightLimit is the sequence number below which unsettled (unacknowledged) events may have been delivered. Check
-	// for them before resending.
+	// InFlightLimit is a sequence number. Unsettled events below it may already have reached the destination, so the
+	// consumer should look for them there before it sends them again.
 	InFlightLimit uint64 `json:"reached,omitempty"`
 }
 
@@ -124,8 +125,8 @@ func readPositions(dir string) ([]Position, error) {
 	return list, err
 }
 
-// isPinned reports whether a pinning reader has unsettled events before a point in the journal. The point is given as
-// the counts of the events accepted before it. The caller holds mu.
+// isPinned reports whether a reader with PinsEvents has unsettled events before a point in the journal, which therefore
+// must not be removed. The point is given as the counts of the events accepted before it. The caller holds mu.
 func (j *Journal) isPinned(totalsBefore Totals) bool {
 	for r := range j.readers {
 		if r.cfg.PinsEvents && r.countSelected(r.settled.TotalsBefore) < r.countSelected(totalsBefore) {
@@ -174,13 +175,17 @@ func (r *Reader) Next(ctx context.Context, b *event.Batch) (Position, error) {
 	}
 }
 
-// readRecord advances by at most one record. changed is non-nil if there is nothing to read.
+// readRecord reads at most one record, which is one stored batch with its header. There are three outcomes:
+//
+// If the record has selected events, they are added to b and h is its header. If there is nothing to read, changed is a
+// channel to wait on. If all results are nil, the reader has skipped something, and the caller should call again.
 func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{}, err error) {
 	size, changed, err := r.openSegment()
 	if err != nil || changed != nil {
 		return nil, changed, err
 	}
 	file := segmentFile{ReaderAt: r.file, segment: r.segment, size: size}
+	// find returns the first valid header at or after the offset, and scans past damaged data.
 	record, at, err := file.find(r.offset)
 	if errors.Is(err, io.EOF) {
 		r.offset = size
@@ -191,7 +196,7 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 	}
 	r.offset = at + headerBytes + int64(record.size)
 	if record.next() <= r.current.Next {
-		return nil, nil, nil // before the reader's position
+		return nil, nil, nil // skip it: the record lies before the reader's position
 	}
 	if r.countSelected(record.events) == 0 {
 		r.advancePast(&record, false)
@@ -208,7 +213,7 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 		if !errors.Is(err, errDamaged) {
 			return nil, nil, err
 		}
-		r.offset = at + 1 // the size in its header may be damaged too
+		r.offset = at + 1 // the size in the header may be damaged too, so search for the next header from the next byte
 		r.j.cfg.Logger.Error("events in the journal are damaged and skipped", "file", r.file.Name(), "offset", at,
 			"events", record.events.Sum())
 		return nil, nil, nil
@@ -225,8 +230,9 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 	return &record, nil, nil
 }
 
-// advancePast moves the reader past a record and counts the events missing before it. toConsumer is true if the
-// record's events go to the consumer, and false if the record is skipped because it has no selected events.
+// advancePast moves the reader past a record. Selected events between the reader's old position and the record could
+// not be read, and are counted as missed. toConsumer is true if the record's events go to the consumer, and false if
+// the record is skipped because it has no selected events.
 func (r *Reader) advancePast(h *header, toConsumer bool) Position {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()

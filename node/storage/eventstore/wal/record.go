@@ -13,14 +13,16 @@ import (
 	"fengsui/capture/event"
 )
 
-// A record on disk is a fixed-size header followed by a batch, compressed with s2 and then encrypted. The header is:
+// A record on disk is a fixed-size header followed by a packed batch of events. A packed batch is compressed with s2,
+// and then encrypted if the journal has a key. Each event belongs to one of three classes: traffic, log or alert.
 //
-//	magic 4 · packed size 4 · CRC of the packed batch 4 · sequence number of its first event 8 ·
-//	events by class 3 × 4 · events of each class before it 3 × 8 · CRC of the header 4
+// The header has these fields, in order: the magic (4 bytes), the size of the packed batch (4), the CRC of the packed
+// batch (4), the sequence number of the batch's first event (8), the batch's event count for each class (3 × 4), the
+// count of all earlier events for each class (3 × 8), and the CRC of the header (4). Numbers are little-endian.
 //
-// Numbers are little-endian. The header has its own checksum, so that records can be skipped without reading their
-// batches, and damage to a batch loses only that batch. The checksum also covers the header's segment and offset, so
-// neither event text that looks like a header nor stale disk data from an older file passes as one.
+// The header has its own checksum, so that records can be skipped without reading their batches, and damage to a batch
+// loses only that batch. The checksum also covers the header's segment (the journal file) and its offset there.
+// Therefore neither event text that looks like a header nor stale disk data from an older file passes as a header.
 const (
 	magic       = "FJ1\x9d"
 	headerBytes = 60
@@ -149,8 +151,8 @@ func (f segmentFile) find(offset int64) (h header, at int64, err error) {
 			return h, offset, nil
 		}
 	}
-	// No valid header is at offset, so search for the magic bytes. Windows overlap so that no header is split between
-	// two.
+	// No valid header is at offset, so search for the magic bytes, one window of the file at a time. Consecutive
+	// windows overlap, so that every header lies wholly within one of them.
 	window := make([]byte, 256<<10)
 	for at = offset; at+headerBytes <= f.size; at += int64(len(window)) - headerBytes + 1 {
 		window = window[:min(int64(cap(window)), f.size-at)]
@@ -181,7 +183,7 @@ type batchCodec struct {
 }
 
 // pack encodes a batch as a record in c.packed, leaving space for the header at its start. The header fields that
-// depend on the record's position are filled in when it is written.
+// depend on the record's position in the journal are filled in when the record is written.
 func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 	var e event.Event
 	for i := range b.Len() {
@@ -209,6 +211,7 @@ func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 		h.checksum = castagnoli(c.packed[headerBytes:])
 		return h, nil
 	}
+	// Without encryption, compress straight into the record.
 	if need := headerBytes + s2.MaxEncodedLen(len(c.plain)); cap(c.packed) < need {
 		c.packed = make([]byte, need)
 	}
@@ -220,7 +223,7 @@ func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 	return h, nil
 }
 
-// load reads the packed batch of the record at offset.
+// load reads the packed batch of the record at offset into c.packed, without the header, and verifies its checksum.
 func (c *batchCodec) load(file segmentFile, offset int64, h *header) error {
 	if offset+headerBytes+int64(h.size) > file.size {
 		return errDamaged

@@ -19,7 +19,7 @@ const segmentSuffix = ".events"
 type segment struct {
 	path         string
 	first        uint64
-	totalsBefore Totals   // counts, by class, of the events accepted before it
+	totalsBefore Totals   // counts of the events accepted before it, by class (traffic, log, alert)
 	size         int64    // bytes used by records
 	allocated    int64    // bytes reserved on disk, including those used by records
 	file         *os.File // nil once the segment is closed for writing
@@ -88,8 +88,9 @@ func (j *Journal) load() error {
 	return err
 }
 
-// loadSegment adds a segment written by an earlier process. If a crash left the last segment with a partial record, it
-// is truncated.
+// loadSegment adds a segment written by an earlier process, or deletes it if it holds no record. last means that it is
+// the newest segment of the journal. If a crash left a partial record at the end of that segment, the record is cut
+// off.
 func (j *Journal) loadSegment(s *segment, last bool) error {
 	f, err := os.OpenFile(s.path, os.O_RDWR, 0)
 	if err != nil {
@@ -127,7 +128,7 @@ func (j *Journal) loadSegment(s *segment, last bool) error {
 }
 
 // recoverTail scans the newest segment and returns the end of its last complete record. It also sets j.next and j.total
-// from that record.
+// from that record. It returns io.EOF if the segment has no complete record.
 func (j *Journal) recoverTail(file segmentFile) (end int64, err error) {
 	var codec batchCodec
 	var offset int64
@@ -155,7 +156,8 @@ func (j *Journal) recoverTail(file segmentFile) (end int64, err error) {
 	return end, err
 }
 
-// reserveSpace returns the segment for a record of n bytes, with its blocks allocated. The caller holds mu.
+// reserveSpace returns the segment for a record of n bytes with the header h, and reserves the disk space for the
+// record. The caller holds mu.
 func (j *Journal) reserveSpace(h *header, n int64) (*segment, error) {
 	var s *segment
 	if len(j.segments) > 0 {
@@ -177,6 +179,7 @@ func (j *Journal) reserveSpace(h *header, n int64) (*segment, error) {
 		j.segments = append(j.segments, s)
 	}
 	if growth := s.size + n - s.allocated; growth > 0 {
+		// Grow by a whole step at a time. A step ends at the segment's size limit, but the record must fit in any case.
 		growth = max(growth, min(allocStepBytes, j.cfg.SegmentBytes-s.allocated))
 		if err := j.evictUntilFits(growth); err != nil {
 			return nil, err
