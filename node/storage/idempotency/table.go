@@ -29,7 +29,7 @@ const (
 	flagOnce      = 1 << 7      // set in ledger.Command.Flags if the command may take effect only once
 	codeDuplicate = 0xFFFF_FF00 // the refusal code for a repeated command; no other table uses it
 
-	prefixAnswer = 'a' // ID → fingerprint ‖ result
+	prefixResult = 'a' // ID → fingerprint ‖ result
 	prefixQueue  = 'q' // sequence → ID ‖ Unix seconds; lists the results by age, for pruning
 	idSize       = 16
 )
@@ -38,7 +38,7 @@ const (
 const (
 	retention       = 24 * time.Hour
 	entriesMax      = 1 << 15
-	answerBytesMax  = 4 << 10
+	resultBytesMax  = 4 << 10
 	prunePerCommand = 4 // old entries pruned per new one: faster than they arrive, but few per command
 )
 
@@ -51,11 +51,11 @@ func Guard(specs []fsm.Spec) []fsm.Spec {
 		specs[i].Table = guardedTable{s.Table}
 		// Trail builds a command's audit record. A duplicate gets none.
 		if s.Trail != nil {
-			specs[i].Trail = func(c *ledger.Command, answer ledger.Result) *ledger.Command {
-				if isDuplicate(answer) {
+			specs[i].Trail = func(c *ledger.Command, result ledger.Result) *ledger.Command {
+				if isDuplicate(result) {
 					return nil
 				}
-				return s.Trail(c, answer)
+				return s.Trail(c, result)
 			}
 		}
 	}
@@ -64,7 +64,7 @@ func Guard(specs []fsm.Spec) []fsm.Spec {
 
 func isDuplicate(r ledger.Result) bool { return errors.Is(r.Err, &ledger.Refusal{Code: codeDuplicate}) }
 
-func answerKey(id []byte) []byte { return append([]byte{prefixAnswer}, id...) }
+func resultKey(id []byte) []byte { return append([]byte{prefixResult}, id...) }
 
 // bodyFingerprint returns a short hash of a command's body. Two attempts at one request propose commands with the same
 // ID, but their bodies may differ. The fingerprint lets a retry check that the stored result belongs to the same body.
@@ -80,19 +80,19 @@ func (g guardedTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Flags&flagOnce == 0 {
 		return g.Table.Apply(tx, c)
 	}
-	if tx.Read(tableName).Get(answerKey(c.ID[:])) != nil {
+	if tx.Read(tableName).Get(resultKey(c.ID[:])) != nil {
 		return nil, &ledger.Refusal{Code: codeDuplicate, Text: "this command was carried out before"}
 	}
 	value, err := g.Table.Apply(tx, c)
 	if err != nil {
 		return nil, err // the command had no effect, so it is not recorded and a retry may run it again
 	}
-	answer := []byte{0} // marks a command that was executed, but whose result is too large to store
-	if len(value) <= answerBytesMax {
-		answer = append(bodyFingerprint(c), value...)
+	stored := []byte{0} // marks a command that was executed, but whose result is too large to store
+	if len(value) <= resultBytesMax {
+		stored = append(bodyFingerprint(c), value...)
 	}
 	// Then queues a follow-up command, which records the result in this package's table.
-	tx.Then(ledger.Command{Kind: KindRemember, Body: slices.Concat(c.ID[:], answer)})
+	tx.Then(ledger.Command{Kind: KindRemember, Body: slices.Concat(c.ID[:], stored)})
 	return value, nil
 }
 
@@ -106,14 +106,14 @@ func (table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	}
 	b, id := tx.Bucket(), c.Body[:idSize]
 	if c.Kind == KindRecall {
-		return b.Get(answerKey(id)), nil
+		return b.Get(resultKey(id)), nil
 	}
 	seq, err := b.NextSequence()
 	if err != nil {
 		return nil, err
 	}
 	return nil, errors.Join(
-		b.Put(answerKey(id), bytes.Clone(c.Body[idSize:])),
+		b.Put(resultKey(id), bytes.Clone(c.Body[idSize:])),
 		b.Put(binary.BigEndian.AppendUint64([]byte{prefixQueue}, seq),
 			binary.BigEndian.AppendUint64(bytes.Clone(id), uint64(c.At.Unix()))),
 		prune(b, c.At),
@@ -129,7 +129,7 @@ func prune(b *bbolt.Bucket, now time.Time) error {
 		if b.Sequence()-seq < entriesMax && now.Sub(at) < retention {
 			return nil
 		}
-		if err := errors.Join(b.Delete(answerKey(v[:idSize])), b.Delete(k)); err != nil {
+		if err := errors.Join(b.Delete(resultKey(v[:idSize])), b.Delete(k)); err != nil {
 			return err
 		}
 	}
