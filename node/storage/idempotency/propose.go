@@ -57,7 +57,7 @@ func (s *requestState) next(kind uint16) (id [idSize]byte, number int) {
 
 // releaseNumber frees the number of a command that the ledger has refused, so that the next command reuses it. In
 // another attempt at the request the refusal may not occur, and the command that succeeds must get the same number in
-// both attempts.
+// both attempts. The number is freed only if no later one has been handed out.
 func (s *requestState) releaseNumber(kind uint16, number int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -104,8 +104,9 @@ func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger
 	return results, nil
 }
 
-// resolveOutcome proposes a command with an unknown outcome again. If it was already executed, it fetches the stored
-// result.
+// resolveOutcome finds out what happened to a command whose outcome is unknown, by proposing it again. If the ledger
+// refuses it as a duplicate, the first proposal was executed. resolveOutcome then fetches the stored result of that
+// proposal with a KindRecall command.
 func (p Proposer) resolveOutcome(ctx context.Context, c ledger.Command) ([]ledger.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, resolveTimeout)
 	defer cancel()

@@ -15,9 +15,11 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// The table's commands. The numbers are stored on disk and must not change. The comments give the layout of each
-// command's body, with ‖ for concatenation. ID is the ID of the command whose result is stored, and the fingerprint is
-// a hash of that command's body.
+// These are the kinds of command of this package's table. A table is a part of the replicated ledger's state, and
+// applies the commands of certain kinds. The numbers are stored on disk and must not change.
+//
+// The comments give the layout of each command's body, with ‖ for concatenation. ID is the ID of the command whose
+// result is stored, and the fingerprint is a hash of that command's body.
 const (
 	KindRemember uint16 = 522 // ID ‖ fingerprint ‖ result; applied directly after the command that it records
 	KindRecall   uint16 = 523 // ID; returns the fingerprint and result stored for it
@@ -39,7 +41,7 @@ const (
 	retention       = 24 * time.Hour
 	entriesMax      = 1 << 15
 	resultBytesMax  = 4 << 10
-	prunePerCommand = 4 // old entries pruned per new one: faster than they arrive, but few per command
+	prunePerCommand = 4 // old entries pruned per new one; above 1 so that a backlog shrinks, and small so that a command stays cheap
 )
 
 // Guard wraps the ledger's tables so that a command proposed under WithRequestKey takes effect only once. A wrapped
@@ -87,11 +89,11 @@ func (g guardedTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if err != nil {
 		return nil, err // the command had no effect, so it is not recorded and a retry may run it again
 	}
-	stored := []byte{0} // marks a command that was executed, but whose result is too large to store
+	stored := []byte{0} // If the result is too large to store, a single zero byte records only that the command was executed.
 	if len(value) <= resultBytesMax {
 		stored = append(bodyFingerprint(c), value...)
 	}
-	// Then queues a follow-up command, which records the result in this package's table.
+	// tx.Then queues a follow-up command, which records the result in this package's table.
 	tx.Then(ledger.Command{Kind: KindRemember, Body: slices.Concat(c.ID[:], stored)})
 	return value, nil
 }
@@ -108,6 +110,7 @@ func (table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Kind == KindRecall {
 		return b.Get(resultKey(id)), nil
 	}
+	// The command is KindRemember. Store the result, add it to the queue, and prune the oldest entries.
 	seq, err := b.NextSequence()
 	if err != nil {
 		return nil, err
