@@ -86,17 +86,17 @@ type Intake struct {
 	stopped chan struct{}
 	wake    chan struct{}
 
-	mu    sync.Mutex
-	inbox []item
-	lost  map[wire.Class]uint32 // shed records not yet reported to the ledger
-	ended bool                  // Run has stopped accepting records
+	mu             sync.Mutex
+	inbox          []item
+	unreportedShed map[wire.Class]uint32 // shed records not yet reported to the ledger
+	ended          bool                  // Run has stopped accepting records
 
 	queued                   atomic.Int64
 	committed, shed, refused atomic.Uint64
-	unspooled                atomic.Uint64
-	stalled                  atomic.Bool
-	stall                    atomic.Pointer[Stall]
-	all                      Job // tracks all records in memory
+	unspooledRecords         atomic.Uint64
+	stallReported            atomic.Bool
+	lastStall                atomic.Pointer[Stall]
+	allRecords               Job // tracks all records in memory
 }
 
 // New returns an Intake. Nothing is committed before Run.
@@ -135,10 +135,10 @@ func (in *Intake) Offer(r Record) bool {
 	in.shed.Add(1)
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if in.lost == nil {
-		in.lost = map[wire.Class]uint32{}
+	if in.unreportedShed == nil {
+		in.unreportedShed = map[wire.Class]uint32{}
 	}
-	in.lost[r.Class]++
+	in.unreportedShed[r.Class]++
 	in.wakeRun()
 	return false
 }
@@ -185,7 +185,7 @@ func (in *Intake) add(it item) bool {
 		<-in.slots
 		return false
 	}
-	in.all.add()
+	in.allRecords.add()
 	in.queued.Add(1)
 	in.inbox = append(in.inbox, it)
 	in.wakeRun()
@@ -203,10 +203,10 @@ func (in *Intake) wakeRun() {
 // answering, for example for lack of a quorum, Drain returns immediately. Run then spools the remaining records when
 // its own context ends.
 func (in *Intake) Drain(ctx context.Context) error {
-	if in.stalled.Load() {
+	if in.stallReported.Load() {
 		return nil
 	}
-	return in.all.Wait(ctx)
+	return in.allRecords.Wait(ctx)
 }
 
 // Stats returns the counters.
@@ -216,9 +216,9 @@ func (in *Intake) Stats() Stats {
 		Committed: in.committed.Load(),
 		Shed:      in.shed.Load(),
 		Refused:   in.refused.Load(),
-		Waiting:   in.stalled.Load(),
-		Unspooled: in.unspooled.Load(),
-		Stall:     in.stall.Load(),
+		Waiting:   in.stallReported.Load(),
+		Unspooled: in.unspooledRecords.Load(),
+		Stall:     in.lastStall.Load(),
 	}
 	if in.cfg.Spool != nil {
 		s.Spooled, s.Damaged = in.cfg.Spool.Count()

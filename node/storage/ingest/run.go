@@ -14,12 +14,12 @@ import (
 // batches wait in the spool, a queue on disk. Batches are numbered consecutively for each class of record and each
 // process (one run of this program).
 type batch struct {
-	body    []byte    // nil while it is only on disk
-	ref     *spoolRef // nil while it is only in memory
-	class   wire.Class
-	process journal.Process
-	number  uint64
-	records int
+	body     []byte    // nil while it is only on disk
+	spoolRef *spoolRef // nil while it is only in memory
+	class    wire.Class
+	process  journal.Process
+	number   uint64
+	records  int
 	// lost is set only in a placeholder, which is an empty batch that stands for lost records. It is the number of
 	// those records. Once the placeholder is committed, reconciliation includes them in its count of losses.
 	lost uint32
@@ -32,8 +32,8 @@ type batch struct {
 // stream holds the pending records and batches of one class. Only Run accesses it.
 type stream struct {
 	class      wire.Class
-	number     uint64 // number of the last batch formed
-	waiting    []item // not yet in a batch; a slice of buffer
+	lastNumber uint64 // number of the last batch formed
+	unbatched  []item // not yet in a batch; a slice of buffer
 	buffer     []item
 	lost       uint32 // records dropped (shed) since the last batch was formed
 	batches    []*batch
@@ -45,15 +45,15 @@ type stream struct {
 func (s *stream) push(it item) {
 	// If waiting has reached the end of buffer, move it to the front. The buffer is doubled first if waiting fills at
 	// least half of it.
-	if len(s.waiting) == cap(s.waiting) {
-		if len(s.waiting) >= len(s.buffer)/2 {
+	if len(s.unbatched) == cap(s.unbatched) {
+		if len(s.unbatched) >= len(s.buffer)/2 {
 			const minBufferItems = 16
 			s.buffer = make([]item, max(minBufferItems, 2*len(s.buffer)))
 		}
-		s.waiting = s.buffer[:copy(s.buffer, s.waiting)]
-		clear(s.buffer[len(s.waiting):])
+		s.unbatched = s.buffer[:copy(s.buffer, s.unbatched)]
+		clear(s.buffer[len(s.unbatched):])
 	}
-	s.waiting = append(s.waiting, it)
+	s.unbatched = append(s.unbatched, it)
 }
 
 // proposalResult is the outcome of one proposal.
@@ -74,8 +74,8 @@ type runner struct {
 	unspooledListSaved bool
 
 	// These are empty, and reused to avoid allocations.
-	spare   []item
-	records []journal.Record
+	spareInbox    []item
+	recordsBuffer []journal.Record
 }
 
 // Run forms and proposes batches until ctx ends. It then spools the unanswered ones and returns nil. Damaged data in
@@ -136,7 +136,7 @@ func (r *runner) resume() {
 		}
 		s := r.stream(f.Class)
 		s.batches = append(s.batches, &batch{
-			ref:         &ref,
+			spoolRef:    &ref,
 			class:       f.Class,
 			process:     f.Process,
 			number:      f.Number,
@@ -186,23 +186,23 @@ func (r *runner) stream(class wire.Class) *stream {
 
 // isOwnUnspooledPlaceholder reports whether b is a placeholder of this process that is only in memory.
 func (r *runner) isOwnUnspooledPlaceholder(b *batch) bool {
-	return b.ref == nil && b.lost > 0 && b.process == r.process
+	return b.spoolRef == nil && b.lost > 0 && b.process == r.process
 }
 
 // hasUnspooled reports whether the stream has waiting records, or a newest batch that is only in memory.
 func (s *stream) hasUnspooled() bool {
-	if len(s.waiting) > 0 {
+	if len(s.unbatched) > 0 {
 		return true
 	}
-	return len(s.batches) > 0 && s.batches[len(s.batches)-1].ref == nil
+	return len(s.batches) > 0 && s.batches[len(s.batches)-1].spoolRef == nil
 }
 
 // collect moves the records in the inbox to their streams.
 func (r *runner) collect() {
 	r.mu.Lock()
-	list, lost := r.inbox, r.lost
-	r.inbox = r.spare
-	r.lost = nil
+	list, lost := r.inbox, r.unreportedShed
+	r.inbox = r.spareInbox
+	r.unreportedShed = nil
 	r.mu.Unlock()
 	for class, n := range lost {
 		r.stream(class).lost += n
@@ -211,7 +211,7 @@ func (r *runner) collect() {
 		r.stream(it.Class).push(it)
 	}
 	clear(list)
-	r.spare = list[:0]
+	r.spareInbox = list[:0]
 }
 
 // formBatch makes a batch from the oldest waiting records. If records were shed, it makes a placeholder for them
@@ -222,34 +222,34 @@ func (r *runner) formBatch(s *stream) {
 		if last := len(s.batches) - 1; last >= s.inFlight && r.isOwnUnspooledPlaceholder(s.batches[last]) {
 			s.batches[last] = r.placeholder(s.class, r.process, s.batches[last].number, s.batches[last].lost+s.lost)
 		} else {
-			s.number++
-			s.batches = append(s.batches, r.placeholder(s.class, r.process, s.number, s.lost))
+			s.lastNumber++
+			s.batches = append(s.batches, r.placeholder(s.class, r.process, s.lastNumber, s.lost))
 		}
 		s.lost = 0
 		return
 	}
 	const batchOverheadBytes = 8 // allowance for the part of a batch that is not records
 	n, size := 0, batchOverheadBytes
-	for n < len(s.waiting) && n < batchRecordsMax {
-		size += s.waiting[n].Size()
+	for n < len(s.unbatched) && n < batchRecordsMax {
+		size += s.unbatched[n].Size()
 		if n > 0 && size > journal.BatchBytesMax {
 			break
 		}
 		n++
 	}
-	records := r.records
+	records := r.recordsBuffer
 	jobs := map[*Job]uint64{}
-	for _, it := range s.waiting[:n] {
+	for _, it := range s.unbatched[:n] {
 		records = append(records, it.Record.Record)
 		if it.job != nil {
 			jobs[it.job]++
 		}
 	}
-	clear(s.waiting[:n])
-	s.waiting = s.waiting[n:]
+	clear(s.unbatched[:n])
+	s.unbatched = s.unbatched[n:]
 	formed, err := r.cfg.Codec.Form(records)
 	clear(records)
-	r.records = records[:0]
+	r.recordsBuffer = records[:0]
 	if err != nil { // every record was validated, so this is a bug
 		r.cfg.Logger.Error("a batch cannot be formed", "records", n, "error", err)
 		r.refused.Add(uint64(n))
@@ -258,12 +258,12 @@ func (r *runner) formBatch(s *stream) {
 		r.settleJobs(b, false)
 		return
 	}
-	s.number++
+	s.lastNumber++
 	f := journal.Formed{
 		Origin:  r.cfg.Site,
 		Class:   s.class,
 		Process: r.process,
-		Number:  s.number,
+		Number:  s.lastNumber,
 		Outline: formed.Outline,
 		Sealed:  formed.Seal(r.cfg.Sealer, s.class),
 	}
@@ -271,7 +271,7 @@ func (r *runner) formBatch(s *stream) {
 		body:    f.Encode(),
 		class:   s.class,
 		process: r.process,
-		number:  s.number,
+		number:  s.lastNumber,
 		records: n,
 		jobs:    jobs,
 	})
@@ -286,7 +286,7 @@ func (r *runner) propose(ctx context.Context, s *stream) {
 	var bodies [][]byte
 	for len(bodies) < proposalBatchesMax && size < proposalBytesMax {
 		if s.inFlight == len(s.batches) {
-			if len(s.waiting) == 0 && s.lost == 0 {
+			if len(s.unbatched) == 0 && s.lost == 0 {
 				break
 			}
 			r.formBatch(s)
@@ -296,7 +296,7 @@ func (r *runner) propose(ctx context.Context, s *stream) {
 		body := b.body
 		if body == nil {
 			var err error
-			body, err = r.cfg.Spool.read(*b.ref)
+			body, err = r.cfg.Spool.read(*b.spoolRef)
 			if err != nil {
 				r.cfg.Logger.Error("a batch on disk cannot be read any more", "records", b.records, "error", err)
 				r.replaceWithPlaceholder(s, b)
@@ -333,10 +333,10 @@ func (r *runner) propose(ctx context.Context, s *stream) {
 // recordStall stores the ledger's latest error, keeping the time of the first one.
 func (in *Intake) recordStall(err error) {
 	stall := &Stall{Since: time.Now(), Err: err}
-	if before := in.stall.Load(); before != nil {
+	if before := in.lastStall.Load(); before != nil {
 		stall.Since = before.Since
 	}
-	in.stall.Store(stall)
+	in.lastStall.Store(stall)
 }
 
 // handleResult processes the ledger's answers to a proposal.
@@ -354,9 +354,9 @@ func (r *runner) handleResult(result proposalResult) {
 		}
 		return // otherwise the node is stopping
 	}
-	r.stalled.Store(false)
-	r.stall.Store(nil)
-	r.unspooled.Store(0) // records still only in memory are counted again when they are overdue
+	r.stallReported.Store(false)
+	r.lastStall.Store(nil)
+	r.unspooledRecords.Store(0) // records still only in memory are counted again when they are overdue
 	answered := 0
 	for ; answered < min(inFlight, len(result.answers)); answered++ {
 		// Early means that the ledger still lacks batches with lower numbers.
@@ -380,7 +380,7 @@ func (r *runner) handleResult(result proposalResult) {
 func (r *runner) unspooledBatches() (list []*batch) {
 	for _, s := range r.streams {
 		for _, b := range s.batches {
-			if b.ref == nil {
+			if b.spoolRef == nil {
 				list = append(list, b)
 			}
 		}
@@ -421,8 +421,8 @@ func (r *runner) completeBatch(b *batch, committed bool) {
 		r.freeMemory(b)
 	}
 	r.settleJobs(b, committed)
-	if b.ref != nil {
-		if err := r.cfg.Spool.done(*b.ref); err != nil {
+	if b.spoolRef != nil {
+		if err := r.cfg.Spool.done(*b.spoolRef); err != nil {
 			r.cfg.Logger.Error("the spool", "error", err)
 		}
 	}
@@ -437,7 +437,7 @@ func (r *runner) freeMemory(b *batch) {
 	}
 	// r.all is the job that tracks all records in memory. Settle these records in it, so that Drain no longer waits for
 	// them.
-	r.all.settle(uint64(b.records), true)
+	r.allRecords.settle(uint64(b.records), true)
 }
 
 // settleJobs reports the outcome of a batch to the jobs that own its records.
@@ -470,7 +470,7 @@ func (r *runner) deadline() (at time.Time, ok bool) {
 		if at.Before(r.spoolFailedAt.Add(time.Second)) {
 			at = r.spoolFailedAt.Add(time.Second)
 		}
-	case !r.stalled.Load():
+	case !r.stallReported.Load():
 		at = at.Add(stalledAfter)
 	default:
 		return at, false
@@ -485,7 +485,7 @@ func (r *runner) handleOverdue(now time.Time) {
 		if s.inFlight == 0 || now.Sub(s.proposedAt) < stalledAfter {
 			continue
 		}
-		if alreadyReported := r.stalled.Swap(true); !alreadyReported {
+		if alreadyReported := r.stallReported.Swap(true); !alreadyReported {
 			r.cfg.Logger.Warn("the ledger is not accepting records: they are kept on disk",
 				"in memory", r.queued.Load())
 		}
@@ -499,30 +499,30 @@ func (r *runner) spoolAll() {
 	}
 	var list []*batch
 	for _, s := range r.streams {
-		for len(s.waiting) > 0 || s.lost > 0 {
+		for len(s.unbatched) > 0 || s.lost > 0 {
 			r.formBatch(s)
 		}
 		for _, b := range s.batches {
-			if b.ref == nil {
+			if b.spoolRef == nil {
 				list = append(list, b)
 			}
 		}
 	}
 	if len(list) == 0 {
-		r.unspooled.Store(0)
+		r.unspooledRecords.Store(0)
 		r.recordUnspooled(nil)
 		return
 	}
 	refs, err := r.cfg.Spool.write(list)
 	for i := range refs {
-		list[i].ref = &refs[i]
+		list[i].spoolRef = &refs[i]
 		r.freeMemory(list[i])
 	}
 	unspooled := uint64(0)
 	for _, b := range list[len(refs):] {
 		unspooled += uint64(b.records)
 	}
-	r.unspooled.Store(unspooled)
+	r.unspooledRecords.Store(unspooled)
 	r.recordUnspooled(list[len(refs):])
 	if err != nil {
 		r.spoolFailedAt = time.Now()
@@ -547,11 +547,11 @@ func (r *runner) recordUnspooled(list []*batch) {
 // shedRemaining counts as shed the records that reached neither the ledger nor the disk before the node stopped.
 func (r *runner) shedRemaining() {
 	for _, s := range r.streams {
-		for len(s.waiting) > 0 {
+		for len(s.unbatched) > 0 {
 			r.formBatch(s)
 		}
 		for _, b := range s.batches {
-			if b.ref == nil {
+			if b.spoolRef == nil {
 				r.shed.Add(uint64(b.records))
 				r.freeMemory(b)
 			}

@@ -63,14 +63,14 @@ type Spool struct {
 	bytesMax int64
 	log      *slog.Logger
 
-	mu        sync.Mutex
-	file      *os.File // segment being written; nil between segments
-	number    uint64   // of the newest segment
-	segments  map[uint64]*segment
-	bytes     int64
-	records   uint64
-	damaged   uint64
-	recovered []spoolRef // batches left by an earlier process, in the order written
+	mu              sync.Mutex
+	file            *os.File // segment being written; nil between segments
+	newestSegment   uint64   // of the newest segment
+	segments        map[uint64]*segment
+	bytes           int64
+	records         uint64
+	damagedSegments uint64
+	recovered       []spoolRef // batches left by an earlier process, in the order written
 	// unspooled is a file that lists the batches that are held only in memory.
 	unspooled *unspooledFile
 }
@@ -104,7 +104,7 @@ func OpenSpool(dir string, bytesMax int64, clock *clockguard.Guard, log *slog.Lo
 		if err := s.load(n, clock); err != nil {
 			return nil, fmt.Errorf("open spool: %w", err)
 		}
-		s.number = n
+		s.newestSegment = n
 	}
 	s.unspooled, err = openUnspooledFile(filepath.Join(dir, unspooledFileName))
 	if err != nil {
@@ -113,68 +113,70 @@ func OpenSpool(dir string, bytesMax int64, clock *clockguard.Guard, log *slog.Lo
 	return s, nil
 }
 
-func (s *Spool) path(n uint64) string { return filepath.Join(s.dir, fmt.Sprintf("%08d.seg", n)) }
+func (s *Spool) path(segmentNumber uint64) string {
+	return filepath.Join(s.dir, fmt.Sprintf("%08d.seg", segmentNumber))
+}
 
 // load lists the batches of a segment. A segment older than segmentAgeMax is quarantined for an operator. The readable
 // part of a damaged segment stays in use.
-func (s *Spool) load(n uint64, clock *clockguard.Guard) error {
-	fi, err := os.Stat(s.path(n))
+func (s *Spool) load(segmentNumber uint64, clock *clockguard.Guard) error {
+	fi, err := os.Stat(s.path(segmentNumber))
 	if err != nil {
 		return err
 	}
 	if clock.Age(fi.ModTime()) > segmentAgeMax {
-		return s.quarantine(n, errors.New("its batch numbers are older than the range that the ledger retains"))
+		return s.quarantine(segmentNumber, errors.New("its batch numbers are older than the range that the ledger retains"))
 	}
 	seg := &segment{size: fi.Size()}
-	s.segments[n] = seg
-	err = s.forEachFrame(n, func(r spoolRef) {
+	s.segments[segmentNumber] = seg
+	err = s.forEachFrame(segmentNumber, func(r spoolRef) {
 		seg.pending++
 		seg.records += uint64(r.records)
 		s.recovered = append(s.recovered, r)
 	})
 	if errors.Is(err, errDamaged) {
-		s.damaged++
-		s.log.Error("a spool segment is damaged: the batches before the damage go into the ledger", "file", s.path(n),
+		s.damagedSegments++
+		s.log.Error("a spool segment is damaged: the batches before the damage go into the ledger", "file", s.path(segmentNumber),
 			"error", err)
-		err = s.linkToQuarantine(n)
+		err = s.linkToQuarantine(segmentNumber)
 	}
 	s.bytes += seg.size
 	s.records += seg.records
 	if err == nil && seg.pending == 0 {
-		err = s.removeLocked(n)
+		err = s.removeLocked(segmentNumber)
 	}
 	return err
 }
 
 // quarantine moves a segment to the quarantine directory.
-func (s *Spool) quarantine(n uint64, reason error) error {
-	s.damaged++
-	to := filepath.Join(s.dir, "quarantine")
-	s.log.Error("a spool segment is set aside", "file", s.path(n), "aside", to, "error", reason)
-	if err := durable.EnsureDir(to, 0o700); err != nil {
+func (s *Spool) quarantine(segmentNumber uint64, reason error) error {
+	s.damagedSegments++
+	quarantineDir := filepath.Join(s.dir, "quarantine")
+	s.log.Error("a spool segment is set aside", "file", s.path(segmentNumber), "aside", quarantineDir, "error", reason)
+	if err := durable.EnsureDir(quarantineDir, 0o700); err != nil {
 		return err
 	}
-	return durable.Move(s.path(n), filepath.Join(to, filepath.Base(s.path(n))))
+	return durable.Move(s.path(segmentNumber), filepath.Join(quarantineDir, filepath.Base(s.path(segmentNumber))))
 }
 
 // linkToQuarantine hard-links a damaged segment into the quarantine directory, so that it survives the delivery of its
 // readable part.
-func (s *Spool) linkToQuarantine(n uint64) error {
-	to := filepath.Join(s.dir, "quarantine")
-	if err := durable.EnsureDir(to, 0o700); err != nil {
+func (s *Spool) linkToQuarantine(segmentNumber uint64) error {
+	quarantineDir := filepath.Join(s.dir, "quarantine")
+	if err := durable.EnsureDir(quarantineDir, 0o700); err != nil {
 		return err
 	}
-	link := filepath.Join(to, filepath.Base(s.path(n)))
-	if err := os.Link(s.path(n), link); err != nil && !errors.Is(err, os.ErrExist) {
+	link := filepath.Join(quarantineDir, filepath.Base(s.path(segmentNumber)))
+	if err := os.Link(s.path(segmentNumber), link); err != nil && !errors.Is(err, os.ErrExist) {
 		return err
 	}
-	return durable.SyncDir(to)
+	return durable.SyncDir(quarantineDir)
 }
 
 // forEachFrame calls f for every frame of a segment. A frame is the size of its body (4 bytes), the body's checksum (4
 // bytes) and the body, which is a record count (4 bytes) followed by the batch.
-func (s *Spool) forEachFrame(n uint64, f func(spoolRef)) error {
-	file, err := os.Open(s.path(n))
+func (s *Spool) forEachFrame(segmentNumber uint64, f func(spoolRef)) error {
+	file, err := os.Open(s.path(segmentNumber))
 	if err != nil {
 		return fmt.Errorf("read spool segment: %w", err)
 	}
@@ -197,7 +199,7 @@ func (s *Spool) forEachFrame(n uint64, f func(spoolRef)) error {
 		if checksum(body) != binary.BigEndian.Uint32(head[4:]) {
 			return fmt.Errorf("%w: %s: checksum of the frame at %d", errDamaged, file.Name(), offset)
 		}
-		f(spoolRef{segment: n, offset: offset, size: int(size), records: int(binary.BigEndian.Uint32(body))})
+		f(spoolRef{segment: segmentNumber, offset: offset, size: int(size), records: int(binary.BigEndian.Uint32(body))})
 		offset += frameHeaderBytes + int64(size)
 	}
 }
@@ -216,7 +218,7 @@ func checksum(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.
 func (s *Spool) Count() (records, damaged uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.records, s.damaged
+	return s.records, s.damagedSegments
 }
 
 // takeRecovered returns the batches left by an earlier process. Later calls return nil.
@@ -240,22 +242,22 @@ func (s *Spool) write(list []*batch) ([]spoolRef, error) {
 	}
 	var buf []byte
 	var refs []spoolRef
-	seg := s.segments[s.number]
+	seg := s.segments[s.newestSegment]
 	for _, b := range list {
 		// The margin of 64 bytes covers the frame's header and record count.
 		if s.bytes+int64(len(buf)+len(b.body))+64 > s.bytesMax {
 			break
 		}
-		at := len(buf)
+		frameStart := len(buf)
 		buf = append(buf, make([]byte, frameHeaderBytes)...) // filled in once the body is known
 		buf = binary.BigEndian.AppendUint32(buf, uint32(b.records))
 		buf = append(buf, b.body...)
-		body := buf[at+frameHeaderBytes:]
-		binary.BigEndian.PutUint32(buf[at:], uint32(len(body)))
-		binary.BigEndian.PutUint32(buf[at+4:], checksum(body))
+		body := buf[frameStart+frameHeaderBytes:]
+		binary.BigEndian.PutUint32(buf[frameStart:], uint32(len(body)))
+		binary.BigEndian.PutUint32(buf[frameStart+4:], checksum(body))
 		refs = append(refs, spoolRef{
-			segment: s.number,
-			offset:  seg.size + int64(at),
+			segment: s.newestSegment,
+			offset:  seg.size + int64(frameStart),
 			size:    len(body),
 			records: b.records,
 		})
@@ -291,16 +293,16 @@ func (s *Spool) openSegmentLocked() error {
 	if s.file != nil {
 		return nil
 	}
-	f, err := os.OpenFile(s.path(s.number+1), os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	f, err := os.OpenFile(s.path(s.newestSegment+1), os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
 		return fmt.Errorf("start spool segment: %w", err)
 	}
 	if err := durable.SyncDir(s.dir); err != nil {
 		return errors.Join(fmt.Errorf("start spool segment: %w", err), f.Close())
 	}
-	s.number++
+	s.newestSegment++
 	s.file = f
-	s.segments[s.number] = &segment{}
+	s.segments[s.newestSegment] = &segment{}
 	return nil
 }
 
@@ -334,7 +336,7 @@ func (s *Spool) done(r spoolRef) error {
 	if seg.pending > 0 {
 		return nil
 	}
-	if s.file != nil && r.segment == s.number {
+	if s.file != nil && r.segment == s.newestSegment {
 		if err := s.closeSegmentLocked(); err != nil {
 			return err
 		}
@@ -342,10 +344,10 @@ func (s *Spool) done(r spoolRef) error {
 	return s.removeLocked(r.segment)
 }
 
-func (s *Spool) removeLocked(n uint64) error {
-	s.bytes -= s.segments[n].size
-	delete(s.segments, n)
-	if err := s.Remove(s.path(n)); err != nil {
+func (s *Spool) removeLocked(segmentNumber uint64) error {
+	s.bytes -= s.segments[segmentNumber].size
+	delete(s.segments, segmentNumber)
+	if err := s.Remove(s.path(segmentNumber)); err != nil {
 		return fmt.Errorf("delete spool segment: %w", err)
 	}
 	return nil

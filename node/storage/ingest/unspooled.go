@@ -40,8 +40,8 @@ type unspooledBatch struct {
 type unspooledFile struct {
 	file   *os.File
 	writes uint64
-	// found is the list that the file held when it was opened.
-	found []unspooledBatch
+	// previousList is the list that the file held when it was opened.
+	previousList []unspooledBatch
 }
 
 func openUnspooledFile(path string) (*unspooledFile, error) {
@@ -64,7 +64,7 @@ func openUnspooledFile(path string) (*unspooledFile, error) {
 	// The valid half with the higher write counter holds the current list.
 	for _, half := range [][]byte{b[:unspooledHalfBytes], b[unspooledHalfBytes:]} {
 		if list, writes, ok := parseUnspooled(half); ok && writes > u.writes {
-			u.found = list
+			u.previousList = list
 			u.writes = writes
 		}
 	}
@@ -123,8 +123,8 @@ func (f *unspooledFile) close() error {
 
 // takeUnspooled returns the batches that an earlier process had only in memory. Later calls return nil.
 func (s *Spool) takeUnspooled() []unspooledBatch {
-	list := s.unspooled.found
-	s.unspooled.found = nil
+	list := s.unspooled.previousList
+	s.unspooled.previousList = nil
 	return list
 }
 
