@@ -18,7 +18,8 @@ const (
 	QueueDefault  = 8192 // records in memory
 	minRetryDelay = 20 * time.Millisecond
 	maxRetryDelay = time.Second
-	// if a proposal is unanswered for this long, all records in memory are written to the spool, a queue on disk
+	// spoolAfter is how long a proposal may go unanswered before all records in memory are written to the spool, a
+	// queue on disk. A proposal is a request to append batches to the ledger, the site's replicated state.
 	spoolAfter         = 100 * time.Millisecond
 	stalledAfter       = 2 * time.Second // a proposal unanswered for this long sets Stats.Waiting
 	proposalBytesMax   = 640 << 10
@@ -73,7 +74,7 @@ type Stall struct {
 
 type item struct {
 	Record
-	job *Job // nil for live records
+	job *Job // nil for records that were queued by Offer
 }
 
 // Intake batches records and commits them to the ledger.
@@ -94,9 +95,10 @@ type Intake struct {
 	queued                   atomic.Int64
 	committed, shed, refused atomic.Uint64
 	unspooledRecords         atomic.Uint64
-	stallReported            atomic.Bool
-	lastStall                atomic.Pointer[Stall]
-	allRecords               Job // tracks all records in memory
+	// stalled is set once a proposal has been unanswered for stalledAfter.
+	stallReported atomic.Bool
+	lastStall     atomic.Pointer[Stall]
+	allRecords    Job // tracks all records in memory
 }
 
 // New returns an Intake. Nothing is committed before Run.
@@ -120,7 +122,8 @@ func New(cfg Config) (*Intake, error) {
 // NewID returns an ID for a new record. The IDs of one process are close together, so that a range query finds them.
 func (in *Intake) NewID() journal.ID { return in.ids.Next() }
 
-// Offer queues a live record without blocking. It returns false if the record was shed or is invalid.
+// Offer queues a record without blocking. It returns false if the record is invalid. It also returns false, and sheds
+// the record, if the queue is full or Run has ended.
 func (in *Intake) Offer(r Record) bool {
 	if !in.validate(r) {
 		return false
@@ -177,7 +180,8 @@ func (in *Intake) validate(r Record) bool {
 	return false
 }
 
-// add puts an item into the inbox. The caller has acquired a slot for it.
+// add puts an item into the inbox, from which Run takes it. The caller has acquired a slot for the item. If Run has
+// ended, add releases that slot and returns false.
 func (in *Intake) add(it item) bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()

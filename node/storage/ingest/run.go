@@ -10,9 +10,10 @@ import (
 	"fengsui/federation/task"
 )
 
-// batch is an encoded batch of records for which the ledger has not yet confirmed the commit. While the ledger is slow,
-// batches wait in the spool, a queue on disk. Batches are numbered consecutively for each class of record and each
-// process (one run of this program).
+// batch is an encoded batch of records for which the ledger (the site's replicated store) has not yet confirmed the
+// commit. While the ledger is slow, batches wait in the spool, a queue on disk. An "unspooled" batch is only in memory.
+//
+// Batches are numbered consecutively for each class of record and each process (one run of this program).
 type batch struct {
 	body     []byte    // nil while it is only on disk
 	spoolRef *spoolRef // nil while it is only in memory
@@ -21,7 +22,8 @@ type batch struct {
 	number   uint64
 	records  int
 	// lost is set only in a placeholder, which is an empty batch that stands for lost records. It is the number of
-	// those records. Once the placeholder is committed, reconciliation includes them in its count of losses.
+	// those records. Once the placeholder is committed, they appear as lost in the site's reconciliation, its account
+	// of all records.
 	lost uint32
 	// jobs counts the batch's records by job. A job is a caller's piece of work that waits for its records to be
 	// committed.
@@ -33,7 +35,7 @@ type batch struct {
 type stream struct {
 	class      wire.Class
 	lastNumber uint64 // number of the last batch formed
-	unbatched  []item // not yet in a batch; a slice of buffer
+	unbatched  []item // records that are not yet in a batch; a slice of buffer
 	buffer     []item
 	lost       uint32 // records dropped (shed) since the last batch was formed
 	batches    []*batch
@@ -41,10 +43,10 @@ type stream struct {
 	proposedAt time.Time // when the current proposal was first sent
 }
 
-// push adds a waiting record. It allocates only when the backlog reaches a new maximum.
+// push adds a record to s.unbatched. It allocates only when the backlog reaches a new maximum.
 func (s *stream) push(it item) {
-	// If waiting has reached the end of buffer, move it to the front. The buffer is doubled first if waiting fills at
-	// least half of it.
+	// If unbatched has reached the end of buffer, move it to the front. The buffer is doubled first if unbatched fills
+	// at least half of it.
 	if len(s.unbatched) == cap(s.unbatched) {
 		if len(s.unbatched) >= len(s.buffer)/2 {
 			const minBufferItems = 16
@@ -70,10 +72,11 @@ type runner struct {
 	results           chan proposalResult
 	proposalsInFlight int
 	spoolFailedAt     time.Time // last failed write to the spool; it is retried a second later
-	// the spool holds a non-empty list of the batches that are only in memory; see recordUnspooled
+	// unspooledListSaved is set while the spool holds a non-empty list of unspooled batches. See recordUnspooled.
 	unspooledListSaved bool
 
-	// These are empty, and reused to avoid allocations.
+	// spareInbox and recordsBuffer are empty slices whose memory is reused. collect swaps spareInbox with the inbox,
+	// and formBatch gathers a batch's records in recordsBuffer.
 	spareInbox    []item
 	recordsBuffer []journal.Record
 }
@@ -83,6 +86,7 @@ type runner struct {
 func (in *Intake) Run(ctx context.Context) error {
 	r := &runner{Intake: in, results: make(chan proposalResult)}
 	r.resume()
+	// The initial duration does not matter, because the timer is reset before each use.
 	timer := time.NewTimer(time.Hour)
 	for ctx.Err() == nil {
 		r.collect()
@@ -104,6 +108,7 @@ func (in *Intake) Run(ctx context.Context) error {
 		}
 		timer.Stop()
 	}
+	// Shut down: stop accepting records, wait for the proposals in flight, and spool the rest.
 	close(in.stopped)
 	in.mu.Lock()
 	in.ended = true
@@ -189,7 +194,7 @@ func (r *runner) isOwnUnspooledPlaceholder(b *batch) bool {
 	return b.spoolRef == nil && b.lost > 0 && b.process == r.process
 }
 
-// hasUnspooled reports whether the stream has waiting records, or a newest batch that is only in memory.
+// hasUnspooled reports whether the stream has unbatched records, or a newest batch that is only in memory.
 func (s *stream) hasUnspooled() bool {
 	if len(s.unbatched) > 0 {
 		return true
@@ -214,7 +219,7 @@ func (r *runner) collect() {
 	r.spareInbox = list[:0]
 }
 
-// formBatch makes a batch from the oldest waiting records. If records were shed, it makes a placeholder for them
+// formBatch makes a batch from the oldest unbatched records. If records were shed, it makes a placeholder for them
 // instead.
 func (r *runner) formBatch(s *stream) {
 	if s.lost > 0 { // the placeholder for shed records precedes later records
@@ -259,6 +264,7 @@ func (r *runner) formBatch(s *stream) {
 		return
 	}
 	s.lastNumber++
+	// The ledger stores the records encrypted (Sealed), and their metadata (Outline) unencrypted.
 	f := journal.Formed{
 		Origin:  r.cfg.Site,
 		Class:   s.class,
@@ -284,6 +290,8 @@ func (r *runner) propose(ctx context.Context, s *stream) {
 	}
 	var size int
 	var bodies [][]byte
+	// s.inFlight counts the batches taken so far, so it is also the index of the next batch. When no batch is left,
+	// form another from the unbatched records.
 	for len(bodies) < proposalBatchesMax && size < proposalBytesMax {
 		if s.inFlight == len(s.batches) {
 			if len(s.unbatched) == 0 && s.lost == 0 {
@@ -347,6 +355,7 @@ func (r *runner) handleResult(result proposalResult) {
 	s.inFlight = 0
 	s.proposedAt = time.Time{}
 	if result.err != nil {
+		// Give up only the first batch. The others are proposed again.
 		if r.cfg.IsPermanent(result.err) {
 			r.cfg.Logger.Error("the ledger refused a batch for good", "class", s.class.Word(),
 				"records", s.batches[0].records, "error", result.err)
@@ -428,15 +437,15 @@ func (r *runner) completeBatch(b *batch, committed bool) {
 	}
 }
 
-// freeMemory frees a batch's body and the queue slots of its records.
+// freeMemory frees a batch's body. It also releases the slot that each of its records holds in r.slots, the semaphore
+// that limits the number of records in memory.
 func (r *runner) freeMemory(b *batch) {
 	b.body = nil
 	r.queued.Add(-int64(b.records))
 	for range b.records {
 		<-r.slots
 	}
-	// r.all is the job that tracks all records in memory. Settle these records in it, so that Drain no longer waits for
-	// them.
+	// Remove the records from the job that tracks all records in memory, so that Drain no longer waits for them.
 	r.allRecords.settle(uint64(b.records), true)
 }
 
@@ -451,10 +460,10 @@ func (r *runner) settleJobs(b *batch, committed bool) {
 	}
 }
 
-// deadline returns when to call handleOverdue for an unanswered proposal.
+// deadline returns when to call handleOverdue for an unanswered proposal. ok is false if no call is needed.
 func (r *runner) deadline() (at time.Time, ok bool) {
-	// The deadline counts from the oldest proposal in flight. If some records are only in memory, it is spoolAfter
-	// later. Otherwise it is stalledAfter later, and there is no deadline once the stall has been reported.
+	// The deadline counts from the start of the oldest proposal in flight. If some records are only in memory, they are
+	// spooled after the delay spoolAfter. Otherwise the stall is reported, once, after the delay stalledAfter.
 	needsSpool := false
 	for _, s := range r.streams {
 		if s.inFlight > 0 && (!ok || s.proposedAt.Before(at)) {
@@ -513,6 +522,7 @@ func (r *runner) spoolAll() {
 		r.recordUnspooled(nil)
 		return
 	}
+	// If the write fails part-way, refs covers only the leading batches that reached the disk.
 	refs, err := r.cfg.Spool.write(list)
 	for i := range refs {
 		list[i].spoolRef = &refs[i]

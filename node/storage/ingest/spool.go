@@ -21,14 +21,16 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Limits of the spool.
+// These are the limits of the spool. The spool is a series of numbered files, called segments. A segment is a sequence
+// of frames, each of which holds one batch of records.
 const (
 	SpoolBytesDefault = 1 << 30
 	segmentBytesMax   = 8 << 20
 	frameBytesMax     = journal.PackedBytesMax + 4096
 	frameHeaderBytes  = 8
 	freeBytesMin      = 64 << 20 // left on the disk for everything else
-	// older batches could be applied twice: the ledger remembers their numbers for only 13 months
+	// segmentAgeMax is the age beyond which a segment is no longer delivered. The ledger recognizes a repeated batch by
+	// its number, but remembers those numbers for only 13 months. An older batch could thus be applied twice.
 	segmentAgeMax = 365 * 24 * time.Hour
 )
 
@@ -46,7 +48,7 @@ type spoolRef struct {
 	records int
 }
 
-// segment is one file.
+// segment describes one file of the spool. records counts the records in its pending batches.
 type segment struct {
 	size    int64
 	pending int // batches for which the ledger has not yet returned a result
@@ -65,13 +67,14 @@ type Spool struct {
 
 	mu              sync.Mutex
 	file            *os.File // segment being written; nil between segments
-	newestSegment   uint64   // of the newest segment
+	newestSegment   uint64   // number of the newest segment
 	segments        map[uint64]*segment
 	bytes           int64
 	records         uint64
 	damagedSegments uint64
 	recovered       []spoolRef // batches left by an earlier process, in the order written
-	// unspooled is a file that lists the batches that are held only in memory.
+	// unspooled is a file that identifies the batches that are not in any segment, because they are held only in
+	// memory.
 	unspooled *unspooledFile
 }
 
@@ -117,8 +120,9 @@ func (s *Spool) path(segmentNumber uint64) string {
 	return filepath.Join(s.dir, fmt.Sprintf("%08d.seg", segmentNumber))
 }
 
-// load lists the batches of a segment. A segment older than segmentAgeMax is quarantined for an operator. The readable
-// part of a damaged segment stays in use.
+// load adds the batches of an existing segment to s.recovered. A segment older than segmentAgeMax is instead moved to
+// the quarantine directory, for an operator to examine. If a segment is damaged, the batches before the damage are
+// still delivered.
 func (s *Spool) load(segmentNumber uint64, clock *clockguard.Guard) error {
 	fi, err := os.Stat(s.path(segmentNumber))
 	if err != nil {
@@ -180,7 +184,7 @@ func (s *Spool) forEachFrame(segmentNumber uint64, f func(spoolRef)) error {
 	if err != nil {
 		return fmt.Errorf("read spool segment: %w", err)
 	}
-	defer func() { _ = file.Close() }() // only read
+	defer func() { _ = file.Close() }() // read-only, so a Close error does not matter
 	r := bufio.NewReaderSize(file, 256<<10)
 	var head [frameHeaderBytes]byte
 	var offset int64
@@ -230,7 +234,8 @@ func (s *Spool) takeRecovered() []spoolRef {
 	return list
 }
 
-// write appends batches and flushes them to disk. If it writes only some of them, it also returns an error.
+// write appends batches to the current segment and flushes them to disk. It returns a reference for each batch written.
+// If only the first batches fit, it returns their references together with ErrSpoolFull.
 func (s *Spool) write(list []*batch) ([]spoolRef, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -312,7 +317,7 @@ func (s *Spool) read(r spoolRef) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read spool: %w", err)
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // read-only, so a Close error does not matter
 	b := make([]byte, frameHeaderBytes+r.size)
 	if _, err := f.ReadAt(b, r.offset); err != nil {
 		return nil, fmt.Errorf("read spool: %s at %d: %w", f.Name(), r.offset, err)

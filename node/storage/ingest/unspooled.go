@@ -28,7 +28,8 @@ const (
 	unspooledEntriesMax  = (unspooledHalfBytes - unspooledHeaderBytes) / unspooledEntryBytes
 )
 
-// unspooledBatch describes a batch that is only in memory.
+// unspooledBatch describes a batch that is only in memory. class is the priority class of its records. process
+// identifies the run of the program that formed the batch, and number is the batch's sequence number.
 type unspooledBatch struct {
 	class   wire.Class
 	process journal.Process
@@ -36,7 +37,8 @@ type unspooledBatch struct {
 	records uint32
 }
 
-// unspooledFile lists the batches that are only in memory. Only Run uses it.
+// unspooledFile lists the batches that are only in memory. It needs no lock, because only the ingest loop (Run) uses
+// it.
 type unspooledFile struct {
 	file   *os.File
 	writes uint64
@@ -128,12 +130,13 @@ func (s *Spool) takeUnspooled() []unspooledBatch {
 	return list
 }
 
-// recordUnspooled records the batches that are only in memory. If there are too many, the last entry of each class and
-// process also covers the batches after it.
+// recordUnspooled records the batches that are only in memory. Once the list is full, each further batch is merged into
+// the last entry of the same class and process. That entry takes the batch's number, and adds its record count.
 func (s *Spool) recordUnspooled(batches []*batch) error {
 	var list []unspooledBatch
 	for _, b := range batches {
-		// b.lost counts records that were already lost, and that the batch reports in their place.
+		// b.lost is set only in an empty batch that reports records lost earlier. Count those records too, so that the
+		// report survives if the batch itself is lost.
 		e := unspooledBatch{class: b.class, process: b.process, number: b.number, records: uint32(b.records) + b.lost}
 		if len(list) < unspooledEntriesMax {
 			list = append(list, e)
