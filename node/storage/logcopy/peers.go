@@ -13,11 +13,11 @@ import (
 // wraps around. Every node thus has a different first peer, which spreads the copies over the nodes.
 func (s *Service) setPeers() []*peer {
 	names := slices.Sorted(slices.Values(s.cfg.Peers()))
-	after, _ := slices.BinarySearch(names, s.cfg.Node)
+	ownIndex, _ := slices.BinarySearch(names, s.cfg.Node)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var peers []*peer
-	for _, name := range slices.Concat(names[after:], names[:after]) {
+	for _, name := range slices.Concat(names[ownIndex:], names[:ownIndex]) {
 		if i := slices.IndexFunc(s.peers, func(p *peer) bool { return p.name == name }); i >= 0 {
 			peers = append(peers, s.peers[i])
 		} else {
@@ -41,8 +41,8 @@ func (s *Service) setPeers() []*peer {
 // watchPeers runs pollPeer for every other node of the site.
 func (s *Service) watchPeers(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
-	all := task.Group{Stop: cancel}
-	defer all.Wait()
+	pollers := task.Group{Stop: cancel}
+	defer pollers.Wait()
 	defer cancel()
 	running := map[*peer]context.CancelFunc{}
 	for {
@@ -57,7 +57,7 @@ func (s *Service) watchPeers(ctx context.Context) {
 			if running[p] == nil {
 				ctx, stop := context.WithCancel(ctx)
 				running[p] = stop
-				all.Go(func() { s.pollPeer(ctx, p) })
+				pollers.Go(func() { s.pollPeer(ctx, p) })
 			}
 		}
 		if !task.Sleep(ctx, time.Second/4) {
@@ -104,9 +104,9 @@ func (s *Service) pollPeer(ctx context.Context, p *peer) {
 		notify(s.wakeRepair)
 		notify(s.wakeRestore)
 		// Wait until the next listing is due, or until a failed call marks the peer as down.
-		next := time.Now().Add(listInterval)
+		nextListing := time.Now().Add(listInterval)
 		for task.Sleep(ctx, retryInterval) {
-			if !s.isUp(p) || !time.Now().Before(next) {
+			if !s.isUp(p) || !time.Now().Before(nextListing) {
 				break
 			}
 		}

@@ -22,7 +22,7 @@ const (
 	opRemove = "remove"
 
 	headerBytesMax = 4 << 10
-	chunkBytes     = 512 << 10
+	maxChunkBytes  = 512 << 10
 	listBytesMax   = 64 << 20
 	callTimeout    = 3 * time.Second
 	listTimeout    = 30 * time.Second
@@ -73,7 +73,7 @@ func (s *Service) Serve(ctx context.Context, from string, conn net.Conn) {
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	for conn.SetDeadline(time.Now().Add(idleTimeout)) == nil {
-		request, body, err := readFrame(conn, chunkBytes)
+		request, body, err := readFrame(conn, maxChunkBytes)
 		if err != nil {
 			return
 		}
@@ -106,7 +106,7 @@ func (s *Service) handleRequest(from string, h header, data []byte) (size int64,
 	if _, _, ok := parseName(h.Name); !ok && h.Op != opList {
 		return 0, nil, fmt.Errorf("%q is not the name of a copy", h.Name)
 	}
-	f := s.folder(h.Owner)
+	f := s.folderFor(h.Owner)
 	switch h.Op {
 	case opList:
 		var files fileSizes
@@ -118,7 +118,7 @@ func (s *Service) handleRequest(from string, h header, data []byte) (size int64,
 		size, err = f.append(h.Name, h.Offset, data)
 		s.addOwner(h.Owner)
 	case opRead:
-		body, err = f.read(h.Name, h.Offset, chunkBytes)
+		body, err = f.read(h.Name, h.Offset, maxChunkBytes)
 	case opRemove:
 		err = f.remove(h.Name)
 		notify(s.wakeRepair)
@@ -182,8 +182,8 @@ func (s *Service) exchange(
 	ctx context.Context, p *peer, h header, data []byte,
 ) (answer header, body []byte, err error) {
 	if p.conn == nil {
-		dial, cancel := context.WithTimeout(ctx, callTimeout)
-		conn, err := s.cfg.Dial(dial, p.name)
+		dialCtx, cancel := context.WithTimeout(ctx, callTimeout)
+		conn, err := s.cfg.Dial(dialCtx, p.name)
 		cancel()
 		if err != nil {
 			return answer, nil, err

@@ -17,7 +17,7 @@ func (s *Service) repair(ctx context.Context) {
 			s.cfg.Logger.Error("the copies of logs cannot be listed", "error", err)
 			continue
 		}
-		s.trim(ctx, files)
+		s.removeUnneeded(ctx, files)
 		// Wake the loop that sends new data, because the node that held the newest file may have lost it.
 		notify(s.wakeShip)
 		for _, name := range s.listUncopied(files) {
@@ -47,12 +47,12 @@ func (s *Service) listUncopied(files fileSizes) (names []string) {
 	}
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(files))) {
 		// A peer that has not been asked yet is assumed to have the file.
-		held := slices.ContainsFunc(s.peers, func(p *peer) bool {
+		copiedToPeer := slices.ContainsFunc(s.peers, func(p *peer) bool {
 			recentlyUp := p.up || time.Since(p.lastSeen) < peerDownGracePeriod
 			hasFile := p.files[name] >= files[name] || !p.tried
 			return recentlyUp && hasFile
 		})
-		if !held && files[name] > 0 && !s.isExpired(name) && !s.isPendingLocked(name) {
+		if !copiedToPeer && files[name] > 0 && !s.isExpired(name) && !s.isPendingLocked(name) {
 			names = append(names, name)
 			s.uncopiedBytes = s.uncopiedBytes + files[name]
 		}
@@ -65,8 +65,8 @@ func (s *Service) isPendingLocked(name string) bool {
 	return slices.ContainsFunc(s.pending, func(file *pendingFile) bool { return file.name == name })
 }
 
-// trim removes expired files here and on the peers, and the extra copies that were made while a node was down.
-func (s *Service) trim(ctx context.Context, files fileSizes) {
+// removeUnneeded removes expired files here and on the peers, and the extra copies that were made while a node was down.
+func (s *Service) removeUnneeded(ctx context.Context, files fileSizes) {
 	for name := range files {
 		if s.isExpired(name) {
 			if err := s.ownFolder.remove(name); err != nil {

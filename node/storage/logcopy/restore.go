@@ -119,10 +119,10 @@ func (s *Service) fetchMissing(ctx context.Context) (err error) {
 
 // fetch appends the missing part of a file from a peer's copy.
 func (s *Service) fetch(ctx context.Context, p *peer, owner, name string, size int64) error {
-	have, err := s.beginRestore(name)
-	for err == nil && have < size {
+	localSize, err := s.beginRestore(name)
+	for err == nil && localSize < size {
 		var data []byte
-		err = s.call(ctx, p, header{Op: opRead, Owner: owner, Name: name, Offset: have}, nil,
+		err = s.call(ctx, p, header{Op: opRead, Owner: owner, Name: name, Offset: localSize}, nil,
 			func(_ header, body []byte) error {
 				data = body
 				if len(data) == 0 {
@@ -131,7 +131,7 @@ func (s *Service) fetch(ctx context.Context, p *peer, owner, name string, size i
 				return nil
 			})
 		if err == nil {
-			have, err = s.ownFolder.append(name, have, data)
+			localSize, err = s.ownFolder.append(name, localSize, data)
 		}
 	}
 	return err
@@ -156,7 +156,7 @@ func (s *Service) adopt(ctx context.Context) (err error) {
 		if !isNodeName(owner) || owner == s.cfg.Node || slices.Contains(s.cfg.Peers(), owner) {
 			continue
 		}
-		err = errors.Join(err, s.adoptLocal(s.folder(owner)))
+		err = errors.Join(err, s.adoptLocal(s.folderFor(owner)))
 		for _, p := range s.peersUp() {
 			err = errors.Join(err, s.adoptFrom(ctx, p, owner))
 		}
@@ -170,8 +170,8 @@ func (s *Service) adoptLocal(f *folder) error {
 		return err
 	}
 	for name, size := range files {
-		have, err := s.beginRestore(name)
-		if err == nil && have < size {
+		localSize, err := s.beginRestore(name)
+		if err == nil && localSize < size {
 			err = durable.Move(f.path(name), s.ownFolder.path(name))
 		}
 		if err == nil {
@@ -228,7 +228,7 @@ func (s *Service) insertMarked(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	accepted := s.acceptedLogs()
+	accepted := s.acceptedLogCount()
 	for s.cfg.Stored() < accepted {
 		if !task.Sleep(ctx, time.Second) {
 			return ctx.Err()
@@ -240,16 +240,16 @@ func (s *Service) insertMarked(ctx context.Context) (err error) {
 	}
 	for group := range slices.Chunk(marked, restoreBatchFiles) {
 		before := generations()
-		var done []string
+		var inserted []string
 		for _, name := range group {
 			if storeErr := s.insertFile(ctx, name, files[name]); storeErr != nil {
 				err = fmt.Errorf("restore %s: %w", name, storeErr)
 				continue
 			}
-			done = append(done, name)
+			inserted = append(inserted, name)
 			s.setRestoring(false, name)
 		}
-		if len(done) == 0 {
+		if len(inserted) == 0 {
 			continue
 		}
 		if !task.Sleep(ctx, s.cfg.StoreFlushDelay) {
@@ -258,10 +258,10 @@ func (s *Service) insertMarked(ctx context.Context) (err error) {
 		// A generation counts the starts of the store's engine, and is 0 while the engine is down. If the engine was
 		// down or has restarted, it may have lost the inserted logs, so keep the markers.
 		if slices.Contains(before[:], 0) || generations() != before {
-			s.setRestoring(true, done...)
+			s.setRestoring(true, inserted...)
 			return errors.New("the store's engine has started again")
 		}
-		for _, name := range done {
+		for _, name := range inserted {
 			err = errors.Join(err, durable.Remove(s.ownFolder.markerPath(name)))
 		}
 	}
@@ -314,7 +314,7 @@ func (s *Service) insertFile(ctx context.Context, name string, size int64) error
 func (s *Service) insertClass(ctx context.Context, store Store, class event.Class, bodies [][]byte) (err error) {
 	// Skip logs that are past the retention period, or within fileAgeMax of its end. The store would put a log that is
 	// too old under today's date.
-	oldest := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Retention).UnixNano()
+	cutoff := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Retention).UnixNano()
 	var decoded, missing event.Batch
 	var e event.Event
 	var stored []uint64
@@ -337,7 +337,7 @@ func (s *Service) insertClass(ctx context.Context, store Store, class event.Clas
 				}
 			}
 			// Collect the logs that the store lacks and that are recent enough.
-			if _, has := slices.BinarySearch(stored, e.Sequence); !has && max(e.Time, e.Ingest) > oldest {
+			if _, has := slices.BinarySearch(stored, e.Sequence); !has && max(e.Time, e.Ingest) > cutoff {
 				missing.Add(&e)
 			}
 		}

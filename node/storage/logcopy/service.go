@@ -77,16 +77,16 @@ type Service struct {
 
 	markAllMu sync.Mutex // held while all files are being marked for restore; taken before mu
 
-	mu           sync.Mutex
-	folders      map[string]*folder
-	owners       map[string]bool // other nodes whose files are stored here
-	peers        []*peer         // in the order in which they are asked to hold copies
-	reader       *wal.Reader
-	pending      []*pendingFile // files of this run that are still being written or lack a copy, oldest first
-	copiedLogs   uint64         // number of the journal's logs that have a copy
-	copyDeadline time.Time      // deadline for copying the journal's first deadlineLogs logs; zero once they are copied
-	deadlineLogs uint64         // number of the journal's logs that must have a copy by copyDeadline
-	changed      chan struct{}  // closed and replaced when copiedLogs or peers change
+	mu             sync.Mutex
+	folders        map[string]*folder
+	owners         map[string]bool // other nodes whose files are stored here
+	peers          []*peer         // in the order in which they are asked to hold copies
+	lastReader     *wal.Reader
+	pending        []*pendingFile // files of this run that are still being written or lack a copy, oldest first
+	copiedLogCount uint64         // number of the journal's logs that have a copy
+	copyDeadline   time.Time      // deadline for copying the journal's first dueLogCount logs; zero once they are copied
+	dueLogCount    uint64         // number of the journal's logs that must have a copy by copyDeadline
+	changed        chan struct{}  // closed and replaced when copiedLogCount or peers change
 
 	// uncopiedBytes is the size of this node's files of which no peer has a complete copy. diskBytes is the size of all
 	// files on this disk. The repair loop updates both.
@@ -99,9 +99,9 @@ type Service struct {
 
 // pendingFile is a file's current size and the number of the journal's logs written up to that size.
 type pendingFile struct {
-	name string
-	size int64
-	logs uint64
+	name     string
+	size     int64
+	logCount uint64
 }
 
 // Open checks the files of an earlier run. It creates none, so a node without peers writes nothing.
@@ -119,7 +119,7 @@ func Open(cfg Config) (*Service, error) {
 		wakeRepair:  make(chan struct{}, 1),
 		wakeRestore: make(chan struct{}, 1),
 	}
-	s.ownFolder = s.folder(cfg.Node)
+	s.ownFolder = s.folderFor(cfg.Node)
 	for _, f := range s.foldersOnDisk() {
 		if err := f.truncatePartialRecords(); err != nil {
 			cfg.Logger.Error("copies of logs cannot be checked", "dir", f.dir, "error", err)
@@ -142,7 +142,7 @@ func Open(cfg Config) (*Service, error) {
 	return s, nil
 }
 
-func (s *Service) folder(owner string) *folder {
+func (s *Service) folderFor(owner string) *folder {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.folders[owner] == nil {
@@ -157,7 +157,7 @@ func (s *Service) foldersOnDisk() map[string]*folder {
 	all := map[string]*folder{}
 	for _, e := range entries {
 		if e.IsDir() {
-			all[e.Name()] = s.folder(e.Name())
+			all[e.Name()] = s.folderFor(e.Name())
 		}
 	}
 	return all
@@ -191,16 +191,16 @@ func (s *Service) Commit(ctx context.Context) error {
 	if alone {
 		return s.cfg.Journal.Commit(ctx)
 	}
-	want := s.acceptedLogs()
+	wantLogCount := s.acceptedLogCount()
 	if err := s.cfg.Journal.Commit(ctx); err != nil {
 		return err
 	}
-	limit := time.Now().Add(s.cfg.CopyTimeout)
+	waitUntil := time.Now().Add(s.cfg.CopyTimeout)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for s.copiedLogs < want && len(s.peers) > 0 {
-		s.startDeadlineLocked(want)
-		left := min(time.Until(limit), time.Until(s.copyDeadline))
+	for s.copiedLogCount < wantLogCount && len(s.peers) > 0 {
+		s.startDeadlineLocked(wantLogCount)
+		left := min(time.Until(waitUntil), time.Until(s.copyDeadline))
 		changed := s.changed
 		if left <= 0 {
 			s.uncopiedCommits++
@@ -213,14 +213,14 @@ func (s *Service) Commit(ctx context.Context) error {
 		case <-ctx.Done():
 		}
 		s.mu.Lock()
-		if err := ctx.Err(); err != nil && s.copiedLogs < want {
+		if err := ctx.Err(); err != nil && s.copiedLogCount < wantLogCount {
 			return fmt.Errorf("wait until logs are on a second node: %w", err)
 		}
 	}
 	return nil
 }
 
-func (s *Service) acceptedLogs() uint64 { return countLogs(s.cfg.Journal.Stats().Accepted) }
+func (s *Service) acceptedLogCount() uint64 { return countLogs(s.cfg.Journal.Stats().Accepted) }
 
 // countLogs returns the number of events in t that are copied: logs and alerts. The alerts in the journal are lines
 // that devices have sent. They need a copy because, unlike other alerts, they are not in the replicated ledger.
@@ -228,16 +228,16 @@ func countLogs(t wal.Totals) uint64 { return t.Of(event.ClassLog) + t.Of(event.C
 
 // startDeadlineLocked sets the deadline for copying the given number of logs, unless one is already set for earlier
 // logs.
-func (s *Service) startDeadlineLocked(logs uint64) {
-	if s.copyDeadline.IsZero() && s.copiedLogs < logs {
+func (s *Service) startDeadlineLocked(logCount uint64) {
+	if s.copyDeadline.IsZero() && s.copiedLogCount < logCount {
 		s.copyDeadline = time.Now().Add(max(s.cfg.CopyTimeout, minCopyDeadline))
-		s.deadlineLogs = logs
+		s.dueLogCount = logCount
 	}
 }
 
-func (s *Service) setCopiedLocked(logs uint64) {
-	s.copiedLogs = max(s.copiedLogs, logs)
-	if s.copiedLogs >= s.deadlineLogs {
+func (s *Service) setCopiedLocked(logCount uint64) {
+	s.copiedLogCount = max(s.copiedLogCount, logCount)
+	if s.copiedLogCount >= s.dueLogCount {
 		s.copyDeadline = time.Time{}
 	}
 	s.broadcastLocked()

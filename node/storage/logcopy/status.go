@@ -22,7 +22,7 @@ type Status struct {
 
 // Status returns the current status.
 func (s *Service) Status() Status {
-	accepted := s.acceptedLogs()
+	accepted := s.acceptedLogCount()
 	missing := s.Missing()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -33,10 +33,10 @@ func (s *Service) Status() Status {
 		Bytes:           s.diskBytes,
 		UncopiedCommits: s.uncopiedCommits,
 	}
-	if s.reader != nil && len(s.peers) > 0 {
+	if s.lastReader != nil && len(s.peers) > 0 {
 		// Reconcile returns the journal reader's counts, including the logs that it has missed.
-		_, counts := s.reader.Reconcile()
-		st.Waiting = accepted - min(accepted, s.copiedLogs)
+		_, counts := s.lastReader.Reconcile()
+		st.Waiting = accepted - min(accepted, s.copiedLogCount)
 		st.Uncopied = counts.Missed
 	}
 	switch {

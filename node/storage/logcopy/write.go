@@ -23,11 +23,11 @@ var errNoPeer = errors.New("no other node can be reached")
 // writer appends the journal's logs to this node's own files.
 type writer struct {
 	*Service
-	source  *wal.Reader
-	file    *pendingFile
-	begun   time.Time
-	at      wal.Position // journal position after the last record written
-	ackedAt time.Time
+	journalReader  *wal.Reader
+	file           *pendingFile
+	fileCreatedAt  time.Time
+	unacknowledged wal.Position // journal position after the last record written
+	ackedAt        time.Time
 }
 
 // write moves logs from the journal into this node's files, while the site has other nodes, until ctx ends.
@@ -78,55 +78,55 @@ func (s *Service) awaitPeers(ctx context.Context) bool {
 // open creates the journal reader. The reader does not keep the journal from deleting unread logs, because a disk too
 // full for copies must not stop the inputs.
 func (w *writer) open() (err error) {
-	w.source, err = w.cfg.Journal.Reader(wal.ReaderConfig{Name: "copies", NoTraffic: true})
+	w.journalReader, err = w.cfg.Journal.Reader(wal.ReaderConfig{Name: "copies", NoTraffic: true})
 	if err != nil {
 		return err
 	}
 	// Reconcile returns the number of logs that the journal has ever accepted. Of those, counts.Waiting have not been
 	// acknowledged yet.
-	accepted, counts := w.source.Reconcile()
+	accepted, counts := w.journalReader.Reconcile()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	// On the first open, count the acknowledged logs as copied. They are in files that an earlier process wrote, and
 	// Service.repair copies those files.
-	if w.reader == nil {
+	if w.lastReader == nil {
 		w.setCopiedLocked(accepted - counts.Waiting)
 	}
-	w.reader = w.source
+	w.lastReader = w.journalReader
 	return nil
 }
 
 func (w *writer) close() {
-	if w.source == nil {
+	if w.journalReader == nil {
 		return
 	}
-	if err := errors.Join(w.acknowledge(), w.source.Close()); err != nil {
+	if err := errors.Join(w.acknowledge(), w.journalReader.Close()); err != nil {
 		w.cfg.Logger.Warn("some logs will be copied twice, and restored once", "error", err)
 	}
-	w.source = nil
+	w.journalReader = nil
 }
 
 // acknowledge tells the journal that everything written to files has been handled.
 func (w *writer) acknowledge() error {
-	if w.at.Next == 0 {
+	if w.unacknowledged.Next == 0 {
 		return nil
 	}
-	at := w.at
-	w.at = wal.Position{}
+	position := w.unacknowledged
+	w.unacknowledged = wal.Position{}
 	w.ackedAt = time.Now()
 	const delivered, refused = 0, 0 // this reader does not count outcomes
-	return w.source.Acknowledge(at, delivered, refused)
+	return w.journalReader.Acknowledge(position, delivered, refused)
 }
 
 // writeRecord waits for logs and writes one record.
 func (w *writer) writeRecord(ctx context.Context) error {
-	if w.source == nil {
+	if w.journalReader == nil {
 		if err := w.open(); err != nil {
 			return err
 		}
 	}
 	var merged, more event.Batch
-	at, err := w.source.Next(ctx, &merged)
+	position, err := w.journalReader.Next(ctx, &merged)
 	if err != nil {
 		return err
 	}
@@ -134,14 +134,14 @@ func (w *writer) writeRecord(ctx context.Context) error {
 	cancel() // makes Next non-blocking
 	var e event.Event
 	for merged.Size() < recordBytes {
-		next, err := w.source.Next(canceled, &more)
+		next, err := w.journalReader.Next(canceled, &more)
 		if errors.Is(err, context.Canceled) {
 			break
 		}
 		if err != nil {
 			return err
 		}
-		at = next
+		position = next
 		for i := range more.Len() {
 			more.Event(i, &e)
 			merged.Add(&e)
@@ -157,10 +157,10 @@ func (w *writer) writeRecord(ctx context.Context) error {
 		return err
 	}
 	// TotalsBefore counts, by class, the events that the journal accepted before this position.
-	if err := w.append(record, countLogs(at.TotalsBefore)); err != nil {
+	if err := w.append(record, countLogs(position.TotalsBefore)); err != nil {
 		return err
 	}
-	w.at = at
+	w.unacknowledged = position
 	if time.Since(w.ackedAt) < ackInterval {
 		return nil
 	}
@@ -169,11 +169,11 @@ func (w *writer) writeRecord(ctx context.Context) error {
 
 // append adds a record to the current file, or to a new one if that is too large or too old. logs is the number of logs
 // in the journal up to the end of the record.
-func (w *writer) append(record []byte, logs uint64) error {
+func (w *writer) append(record []byte, totalLogs uint64) error {
 	file := w.file
-	if file == nil || file.size >= w.cfg.FileBytes || time.Since(w.begun) >= fileAgeMax {
-		w.begun = time.Now()
-		file = &pendingFile{name: fileName(w.begun, w.cfg.Node)}
+	if file == nil || file.size >= w.cfg.FileBytes || time.Since(w.fileCreatedAt) >= fileAgeMax {
+		w.fileCreatedAt = time.Now()
+		file = &pendingFile{name: fileName(w.fileCreatedAt, w.cfg.Node)}
 	}
 	size, err := w.ownFolder.append(file.name, file.size, record)
 	if err == nil && size != file.size+int64(len(record)) {
@@ -194,8 +194,8 @@ func (w *writer) append(record []byte, logs uint64) error {
 		w.pending = append(w.pending, file)
 	}
 	file.size = size
-	file.logs = logs
-	w.startDeadlineLocked(logs)
+	file.logCount = totalLogs
+	w.startDeadlineLocked(totalLogs)
 	// Wake ship, which sends the new record to a peer.
 	notify(w.wakeShip)
 	return nil
@@ -232,7 +232,7 @@ func (s *Service) shipOldest(ctx context.Context) bool {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.setCopiedLocked(oldest.logs)
+	s.setCopiedLocked(oldest.logCount)
 	if finished {
 		s.pending = s.pending[1:]
 	}
@@ -249,7 +249,7 @@ func (s *Service) send(ctx context.Context, name string, size int64) error {
 		if peerSize >= size {
 			return nil
 		}
-		data, err := s.ownFolder.read(name, peerSize, min(size-peerSize, chunkBytes))
+		data, err := s.ownFolder.read(name, peerSize, min(size-peerSize, maxChunkBytes))
 		if err != nil {
 			return err
 		}
