@@ -79,6 +79,7 @@ func (s *Service) pollPeer(ctx context.Context, p *peer) {
 	}()
 	retry := task.Backoff{First: time.Second / 4, Max: 15 * time.Second}
 	for ctx.Err() == nil {
+		// call runs the callback with s.mu held. If the call fails, it marks the peer as down.
 		err := s.call(ctx, p, header{Op: opList, Owner: s.cfg.Node}, nil, func(_ header, body []byte) error {
 			files, err := parseList(body)
 			if err == nil {
@@ -88,10 +89,11 @@ func (s *Service) pollPeer(ctx context.Context, p *peer) {
 			return err
 		})
 		if err == nil {
-			// Mark for restoring the files of which the peer has more than this node.
+			// If the peer's copy of a file is longer than this node's own, mark that file for restoring.
 			s.findMissing(p)
 		}
 		s.mu.Lock()
+		// tried records that the peer has been asked at least once, whether or not it answered.
 		p.tried = true
 		s.mu.Unlock()
 		if err != nil {

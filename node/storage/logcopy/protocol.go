@@ -13,8 +13,10 @@ import (
 )
 
 // A request and its response are one frame each. A frame consists of the header's size (4 bytes), the body's size (4
-// bytes), the header as JSON, and the body. Each request concerns the copies of one owner, the node whose log files
-// they are.
+// bytes), the header as JSON, and the body.
+//
+// Nodes keep copies of each other's log files. Each request concerns the copies of one owner, which is the node that
+// wrote the original files.
 const (
 	opList   = "list"   // the response's body is the owner's files with their sizes, as JSON
 	opAppend = "append" // the response's Size is the file's durable size
@@ -29,6 +31,8 @@ const (
 	idleTimeout    = 5 * listInterval
 )
 
+// header is the header of a frame. A request sets Op, Owner and, as needed, the file's Name and an Offset in it. A
+// response sets Size or Error.
 type header struct {
 	Op     string `json:"op,omitempty"`
 	Owner  string `json:"owner,omitempty"`
@@ -67,8 +71,8 @@ func readFrame(r io.Reader, bodyMax uint32) (h header, body []byte, err error) {
 	return h, frame[headerLen:], err
 }
 
-// Serve handles requests from another node of the site until the connection or ctx ends. The link has already
-// authenticated the name in from.
+// Serve handles requests from another node of the site, until the connection or ctx ends or the connection has been
+// idle for idleTimeout. from is that node's name, which the link has already authenticated.
 func (s *Service) Serve(ctx context.Context, from string, conn net.Conn) {
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
@@ -81,6 +85,7 @@ func (s *Service) Serve(ctx context.Context, from string, conn net.Conn) {
 		answer.Size, body, err = s.handleRequest(from, request, body)
 		if err != nil {
 			text := err.Error()
+			// Truncate the message, so that the header stays within its limit even if JSON escapes every byte.
 			answer.Error = text[:min(len(text), headerBytesMax/8)]
 			body = nil
 		}
@@ -136,8 +141,8 @@ type peer struct {
 
 	// The fields below are guarded by the service's mutex.
 	files    fileSizes // this node's files on the peer, as last reported
-	up       bool      // it answered a list request and every call since
-	tried    bool      // it was asked at least once
+	up       bool      // it has answered a list request, and every call since then
+	tried    bool      // it has been sent at least one request
 	lastSeen time.Time // when it last answered, or was added
 	err      error
 }
@@ -170,7 +175,8 @@ func (s *Service) call(
 		p.lastSeen = time.Now()
 		return nil
 	}
-	// Any failure marks the peer as down, except a refusal that concerns another node's files.
+	// Any failure marks the peer as down. The exception is a refusal of a request about another owner's files, which
+	// says nothing about this node's copies.
 	if !refused || h.Owner == s.cfg.Node {
 		p.up = false
 		p.err = err
@@ -209,6 +215,7 @@ func parseList(body []byte) (fileSizes, error) {
 	if err := json.Unmarshal(body, &files); err != nil {
 		return nil, fmt.Errorf("read a list of copies: %w", err)
 	}
+	// The JSON value null sets the map to nil.
 	if files == nil {
 		return fileSizes{}, nil
 	}

@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// repair ensures that every file of this node has one complete copy, and removes expired files.
+// repair runs until ctx ends. It ensures that each of this node's log files has a complete copy on one peer, which is
+// another node of the site. It also removes expired files.
 func (s *Service) repair(ctx context.Context) {
 	for sleepOrWake(ctx, s.wakeRepair, listInterval) {
 		s.expireOrphans()
@@ -18,7 +19,7 @@ func (s *Service) repair(ctx context.Context) {
 			continue
 		}
 		s.removeUnneeded(ctx, files)
-		// Wake the loop that sends new data, because the node that held the newest file may have lost it.
+		// Wake the loop that sends new data to a peer, because the peer that held the newest file may have lost it.
 		notify(s.wakeShip)
 		for _, name := range s.listUncopied(files) {
 			err := s.send(ctx, name, files[name])
@@ -36,8 +37,8 @@ func (s *Service) repair(ctx context.Context) {
 	}
 }
 
-// listUncopied lists the files of which no peer has a complete copy, newest first, and sets the backlog to their size.
-// The copies on a peer that is only briefly down still count.
+// listUncopied lists the files of which no peer has a complete copy, newest first. It sets s.uncopiedBytes to their
+// total size. The copies on a peer that is only briefly down still count.
 func (s *Service) listUncopied(files fileSizes) (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -60,12 +61,14 @@ func (s *Service) listUncopied(files fileSizes) (names []string) {
 	return names
 }
 
-// isPendingLocked reports whether a file of this run is still being written, or awaits its first complete copy.
+// isPendingLocked reports whether a file that was created since the service started is still being written, or awaits
+// its first complete copy.
 func (s *Service) isPendingLocked(name string) bool {
 	return slices.ContainsFunc(s.pending, func(file *pendingFile) bool { return file.name == name })
 }
 
-// removeUnneeded removes expired files here and on the peers, and the extra copies that were made while a node was down.
+// removeUnneeded removes this node's expired files, both here and on the peers. It also removes the extra copies that
+// were made while a peer was down.
 func (s *Service) removeUnneeded(ctx context.Context, files fileSizes) {
 	for name := range files {
 		if s.isExpired(name) {
@@ -82,19 +85,21 @@ func (s *Service) removeUnneeded(ctx context.Context, files fileSizes) {
 			if !s.isExpired(name) && !s.isRedundant(p, name, size, files[name]) {
 				continue
 			}
+			// The callback runs on success, with s.mu held.
 			err := s.call(ctx, p, header{Op: opRemove, Owner: s.cfg.Node, Name: name}, nil, func(header, []byte) error {
 				delete(p.files, name)
 				return nil
 			})
 			if err != nil {
-				break // the next listing shows the remaining files
+				break // give up on this peer for now; its remaining files are handled after they are next listed
 			}
 		}
 	}
 }
 
-// isRedundant reports whether p's copy of a finished file can be removed, because both this node and a preferred peer
-// have all of it.
+// isRedundant reports whether p's copy of a finished file can be removed. That requires that both this node and another
+// peer, the one that bestHolder chooses, have all of the file. A file whose logs are still being restored into the
+// event store is never redundant.
 func (s *Service) isRedundant(p *peer, name string, peerSize, ownSize int64) bool {
 	best, size := s.bestHolder(name)
 	s.mu.Lock()
@@ -104,8 +109,10 @@ func (s *Service) isRedundant(p *peer, name string, peerSize, ownSize int64) boo
 	return completeOnOtherPeer && completeHere && !s.isPendingLocked(name) && !s.restoring[name]
 }
 
-// expireOrphans removes the expired files of removed nodes, and recounts the bytes and owners on this disk. Other
-// owners expire their files themselves, by their own retention.
+// expireOrphans removes the expired files whose owner has been removed from the site. A file's owner is the node that
+// wrote it. Owners that still exist expire their files themselves, by their own retention.
+//
+// expireOrphans also recounts the bytes on this disk, and the other owners that have files here.
 func (s *Service) expireOrphans() {
 	peers := s.cfg.Peers()
 	owners := map[string]bool{}

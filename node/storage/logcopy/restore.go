@@ -22,7 +22,11 @@ const (
 )
 
 // restore runs until ctx ends. It fetches from peers the log files that this node lacks, and inserts their logs into
-// the event store. A file that still has to be inserted is "marked": it has a marker file next to it on disk.
+// the event store.
+//
+// A file that still has to be inserted is "marked": it has a marker file next to it on disk, which survives a crash. In
+// memory, s.restoring lists the files whose logs are not all in the store, including files that are still to be
+// fetched.
 func (s *Service) restore(ctx context.Context) {
 	var wait time.Duration
 	for sleepOrWake(ctx, s.wakeRestore, wait) {
@@ -85,7 +89,7 @@ func (s *Service) markAll() error {
 	return nil
 }
 
-// findMissing returns the files that are longer on a peer than on this node, and records them as being restored.
+// findMissing returns the unexpired files that are longer on a peer than on this node, and adds them to s.restoring.
 func (s *Service) findMissing(p *peer) fileSizes {
 	s.mu.Lock()
 	peerFiles := maps.Clone(p.files) // read before the local list, so that the local list is not older
@@ -117,7 +121,8 @@ func (s *Service) fetchMissing(ctx context.Context) (err error) {
 	return err
 }
 
-// fetch appends the missing part of a file from a peer's copy.
+// fetch extends this node's file to size bytes, by appending the missing part from a peer's copy. owner is the node
+// under whose name the peer stores that copy.
 func (s *Service) fetch(ctx context.Context, p *peer, owner, name string, size int64) error {
 	localSize, err := s.beginRestore(name)
 	for err == nil && localSize < size {
@@ -149,8 +154,8 @@ func (s *Service) beginRestore(name string) (size int64, err error) {
 	return size, s.ownFolder.markForRestore(name)
 }
 
-// adopt takes ownership of the files of removed nodes. It deletes the copies that are stored under the old owner's
-// name, so that a later node of the same name does not restore them again.
+// adopt takes ownership of the files of the removed nodes that cfg.Adopt lists. It deletes the copies that are stored
+// under the old owner's name, so that a later node of the same name does not restore them again.
 func (s *Service) adopt(ctx context.Context) (err error) {
 	for _, owner := range s.cfg.Adopt {
 		if !isNodeName(owner) || owner == s.cfg.Node || slices.Contains(s.cfg.Peers(), owner) {
@@ -164,6 +169,8 @@ func (s *Service) adopt(ctx context.Context) (err error) {
 	return err
 }
 
+// adoptLocal takes over the files in f, which is this node's copy of a removed node's folder. Where this node already
+// has a file of the same name, it keeps the longer one.
 func (s *Service) adoptLocal(f *folder) error {
 	files, err := f.list()
 	if err != nil {
@@ -198,7 +205,7 @@ func (s *Service) adoptFrom(ctx context.Context, p *peer, owner string) error {
 		if err := s.fetch(ctx, p, owner, name, size); err != nil {
 			return err
 		}
-		// replicate it first, so that two copies remain after the removal
+		// Copy the file to a peer under this node's name first, so that two copies remain after the removal.
 		if err := s.send(ctx, name, size); err != nil {
 			return err
 		}
@@ -302,6 +309,7 @@ func (s *Service) insertFile(ctx context.Context, name string, size int64) error
 	if damaged > 0 {
 		s.cfg.Logger.Error("a copy of logs is damaged: what can be read is restored", "file", name, "bytes", damaged)
 	}
+	// origin is the node that wrote the file. For an adopted file, that is not this node.
 	_, origin, _ := parseName(name)
 	store := s.cfg.Store(origin)
 	if err := s.insertClass(ctx, store, event.ClassLog, bodies); err != nil {
@@ -312,13 +320,13 @@ func (s *Service) insertFile(ctx context.Context, name string, size int64) error
 
 // insertClass inserts the missing logs of one class. It relies on sequence numbers increasing within a file.
 func (s *Service) insertClass(ctx context.Context, store Store, class event.Class, bodies [][]byte) (err error) {
-	// Skip logs that are past the retention period, or within fileAgeMax of its end. The store would put a log that is
-	// too old under today's date.
+	// Skip logs that are past the retention period, or within fileAgeMax (one day) of its end. The store would put a
+	// log that is too old under today's date.
 	cutoff := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Retention).UnixNano()
 	var decoded, missing event.Batch
 	var e event.Event
 	var stored []uint64
-	var checkedUpTo uint64 // the store has been queried for numbers below this; stored holds the last result
+	var checkedUpTo uint64 // the store was queried for the sequence numbers below this; stored is the last result
 	for _, body := range bodies {
 		if err := s.codec.decode(body, &decoded); err != nil {
 			return err

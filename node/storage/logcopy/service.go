@@ -19,10 +19,13 @@ import (
 
 const (
 	fileBytesDefault = 32 << 20
-	// bytes to leave free; more than the 1 GiB that the event store leaves, so that copies stop first
+	// freeMinDefault is the default of Config.FreeMin. It exceeds the 1 GiB that the event store leaves free, so that
+	// copying stops before the store does when the disk fills up.
 	freeMinDefault = 1536 << 20
-	fileAgeMax     = 24 * time.Hour
-	// minCopyDeadline is how long the health check tolerates a missing copy, even if Config.CopyTimeout is shorter.
+	// fileAgeMax is the longest time for which logs are appended to one file.
+	fileAgeMax = 24 * time.Hour
+	// minCopyDeadline is the shortest time after which a missing copy counts as overdue, even if Config.CopyTimeout is
+	// shorter. The health check tolerates a missing copy until then.
 	minCopyDeadline = 5 * time.Second
 	retryInterval   = 2 * time.Second
 	listInterval    = time.Minute
@@ -30,8 +33,9 @@ const (
 	peerDownGracePeriod = 10 * time.Minute
 )
 
-// Store is the part of the event store that a restore uses, for the logs of one origin node. Generation changes when
-// the store's engine restarts.
+// Store is the part of the event store that a restore uses, for the logs of one origin node. Has returns the sequence
+// numbers from first to last that the store holds. Generation changes when the store's engine restarts, which may lose
+// recent inserts.
 type Store interface {
 	Insert(ctx context.Context, c event.Class, b *event.Batch) error
 	Has(ctx context.Context, c event.Class, first, last uint64) ([]uint64, error)
@@ -64,9 +68,9 @@ type Config struct {
 
 // Service copies this node's logs, holds copies for other nodes, and restores lost logs.
 //
-// It writes the logs of the event journal to files, and ships each file to one peer. Every node that owns files here
-// has its own folder. A file is marked for restore, by a marker file beside it, while its logs may be missing from the
-// event store.
+// It writes the logs of the event journal to files, and sends each file to one peer. The node that wrote a file is its
+// owner, and each owner has its own folder here. A file is marked for restore, by a marker file beside it, while its
+// logs may be missing from the event store.
 type Service struct {
 	cfg          Config
 	codec        codec
@@ -82,9 +86,9 @@ type Service struct {
 	owners         map[string]bool // other nodes whose files are stored here
 	peers          []*peer         // in the order in which they are asked to hold copies
 	lastReader     *wal.Reader
-	pending        []*pendingFile // files of this run that are still being written or lack a copy, oldest first
+	pending        []*pendingFile // this run's files that are still being written or lack a copy, oldest first
 	copiedLogCount uint64         // number of the journal's logs that have a copy
-	copyDeadline   time.Time      // deadline for copying the journal's first dueLogCount logs; zero once they are copied
+	copyDeadline   time.Time      // when the copy of the first dueLogCount logs is overdue; zero once it exists
 	dueLogCount    uint64         // number of the journal's logs that must have a copy by copyDeadline
 	changed        chan struct{}  // closed and replaced when copiedLogCount or peers change
 
@@ -104,7 +108,8 @@ type pendingFile struct {
 	logCount uint64
 }
 
-// Open checks the files of an earlier run. It creates none, so a node without peers writes nothing.
+// Open returns a Service, after checking the files of an earlier run. It creates no file, so a node without peers
+// writes nothing.
 func Open(cfg Config) (*Service, error) {
 	cfg.FileBytes = cmp.Or(cfg.FileBytes, fileBytesDefault)
 	cfg.FreeMin = cmp.Or(cfg.FreeMin, freeMinDefault)
@@ -137,6 +142,7 @@ func Open(cfg Config) (*Service, error) {
 	for _, name := range marked {
 		s.restoring[name] = true
 	}
+	// Orphans are the files of nodes that were removed from the site.
 	s.expireOrphans()
 	s.setPeers()
 	return s, nil
@@ -174,6 +180,8 @@ func (s *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	all := task.Group{Stop: cancel}
+	// write moves logs from the journal to files, and ship sends newly written data to a peer. repair gives every file
+	// a complete copy, and restore inserts missing logs into the event store.
 	for _, loop := range []func(context.Context){s.watchPeers, s.write, s.ship, s.repair, s.restore} {
 		all.Go(func() { loop(ctx) })
 	}
@@ -200,6 +208,8 @@ func (s *Service) Commit(ctx context.Context) error {
 	defer s.mu.Unlock()
 	for s.copiedLogCount < wantLogCount && len(s.peers) > 0 {
 		s.startDeadlineLocked(wantLogCount)
+		// waitUntil limits this call alone. copyDeadline is shared by all calls, and may have been set for earlier
+		// logs.
 		left := min(time.Until(waitUntil), time.Until(s.copyDeadline))
 		changed := s.changed
 		if left <= 0 {
@@ -226,8 +236,8 @@ func (s *Service) acceptedLogCount() uint64 { return countLogs(s.cfg.Journal.Sta
 // that devices have sent. They need a copy because, unlike other alerts, they are not in the replicated ledger.
 func countLogs(t wal.Totals) uint64 { return t.Of(event.ClassLog) + t.Of(event.ClassAlert) }
 
-// startDeadlineLocked sets the deadline for copying the given number of logs, unless one is already set for earlier
-// logs.
+// startDeadlineLocked sets the deadline for copying the journal's first logCount logs, unless one is already set for
+// earlier logs.
 func (s *Service) startDeadlineLocked(logCount uint64) {
 	if s.copyDeadline.IsZero() && s.copiedLogCount < logCount {
 		s.copyDeadline = time.Now().Add(max(s.cfg.CopyTimeout, minCopyDeadline))
@@ -265,7 +275,8 @@ func sleepOrWake(ctx context.Context, wake <-chan struct{}, d time.Duration) boo
 	return ctx.Err() == nil
 }
 
-// isExpired reports whether every log of a file is past its retention.
+// isExpired reports whether every log of a file is past its retention. The name gives the time at which the file was
+// begun, and its newest log may be up to fileAgeMax later.
 func (s *Service) isExpired(name string) bool {
 	begun, _, _ := parseName(name)
 	return s.cfg.Clock.Age(begun) > s.cfg.Retention+fileAgeMax

@@ -20,13 +20,15 @@ const (
 
 var errNoPeer = errors.New("no other node can be reached")
 
-// writer appends the journal's logs to this node's own files.
+// writer reads log events (logs for short) from the node's event journal, and appends them to this node's own files. A
+// file consists of records, each of which is one encoded batch of logs. Service.ship then copies the files to a peer,
+// which is another node of the site.
 type writer struct {
 	*Service
 	journalReader  *wal.Reader
 	file           *pendingFile
 	fileCreatedAt  time.Time
-	unacknowledged wal.Position // journal position after the last record written
+	unacknowledged wal.Position // journal position after the last record written; zero once acknowledged
 	ackedAt        time.Time
 }
 
@@ -82,13 +84,14 @@ func (w *writer) open() (err error) {
 	if err != nil {
 		return err
 	}
-	// Reconcile returns the number of logs that the journal has ever accepted. Of those, counts.Waiting have not been
+	// accepted is the number of logs that the journal has ever accepted. Of those, counts.Waiting have not been
 	// acknowledged yet.
 	accepted, counts := w.journalReader.Reconcile()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	// On the first open, count the acknowledged logs as copied. They are in files that an earlier process wrote, and
-	// Service.repair copies those files.
+	// Service.lastReader keeps the latest journal reader for statistics, so it is nil only on the first open. At that
+	// point, count the acknowledged logs as copied. They are in files that an earlier process wrote, and Service.repair
+	// copies those files.
 	if w.lastReader == nil {
 		w.setCopiedLocked(accepted - counts.Waiting)
 	}
@@ -108,6 +111,7 @@ func (w *writer) close() {
 
 // acknowledge tells the journal that everything written to files has been handled.
 func (w *writer) acknowledge() error {
+	// No record was written since the last acknowledgement.
 	if w.unacknowledged.Next == 0 {
 		return nil
 	}
@@ -133,6 +137,7 @@ func (w *writer) writeRecord(ctx context.Context) error {
 	canceled, cancel := context.WithCancel(ctx)
 	cancel() // makes Next non-blocking
 	var e event.Event
+	// Merge the batches that are already waiting into the same record.
 	for merged.Size() < recordBytes {
 		next, err := w.journalReader.Next(canceled, &more)
 		if errors.Is(err, context.Canceled) {
@@ -167,8 +172,8 @@ func (w *writer) writeRecord(ctx context.Context) error {
 	return w.acknowledge()
 }
 
-// append adds a record to the current file, or to a new one if that is too large or too old. logs is the number of logs
-// in the journal up to the end of the record.
+// append adds a record to the current file, or to a new one if the current file is too large or too old. totalLogs is
+// the number of logs in the journal up to the end of the record.
 func (w *writer) append(record []byte, totalLogs uint64) error {
 	file := w.file
 	if file == nil || file.size >= w.cfg.FileBytes || time.Since(w.fileCreatedAt) >= fileAgeMax {
@@ -195,15 +200,17 @@ func (w *writer) append(record []byte, totalLogs uint64) error {
 	}
 	file.size = size
 	file.logCount = totalLogs
+	// Set the time by which these logs should be on a peer. After that time, Service.Commit stops waiting for copies.
 	w.startDeadlineLocked(totalLogs)
 	// Wake ship, which sends the new record to a peer.
 	notify(w.wakeShip)
 	return nil
 }
 
-// ship sends newly appended data to a peer, in order, and unblocks the commits that wait for it.
+// ship sends newly appended data to a peer, in order. That unblocks the calls of Service.Commit that wait for the copy.
 func (s *Service) ship(ctx context.Context) {
 	for sleepOrWake(ctx, s.wakeShip, listInterval) {
+		// Repeat until nothing more can be sent now.
 		for s.shipOldest(ctx) {
 			continue
 		}
