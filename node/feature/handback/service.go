@@ -132,7 +132,7 @@ func askParent(ctx context.Context, open dialFunc, dataKind string, exchange fun
 
 func (s *Service) fetchObservations(ctx context.Context, open dialFunc) error {
 	return askParent(ctx, open, AskObservations, func(conn io.ReadWriter) error {
-		n, err := s.Observations.FetchOwn(ctx, conn, identity.Site(s.Parent()))
+		n, err := s.Observations.FetchHandBack(ctx, conn, identity.Site(s.Parent()))
 		if n == 0 {
 			return err
 		}

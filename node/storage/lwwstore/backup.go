@@ -78,7 +78,7 @@ func (s *Store) importPage(t tables, page []keyAndRow, ownCounts map[string]int)
 			t.log.SetSequence(lastChange)); err != nil {
 			return err
 		}
-		if r.live() && key.origin == s.cfg.Site {
+		if r.hasValue() && key.origin == s.cfg.Site {
 			ownCounts[key.collection]++
 		}
 	}

@@ -39,10 +39,10 @@ func (g *guardedDB) Update(f func(*bbolt.Tx) error) error {
 		// A cursor records how far a peer's changes have been received. A replication session that began before the
 		// file was replaced may still store its cursor, although the new file lacks those changes. So while any such
 		// session is running, every transaction also deletes the cursors.
-		if err := f(tx); err != nil || g.store.inbound.stale.Load() == 0 {
+		if err := f(tx); err != nil || g.store.inbound.staleCount.Load() == 0 {
 			return err
 		}
-		return deleteCursors(tx)
+		return deletePeerCursors(tx)
 	}
 	err := g.db.Update(change)
 	if next := g.replaceIfDamaged(err); next != nil {
@@ -70,7 +70,7 @@ func (g *guardedDB) replaceIfDamaged(err error) *boltfile.DB {
 			s.inbound.cancelAll()
 			replaceErr := s.quarantine(err)
 			if replaceErr == nil {
-				replaceErr = s.create()
+				replaceErr = s.openOrCreate()
 			}
 			if replaceErr != nil {
 				s.cfg.Logger.Error("the damaged observation store could not be replaced", "error", replaceErr)
@@ -94,12 +94,12 @@ func (s *Store) quarantine(cause error) error {
 	return os.Rename(s.cfg.Path, s.cfg.Path+".damaged")
 }
 
-// deleteCursors deletes all peer cursors, so that every peer resends everything in its next session.
-func deleteCursors(tx *bbolt.Tx) (err error) {
+// deletePeerCursors deletes all peer cursors, so that every peer resends everything in its next session.
+func deletePeerCursors(tx *bbolt.Tx) (err error) {
 	peers := tablesOf(tx).peers
 	var names [][]byte
-	c := peers.Cursor()
-	for k, _ := c.First(); k != nil; k, _ = c.Next() {
+	iterator := peers.Cursor()
+	for k, _ := iterator.First(); k != nil; k, _ = iterator.Next() {
 		// The keys of peer cursors have the form site/node. The bucket's other keys have no slash.
 		if bytes.ContainsRune(k, '/') {
 			names = append(names, bytes.Clone(k))
@@ -114,15 +114,15 @@ func deleteCursors(tx *bbolt.Tx) (err error) {
 // inboundSessions tracks the replication sessions in which peers push their changes. A session's cursor is valid only
 // for the file that was open when the session began, so the sessions must end when that file is replaced.
 type inboundSessions struct {
-	mu    sync.Mutex
-	open  map[*context.CancelFunc]bool
-	stale atomic.Int64 // sessions of a replaced file still running; no cursor is stored meanwhile
+	mu         sync.Mutex
+	open       map[*context.CancelFunc]bool
+	staleCount atomic.Int64 // sessions of a replaced file still running; no cursor is stored meanwhile
 }
 
 func (s *inboundSessions) cancelAll() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.stale.Add(int64(len(s.open)))
+	s.staleCount.Add(int64(len(s.open)))
 	for cancel := range s.open {
 		(*cancel)()
 	}
@@ -146,7 +146,7 @@ func (s *Store) Receive(ctx context.Context, conn net.Conn, peer identity.Peer) 
 		defer sessions.mu.Unlock()
 		// If the session is no longer listed, cancelAll has removed it and counted it as stale. Undo that count.
 		if !sessions.open[&cancel] {
-			sessions.stale.Add(-1)
+			sessions.staleCount.Add(-1)
 		}
 		delete(sessions.open, &cancel)
 	}()
@@ -158,10 +158,10 @@ func (s *Store) Receive(ctx context.Context, conn net.Conn, peer identity.Peer) 
 func (s *Store) LastPeerChange() (newest uint64) {
 	prefix := []byte(s.cfg.Site.String() + "/")
 	_ = s.view(func(t tables) { // an unreadable store counts as having received nothing
-		c := t.peers.Cursor()
-		for k, v := c.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = c.Next() {
+		iterator := t.peers.Cursor()
+		for k, v := iterator.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = iterator.Next() {
 			// A stored cursor is the peer's file ID followed by the change number.
-			if idLen := len(peerCursor{}.file); len(v) >= idLen+8 {
+			if idLen := len(peerCursor{}.fileID); len(v) >= idLen+8 {
 				newest = max(newest, binary.BigEndian.Uint64(v[idLen:]))
 			}
 		}

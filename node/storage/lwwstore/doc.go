@@ -18,7 +18,7 @@
 // free pages are reused.
 //
 // Backups hold all rows ([Store.Export]). A store with a new file asks the parent for the items that its site has sent
-// upward ([Store.FetchOwn]).
+// upward ([Store.FetchHandBack]).
 //
 // When Put returns, the write is on one disk, not on a quorum. There is no history and no audit trail. Decisions by
 // users belong in the ledger (node/storage/docstore), and events belong in alerts.

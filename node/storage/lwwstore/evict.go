@@ -42,8 +42,8 @@ type evictor struct {
 	priority func(entry) Priority
 	evicted  atomic.Uint64
 
-	mu      sync.Mutex
-	stuckAt Usage // usage when nothing could be evicted; retried after growth by 1/8 of the limit
+	mu                 sync.Mutex
+	usageAtLastFailure Usage // usage when nothing could be evicted; retried after growth by 1/8 of the limit
 }
 
 // Evict enables eviction for the collection. Eviction starts when this site has limit items in the collection, or when
@@ -81,7 +81,7 @@ func (s *Store) cutoff(t tables, key itemKey) int64 {
 	cutoffKey := itemKey{collection: cutoffCollection, origin: key.origin, key: key.collection}
 	at, known := t.cutoffs[cutoffKey]
 	if !known {
-		if r := row(t.items.Get(s.encryptKey(cutoffKey))); r.live() {
+		if r := row(t.items.Get(s.encryptKey(cutoffKey))); r.hasValue() {
 			at = r.timestamp()
 		}
 		t.cutoffs[cutoffKey] = at
@@ -138,8 +138,8 @@ func (s *Store) priorityOf(ev *evictor, c *candidate) Priority {
 // writeEvicting writes list in batches, and evicts after each batch. If a batch fails with ErrFull, it continues with
 // the next one and returns that error at the end.
 func (s *Store) writeEvicting(ev *evictor, list []entry) (fullErr error) {
-	for part := range slices.Chunk(list, evictBatchSize) {
-		if err := s.write(part, nil); errors.Is(err, ErrFull) {
+	for batch := range slices.Chunk(list, evictBatchSize) {
+		if err := s.write(batch, nil); errors.Is(err, ErrFull) {
 			fullErr = err
 		} else if err != nil {
 			return err
@@ -159,57 +159,57 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 		return nil
 	}
 	defer ev.mu.Unlock()
-	used := s.usage(ev.opts.Name)
+	used := s.collectionUsage(ev.opts.Name)
 	limit := Usage{Items: ev.limit, Bytes: cmp.Or(s.cfg.Bytes, ownQuotaBytes) / evictingShareDivisor}
 	if used.Items < limit.Items && used.Bytes < limit.Bytes {
-		ev.stuckAt = Usage{}
+		ev.usageAtLastFailure = Usage{}
 		return nil
 	}
 	// withinEighths(limit, n) reports whether a usage is at most n/8 of limit. After an attempt that could evict
 	// nothing, wait until usage has grown by an eighth.
-	if used.minus(ev.stuckAt).withinEighths(limit, 1) {
+	if used.minus(ev.usageAtLastFailure).withinEighths(limit, 1) {
 		return nil
 	}
-	list, err := s.oldestFirst(ev.opts.Name)
+	candidates, err := s.oldestFirst(ev.opts.Name)
 	if err != nil {
 		return err
 	}
 	// Items with a priority of minSpared or higher are spared. The first pass evicts only Transient items, and the
 	// second also Established ones.
-	for minSpared := Established; minSpared <= Referenced; minSpared++ {
+	for lowestSpared := Established; lowestSpared <= Referenced; lowestSpared++ {
 		// Take the oldest items until at most 6/8 of the limit remains, and then any with the same timestamp as the
 		// last. list[n-1] is the newest item to evict.
-		remaining, n := used, 0
-		for i := range list {
+		remaining, prefixLen := used, 0
+		for i := range candidates {
 			freedEnough := remaining.withinEighths(limit, 6)
-			sameTimeAsLast := n > 0 && list[i].at == list[n-1].at
+			sameTimeAsLast := prefixLen > 0 && candidates[i].at == candidates[prefixLen-1].at
 			if freedEnough && !sameTimeAsLast {
 				break
 			}
-			if s.priorityOf(ev, &list[i]) < minSpared {
-				remaining = remaining.minus(list[i].usage)
-				n = i + 1
+			if s.priorityOf(ev, &candidates[i]) < lowestSpared {
+				remaining = remaining.minus(candidates[i].usage)
+				prefixLen = i + 1
 			}
 		}
 		// Spared items must be rewritten, which pays off only if an eighth of the limit is freed. A pass is therefore
 		// used if it brings usage down to 7/8 of the limit or, for the last pass, if it frees more than 1/8.
 		freed := used.minus(remaining)
-		isLastPass := minSpared == Referenced
+		isLastPass := lowestSpared == Referenced
 		freesOverAnEighth := !freed.withinEighths(limit, 1)
 		worthwhile := remaining.withinEighths(limit, 7) || (isLastPass && freesOverAnEighth)
-		if n == 0 || !worthwhile {
+		if prefixLen == 0 || !worthwhile {
 			continue
 		}
 		// The cutoff removes every item up to its time, so first move the spared items among them past it.
-		cutoff := list[n-1].at
-		for n < len(list) && list[n].at == cutoff {
-			n++
+		cutoff := candidates[prefixLen-1].at
+		for prefixLen < len(candidates) && candidates[prefixLen].at == cutoff {
+			prefixLen++
 		}
-		spared := slices.DeleteFunc(list[:n], func(c candidate) bool { return s.priorityOf(ev, &c) < minSpared })
+		spared := slices.DeleteFunc(candidates[:prefixLen], func(c candidate) bool { return s.priorityOf(ev, &c) < lowestSpared })
 		if err := s.retimestamp(spared, cutoff+1, now); err != nil {
 			return err
 		}
-		ev.stuckAt = Usage{}
+		ev.usageAtLastFailure = Usage{}
 		ev.evicted.Add(uint64(freed.Items))
 		// Only the timestamp of a cutoff matters. Its value merely keeps it from being a tombstone.
 		cutoffEntry := entry{
@@ -220,7 +220,7 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 		}
 		return s.write([]entry{cutoffEntry}, nil)
 	}
-	ev.stuckAt = used
+	ev.usageAtLastFailure = used
 	return nil
 }
 
@@ -231,7 +231,7 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 		err := s.update(func(t tables) (done []entry, _ error) {
 			for i, c := range page {
 				old := row(t.items.Get(c.key))
-				if !old.live() || old.timestamp() != c.at { // deleted, or rewritten since it was listed
+				if !old.hasValue() || old.timestamp() != c.at { // deleted, or rewritten since it was listed
 					continue
 				}
 				e := s.decodeRow(c.key, old)
@@ -266,9 +266,9 @@ func (s *Store) renewReferenced(now time.Time) (err error) {
 			return true
 		}
 		list, listErr := s.oldestFirst(ev.opts.Name)
-		due := now.Add(-ev.opts.TTL / 4 * 3).UnixNano()
+		renewUpTo := now.Add(-ev.opts.TTL / 4 * 3).UnixNano()
 		list = slices.DeleteFunc(list, func(c candidate) bool {
-			return c.at > due || s.priorityOf(ev, &c) < Referenced
+			return c.at > renewUpTo || s.priorityOf(ev, &c) < Referenced
 		})
 		err = errors.Join(err, listErr, s.retimestamp(list, now.Add(-ev.opts.TTL/2).UnixNano(), now))
 		return true

@@ -29,13 +29,13 @@ func (s *Store) sweep() error {
 		ttl := s.optionsOf(key.collection).TTL
 		// Two kinds of row expire after fallbackTTL: tombstones (rows that are not live), and items from a site whose
 		// data no longer passes through this site.
-		if !r.live() || !s.cfg.Tree.Carries(s.cfg.Site, key.origin) {
+		if !r.hasValue() || !s.cfg.Tree.Carries(s.cfg.Site, key.origin) {
 			ttl = fallbackTTL
 		}
 		if ttl > 0 && s.cfg.Clock.Age(r.arrived()) > ttl {
 			return true
 		}
-		if r.live() && s.isExpired(key, r.timestamp()) {
+		if r.hasValue() && s.isExpired(key, r.timestamp()) {
 			return true
 		}
 		return s.isEvicted(t, key, r.timestamp())
@@ -70,7 +70,7 @@ func (s *Store) removeRows(prefix []byte, shouldRemove func(tables, itemKey, row
 				if !bytes.Equal(s.encryptKey(key), diskKey) { // decryption failed, so leave the row
 					continue
 				}
-				if r.live() {
+				if r.hasValue() {
 					removed = append(removed, entry{itemKey: key, at: r.timestamp()})
 				}
 				err = errors.Join(err, s.replace(t, key, diskKey, r, nil))

@@ -42,10 +42,10 @@ type file struct {
 
 // peerCursor is the position up to which a peer's changes have been received.
 type peerCursor struct {
-	peer   string
-	child  bool
-	file   [16]byte
-	number uint64
+	peer         string
+	isChildSite  bool
+	fileID       [16]byte
+	changeNumber uint64
 }
 
 // row is an item on disk. Its fields are the change number (8 bytes), the timestamp at the origin (8), the arrival time
@@ -60,7 +60,7 @@ func (r row) timestamp() int64     { return int64(binary.BigEndian.Uint64(r[8:])
 func (r row) arrived() time.Time   { return time.Unix(0, int64(binary.BigEndian.Uint64(r[16:]))) }
 func (r row) replicateUp() bool    { return r[24] == 1 }
 func (r row) memorySize() int      { return int(binary.BigEndian.Uint32(r[25:])) }
-func (r row) live() bool           { return len(r) > rowHeaderBytes }
+func (r row) hasValue() bool       { return len(r) > rowHeaderBytes }
 
 func (k itemKey) bytes() []byte {
 	return []byte(k.collection + "\x00" + string(k.origin) + "\x00" + k.key)
@@ -99,8 +99,8 @@ func (s *Store) groupTag(prefix string) []byte {
 	return s.cfg.Sealer.BlindIndex("shelf", []byte(prefix))[:groupBytes]
 }
 
-func (s *Store) decryptKey(k []byte) itemKey {
-	p := parseItemKey(k)
+func (s *Store) decryptKey(diskKey []byte) itemKey {
+	p := parseItemKey(diskKey)
 	encrypted := p.key[min(groupBytes, len(p.key)):] // skip the group tag
 	key, err := s.cfg.Sealer.OpenDeterministic(nil, []byte(encrypted))
 	p.key = string(key)
@@ -112,21 +112,21 @@ func (s *Store) decryptKey(k []byte) itemKey {
 
 func encodeUint64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
 
-// reopen opens the file if it exists. A file that is no longer a valid database is quarantined, because its content can
+// openIfExists opens the file if it exists. A file that is no longer a valid database is quarantined, because its content can
 // be observed or replicated again.
-func (s *Store) reopen() error {
+func (s *Store) openIfExists() error {
 	if _, err := os.Stat(s.cfg.Path); errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
-	err := s.create()
+	err := s.openOrCreate()
 	if errors.Is(err, boltfile.ErrDamaged) {
 		return s.quarantine(err)
 	}
 	return err
 }
 
-// create opens the file, and creates it with its buckets and a new ID if necessary.
-func (s *Store) create() error {
+// openOrCreate opens the file, and creates it with its buckets and a new ID if necessary.
+func (s *Store) openOrCreate() error {
 	// The last argument says that values are encrypted, so a run of zeros in one counts as damage.
 	db, err := boltfile.Open(s.cfg.Path, &bbolt.Options{Timeout: time.Second, FreelistType: bbolt.FreelistMapType},
 		true)
@@ -217,7 +217,7 @@ func (s *Store) update(change func(tables) ([]entry, error)) error {
 		return fmt.Errorf("write to %s: %w", s.cfg.Path, os.ErrClosed)
 	}
 	if s.file.Load() == nil {
-		if err := s.create(); err != nil {
+		if err := s.openOrCreate(); err != nil {
 			return err
 		}
 	}
@@ -264,8 +264,8 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 			r := s.encodeRow(e, diskKey, changeNumber, arrived)
 			// For a row of another site, relay holds the row's proof and names the child site whose quota the row uses.
 			// It is nil for a row of this site.
-			relay, fitsQuota := s.newRelayInfo(t, e, diskKey, r)
-			if !fitsQuota || !s.fitsQuotas(t, e.itemKey, old, r) || !s.withinLimit(t, e.itemKey, old, r, from) {
+			relay, fitsChildQuota := s.newRelayInfo(t, e, diskKey, r)
+			if !fitsChildQuota || !s.fitsQuotas(t, e.itemKey, old, r) || !s.withinLimit(t, e.itemKey, old, r, from) {
 				s.refuse(e.itemKey, "has no more room")
 				refused++
 				continue
@@ -280,7 +280,7 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 		if from == nil {
 			return stored, nil
 		}
-		return stored, t.peers.Put([]byte(from.peer), append(from.file[:], encodeUint64(from.number)...))
+		return stored, t.peers.Put([]byte(from.peer), append(from.fileID[:], encodeUint64(from.changeNumber)...))
 	})
 	return refused, err
 }
@@ -289,7 +289,7 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 // nil for a local write.
 func (s *Store) timestampToStore(t tables, e entry, old row, from *peerCursor, now time.Time) (at int64, accepted bool) {
 	isCutoff := e.collection == cutoffCollection
-	inFuture := from != nil && from.child && e.at > now.Add(maxClockSkew).UnixNano()
+	inFuture := from != nil && from.isChildSite && e.at > now.Add(maxClockSkew).UnixNano()
 	switch {
 	case isCutoff && inFuture:
 		// Drop a child's cutoff that is dated too far in the future. Giving it the current time, as the next case does
@@ -309,7 +309,7 @@ func (s *Store) timestampToStore(t tables, e entry, old row, from *peerCursor, n
 // changesItem reports whether e should replace old, the stored row, which is nil for a new item. It returns false for
 // a local deletion of an item that does not exist, and for an entry that is not newer than old.
 func (s *Store) changesItem(e entry, diskKey []byte, old row, from *peerCursor) bool {
-	deletesMissingItem := from == nil && e.isTombstone() && !old.live()
+	deletesMissingItem := from == nil && e.isTombstone() && !old.hasValue()
 	if deletesMissingItem {
 		return false
 	}
@@ -336,28 +336,28 @@ func (s *Store) assignTimestamp(t tables, key itemKey, old row, now time.Time) i
 }
 
 // isNewer reports whether e wins over the stored row. It compares timestamps, and breaks ties by the value bytes.
-func (s *Store) isNewer(e entry, k []byte, old row) bool {
+func (s *Store) isNewer(e entry, diskKey []byte, old row) bool {
 	if e.at != old.timestamp() {
 		return e.at > old.timestamp()
 	}
-	return bytes.Compare(e.compressed, s.decodeRow(k, old).compressed) > 0
+	return bytes.Compare(e.compressed, s.decodeRow(diskKey, old).compressed) > 0
 }
 
-func (s *Store) encodeRow(e entry, k []byte, changeNumber uint64, arrived time.Time) row {
+func (s *Store) encodeRow(e entry, diskKey []byte, changeNumber uint64, arrived time.Time) row {
 	r := binary.BigEndian.AppendUint64(encodeUint64(changeNumber), uint64(e.at))
 	r = append(binary.BigEndian.AppendUint64(r, uint64(arrived.UnixNano())), boolByte(e.replicateUp))
 	r = binary.BigEndian.AppendUint32(r, uint32(estimateMemory(e.compressed)))
 	if e.isTombstone() {
 		return r
 	}
-	return s.cfg.Sealer.Seal(r, e.compressed, k)
+	return s.cfg.Sealer.Seal(r, e.compressed, diskKey)
 }
 
-func (s *Store) decodeRow(k []byte, r row) entry {
-	e := entry{itemKey: s.decryptKey(k), at: r.timestamp(), replicateUp: r.replicateUp()}
-	if r.live() {
+func (s *Store) decodeRow(diskKey []byte, r row) entry {
+	e := entry{itemKey: s.decryptKey(diskKey), at: r.timestamp(), replicateUp: r.replicateUp()}
+	if r.hasValue() {
 		var err error
-		e.compressed, err = s.cfg.Sealer.Open(nil, r[rowHeaderBytes:], k)
+		e.compressed, err = s.cfg.Sealer.Open(nil, r[rowHeaderBytes:], diskKey)
 		if err != nil {
 			s.unreadable.Add(1) // treated as a tombstone, it loses to any intact copy with the same timestamp
 		}
@@ -406,11 +406,11 @@ func (s *Store) get(key itemKey) (e entry, err error) {
 
 // walk calls visitRow for each row under prefix. After each page it calls afterPage, outside the transaction, and stops
 // if that returns false.
-func (s *Store) walk(prefix []byte, visitRow func(k []byte, r row), afterPage func() bool) error {
-	return s.walkTables(prefix, func(_ tables, k []byte, r row) { visitRow(k, r) }, afterPage)
+func (s *Store) walk(prefix []byte, onRow func(k []byte, r row), afterPage func() bool) error {
+	return s.walkTables(prefix, func(_ tables, k []byte, r row) { onRow(k, r) }, afterPage)
 }
 
-func (s *Store) walkTables(prefix []byte, visitRow func(t tables, k []byte, r row), afterPage func() bool) error {
+func (s *Store) walkTables(prefix []byte, onRow func(t tables, k []byte, r row), afterPage func() bool) error {
 	from := prefix
 	for {
 		more := false
@@ -423,7 +423,7 @@ func (s *Store) walkTables(prefix []byte, visitRow func(t tables, k []byte, r ro
 					more = true
 					return
 				}
-				visitRow(t, k, r)
+				onRow(t, k, r)
 			}
 		})
 		if err != nil {
@@ -449,7 +449,7 @@ func (s *Store) each(query itemKey, yield func(entry) bool) error {
 	}
 	var found []itemKey
 	err := s.walk(prefix, func(k []byte, r row) {
-		if key := s.decryptKey(k); r.live() && strings.HasPrefix(key.key, query.key) {
+		if key := s.decryptKey(k); r.hasValue() && strings.HasPrefix(key.key, query.key) {
 			found = append(found, key)
 		}
 	}, func() bool { return true })
@@ -472,17 +472,17 @@ func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, 
 		c := t.log.Cursor()
 		size := 0
 		memorySize := 0
-		logKey, k := c.Seek(encodeUint64(n + 1))
+		logKey, diskKey := c.Seek(encodeUint64(n + 1))
 		for rows := 0; logKey != nil && rows < pageRows && size < pageBytes && memorySize < ValueMax; rows++ {
 			// The parent gets only rows that are marked for it, from origins whose data may pass through this site.
-			r := row(t.items.Get(k))
-			if !upward || (r.replicateUp() && s.cfg.Tree.Carries(s.cfg.Site, s.decryptKey(k).origin)) {
-				list = append(list, s.decodeRowWithProof(t, k, r))
-				size += len(k) + len(r)
+			r := row(t.items.Get(diskKey))
+			if !upward || (r.replicateUp() && s.cfg.Tree.Carries(s.cfg.Site, s.decryptKey(diskKey).origin)) {
+				list = append(list, s.decodeRowWithProof(t, diskKey, r))
+				size += len(diskKey) + len(r)
 				memorySize += r.memorySize()
 			}
 			last = binary.BigEndian.Uint64(logKey)
-			logKey, k = c.Next()
+			logKey, diskKey = c.Next()
 		}
 	})
 	return list, last, err
@@ -491,8 +491,8 @@ func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, 
 // loadCursor sets cursor.number to the stored position for the peer's file, if there is one.
 func (s *Store) loadCursor(cursor *peerCursor) error {
 	return s.view(func(t tables) {
-		if n, same := bytes.CutPrefix(t.peers.Get([]byte(cursor.peer)), cursor.file[:]); same {
-			cursor.number = binary.BigEndian.Uint64(n)
+		if n, same := bytes.CutPrefix(t.peers.Get([]byte(cursor.peer)), cursor.fileID[:]); same {
+			cursor.changeNumber = binary.BigEndian.Uint64(n)
 		}
 	})
 }

@@ -24,12 +24,12 @@ const (
 
 // walkUpwardItems calls each with the key and digest of every item of origin that replicates upward, including
 // tombstones. The digest covers the item's key and the time of its write.
-func (s *Store) walkUpwardItems(origin identity.Site, each func(k []byte, digest uint64)) error {
+func (s *Store) walkUpwardItems(origin identity.Site, fn func(k []byte, digest uint64)) error {
 	continueAfterPage := func() bool { return true }
 	return s.walk(nil /* prefix */, func(k []byte, r row) {
 		if r.replicateUp() && parseItemKey(k).origin == origin {
 			sum := gmcrypto.SM3(s.decryptKey(k).bytes(), encodeUint64(uint64(r.timestamp())))
-			each(k, binary.BigEndian.Uint64(sum[:]))
+			fn(k, binary.BigEndian.Uint64(sum[:]))
 		}
 	}, continueAfterPage)
 }
@@ -38,7 +38,7 @@ func (s *Store) walkUpwardItems(origin identity.Site, each func(k []byte, digest
 // is new or restored.
 func (s *Store) HandedBack() bool {
 	cursor := peerCursor{peer: handBackCursor}
-	return s.loadCursor(&cursor) == nil && cursor.number == 1
+	return s.loadCursor(&cursor) == nil && cursor.changeNumber == 1
 }
 
 // IsEmpty reports whether the store has no items.
@@ -48,9 +48,9 @@ func (s *Store) IsEmpty() bool {
 	return empty
 }
 
-// ServeOwn is the parent's side of a hand-back. It sends the child the items that originated at the child but that the
+// ServeHandBack is the parent's side of a hand-back. It sends the child the items that originated at the child but that the
 // child no longer has.
-func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
+func (s *Store) ServeHandBack(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
 	var count uint32
 	if err := binary.Read(conn, binary.BigEndian, &count); err != nil {
 		return err
@@ -82,7 +82,7 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 				if r != nil {
 					e := s.decodeRowWithProof(t, key, r)
 					// An unreadable value decodes as a tombstone, and must not be sent as one.
-					unreadable := r.live() && e.isTombstone()
+					unreadable := r.hasValue() && e.isTombstone()
 					if !unreadable {
 						page = append(page, e)
 						size += len(key) + len(r)
@@ -107,9 +107,9 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 	}
 }
 
-// FetchOwn fetches this site's own items from the parent's ServeOwn, and returns the number received. As usual, the
+// FetchHandBack fetches this site's own items from the parent's ServeHandBack, and returns the number received. As usual, the
 // later of two writes of a key wins.
-func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identity.Site) (received int, err error) {
+func (s *Store) FetchHandBack(ctx context.Context, conn io.ReadWriter, parent identity.Site) (received int, err error) {
 	// The first four bytes are reserved for the number of digests. Each digest takes eight bytes.
 	request := make([]byte, 4)
 	if err := s.walkUpwardItems(s.cfg.Site, func(_ []byte, digest uint64) {
@@ -150,7 +150,7 @@ func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identit
 	// Record that the hand-back is complete, but only if the store already has a file. A site that has never stored an
 	// item needs no file.
 	if s.file.Load() != nil {
-		_, err = s.apply(nil, &peerCursor{peer: handBackCursor, number: 1}, time.Now())
+		_, err = s.apply(nil, &peerCursor{peer: handBackCursor, changeNumber: 1}, time.Now())
 	}
 	return received, err
 }

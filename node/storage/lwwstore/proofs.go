@@ -106,7 +106,7 @@ func appendProofs(b []byte, chains [][]byte, list []entry) []byte {
 
 // readProofs reads the output of appendProofs. It fills in the proofs of the page's entries, and returns the
 // certificate chains.
-func readProofs(r io.Reader, list []entry) (chains [][]byte, err error) {
+func readProofs(r io.Reader, entries []entry) (chains [][]byte, err error) {
 	readBytes := func(n int) []byte {
 		b := make([]byte, n)
 		if err == nil {
@@ -116,16 +116,16 @@ func readProofs(r io.Reader, list []entry) (chains [][]byte, err error) {
 	}
 	for range binary.BigEndian.Uint16(readBytes(2)) {
 		size := int(binary.BigEndian.Uint16(readBytes(2)))
-		moreChainsThanEntries := len(chains) == len(list)
+		moreChainsThanEntries := len(chains) == len(entries)
 		if moreChainsThanEntries || size > wire.ProofChainBytesMax {
 			return nil, fmt.Errorf("chain %d of a page: %w", len(chains)+1, errOversize)
 		}
 		chains = append(chains, readBytes(size))
 	}
-	for i := range list {
+	for i := range entries {
 		if size := int(readBytes(1)[0]); size > 0 {
-			list[i].signedAt = int64(binary.BigEndian.Uint64(readBytes(8)))
-			list[i].proof = readBytes(size)
+			entries[i].signedAt = int64(binary.BigEndian.Uint64(readBytes(8)))
+			entries[i].proof = readBytes(size)
 		}
 	}
 	return chains, err

@@ -42,10 +42,10 @@ func (s *Store) charges(key itemKey, old, r row) []quotaCharge {
 	localSite := string(s.cfg.Site)
 	collectionKey := string(itemKey{collection: key.collection, origin: key.origin}.bytes())
 	keysAdded := 0
-	if r.live() {
+	if r.hasValue() {
 		keysAdded++
 	}
-	if old.live() {
+	if old.hasValue() {
 		keysAdded--
 	}
 	bytesAdded := chargedBytes(key, r) - chargedBytes(key, old)

@@ -32,9 +32,9 @@ type relayInfo []byte
 
 const relayInfoHeaderBytes = 16
 
-func (i relayInfo) charged() int64 { return int64(binary.BigEndian.Uint64(i[8:])) }
+func (i relayInfo) chargedBytes() int64 { return int64(binary.BigEndian.Uint64(i[8:])) }
 
-func (i relayInfo) parts() (payer identity.Site, sealed []byte) {
+func (i relayInfo) payerAndProof() (payer identity.Site, sealed []byte) {
 	name, sealed, _ := bytes.Cut(i[relayInfoHeaderBytes:], []byte{0})
 	return identity.Site(name), sealed
 }
@@ -98,8 +98,8 @@ func (s *Store) newRelayInfo(t tables, e entry, diskKey []byte, r row) (info rel
 	}
 	// If the same child was charged for the row that is being replaced, only the growth counts.
 	if old := t.loadRelayInfo(diskKey); old != nil {
-		if payer, _ := old.parts(); payer == child {
-			size -= old.charged()
+		if payer, _ := old.payerAndProof(); payer == child {
+			size -= old.chargedBytes()
 		}
 	}
 	quota >>= s.quotaShift // only tests reduce the quota
@@ -117,14 +117,14 @@ func (t tables) replaceRelayInfo(diskKey []byte, info relayInfo) error {
 		return err
 	}
 	if old != nil {
-		payer, _ := old.parts()
-		err = t.addToCounter(subtreeCounter(payer), -old.charged())
+		payer, _ := old.payerAndProof()
+		err = t.addToCounter(subtreeCounter(payer), -old.chargedBytes())
 	}
 	if info == nil {
 		return errors.Join(err, b.Delete(diskKey))
 	}
-	payer, _ := info.parts()
-	return errors.Join(err, t.addToCounter(subtreeCounter(payer), info.charged()), b.Put(diskKey, info))
+	payer, _ := info.payerAndProof()
+	return errors.Join(err, t.addToCounter(subtreeCounter(payer), info.chargedBytes()), b.Put(diskKey, info))
 }
 
 // decodeRowWithProof is like decodeRow, but also loads the row's proof.
@@ -132,7 +132,7 @@ func (s *Store) decodeRowWithProof(t tables, diskKey []byte, r row) entry {
 	e := s.decodeRow(diskKey, r)
 	// The relayInfo is valid only if it begins with the row's change number.
 	if info := t.loadRelayInfo(diskKey); bytes.HasPrefix(info, r.changeNumber()) {
-		if _, sealed := info.parts(); len(sealed) > 0 {
+		if _, sealed := info.payerAndProof(); len(sealed) > 0 {
 			// The plaintext is the signed timestamp in 8 bytes, followed by the proof.
 			if plain, err := s.cfg.Sealer.Open(nil, sealed, diskKey); err == nil && len(plain) > 8 {
 				e.signedAt = int64(binary.BigEndian.Uint64(plain))

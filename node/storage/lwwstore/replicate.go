@@ -56,20 +56,20 @@ func (s *Store) Run(
 	pushers := task.Group{Stop: cancel}
 	defer pushers.Wait()
 	defer cancel()
-	stops := map[string]context.CancelFunc{}
+	stopByNode := map[string]context.CancelFunc{}
 	sweep := time.Tick(sweepInterval)
 	for {
 		nodes := siteNodes()
-		for node, stop := range stops {
+		for node, stop := range stopByNode {
 			if !slices.Contains(nodes, node) {
 				stop()
-				delete(stops, node)
+				delete(stopByNode, node)
 			}
 		}
 		for _, node := range nodes {
-			if stops[node] == nil {
+			if stopByNode[node] == nil {
 				ctx, stop := context.WithCancel(ctx)
-				stops[node] = stop
+				stopByNode[node] = stop
 				pushers.Go(func() {
 					const upward = false // the peer is a node of this site
 					dialNode := func(ctx context.Context) (net.Conn, error) { return dial(ctx, node) }
@@ -115,12 +115,12 @@ func (s *Store) replicateTo(ctx context.Context, dial Dial, upward bool) {
 // push runs the sending side of one replication session.
 func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 	ctx, cancel := context.WithCancelCause(ctx)
-	var reader task.Group
-	defer reader.Wait()
+	var ackReader task.Group
+	defer ackReader.Wait()
 	defer cancel(nil)
 	defer wire.Bind(ctx, conn)()
 	acks := make(chan uint64)
-	reader.Go(func() { // read even while idle, because a reconnecting peer may have lost its disk
+	ackReader.Go(func() { // read even while idle, because a reconnecting peer may have lost its disk
 		defer close(acks)
 		for {
 			var n uint64
@@ -152,21 +152,21 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 	}
 	for ctx.Err() == nil {
 		changed := *s.changed.Load()
-		list, last, err := s.changesSince(sentUpTo, upward)
+		entries, last, err := s.changesSince(sentUpTo, upward)
 		switch {
 		case err != nil:
 			return err
-		case len(list) > 0:
+		case len(entries) > 0:
 			var chains [][]byte
 			if signed && upward { // nodes of this site have its keys and need no signatures from it
-				chains, err = s.sign(ctx, list)
+				chains, err = s.sign(ctx, entries)
 				if err != nil {
 					return err
 				}
 			}
-			page := encodePage(list, last)
+			page := encodePage(entries, last)
 			if signed {
-				page = appendProofs(page, chains, list)
+				page = appendProofs(page, chains, entries)
 			}
 			if _, err := conn.Write(page); err != nil {
 				return err
@@ -190,13 +190,13 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	defer wire.Bind(ctx, conn)()
 	in := bufio.NewReader(conn)
-	cursor := peerCursor{peer: peer.Site.String() + "/" + peer.Node, child: peer.Site != s.cfg.Site}
-	if cursor.child {
+	cursor := peerCursor{peer: peer.Site.String() + "/" + peer.Node, isChildSite: peer.Site != s.cfg.Site}
+	if cursor.isChildSite {
 		// Exceptions lists the configured exemptions from signature checking. It is part of the cursor's name, so a
 		// change to it resets the cursor, and the child sends again the items that were refused.
 		cursor.peer += s.Signatures.Exceptions()
 	}
-	_, err := io.ReadFull(in, cursor.file[:])
+	_, err := io.ReadFull(in, cursor.fileID[:])
 	if err == nil {
 		err = s.loadCursor(&cursor)
 	}
@@ -204,29 +204,29 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 	signed := false
 	for err == nil {
 		// Send the position: first the one to resume from, and afterwards as the acknowledgement of each page.
-		if _, err = conn.Write(encodeUint64(cursor.number)); err != nil {
+		if _, err = conn.Write(encodeUint64(cursor.changeNumber)); err != nil {
 			break
 		}
-		var list []entry
+		var entries []entry
 		var chains [][]byte
-		list, cursor.number, err = readPage(in)
+		entries, cursor.changeNumber, err = readPage(in)
 		if err == nil && signed {
-			chains, err = readProofs(in, list)
-		} else if err == nil && len(list) == 0 && cursor.number == signatureProbe {
+			chains, err = readProofs(in, entries)
+		} else if err == nil && len(entries) == 0 && cursor.changeNumber == signatureProbe {
 			// The sender offers signatures. Use a separate cursor for signed changes, so that items received unsigned
 			// are sent again.
 			signed = true
 			cursor.peer = cursor.peer + " signed"
-			cursor.number = 0
+			cursor.changeNumber = 0
 			err = s.loadCursor(&cursor)
 			continue
 		}
-		list = slices.DeleteFunc(list, func(e entry) bool { return !s.acceptsFrom(peer.Site, e) })
-		if err == nil && cursor.child {
-			list, err = s.verify(ctx, peer.Site, chains, list)
+		entries = slices.DeleteFunc(entries, func(e entry) bool { return !s.acceptsFrom(peer.Site, e) })
+		if err == nil && cursor.isChildSite {
+			entries, err = s.verify(ctx, peer.Site, chains, entries)
 		}
 		if err == nil {
-			err = s.write(list, &cursor)
+			err = s.write(entries, &cursor)
 		}
 	}
 	// Either side closing the stream is a normal end.
@@ -276,14 +276,14 @@ func readPage(r io.Reader) (list []entry, last uint64, err error) {
 	if err := binary.Read(r, binary.BigEndian, &page); err != nil {
 		return nil, 0, err
 	}
-	size, decodedBytes := 0, 0
+	encodedBytes, decodedBytes := 0, 0
 	for len(list) < int(page.Entries) {
 		var h entryHeader
 		if err := binary.Read(r, binary.BigEndian, &h); err != nil {
 			return nil, 0, err
 		}
 		// Reject an entry that follows a full page, or whose key or value is too long.
-		pageFull := len(list) == pageRows || size > pageBytes || decodedBytes > ValueMax
+		pageFull := len(list) == pageRows || encodedBytes > pageBytes || decodedBytes > ValueMax
 		entryTooLong := h.KeyLen > maxItemKeyBytes || int(h.ValueLen) > s2.MaxEncodedLen(ValueMax)
 		if pageFull || entryTooLong {
 			return nil, 0, fmt.Errorf("entry %d of a page: %w", len(list)+1, errOversize)
@@ -293,13 +293,13 @@ func readPage(r io.Reader) (list []entry, last uint64, err error) {
 			return nil, 0, err
 		}
 		e := entry{itemKey: parseItemKey(b[:h.KeyLen]), at: h.At, replicateUp: h.ReplicateUp, compressed: b[h.KeyLen:]}
-		n, err := s2.DecodedLen(e.compressed)
-		if !e.isTombstone() && (err != nil || n > ValueMax) {
+		decodedLen, err := s2.DecodedLen(e.compressed)
+		if !e.isTombstone() && (err != nil || decodedLen > ValueMax) {
 			return nil, 0, fmt.Errorf("entry %d of a page, unpacked: %w", len(list)+1, errOversize)
 		}
 		list = append(list, e)
-		size = size + len(b)
-		decodedBytes = decodedBytes + n
+		encodedBytes = encodedBytes + len(b)
+		decodedBytes = decodedBytes + decodedLen
 	}
 	return list, page.Last, nil
 }

@@ -106,7 +106,7 @@ func Open(cfg Config) (*Store, error) {
 	s.optionsByName.Store(cutoffCollection, Options{Name: cutoffCollection, ReplicateUp: true})
 	s.changed.Store(new(make(chan struct{})))
 	s.defaultGroupTag = sync.OnceValue(func() []byte { return s.groupTag("") })
-	return s, s.reopen()
+	return s, s.openIfExists()
 }
 
 // optionsOf returns the options of the named collection. A collection that this version does not know is replicated
@@ -166,15 +166,15 @@ func (s *Store) LastRefusal() string {
 
 // write stores entries from a peer, or local ones if from is nil. It then removes the items that any cutoff entries in
 // list evict. Refused entries cause ErrFull only in a local write.
-func (s *Store) write(list []entry, from *peerCursor) error {
+func (s *Store) write(list []entry, peer *peerCursor) error {
 	if len(list) == 0 {
 		return nil
 	}
-	refused, err := s.apply(list, from, time.Now())
+	refused, err := s.apply(list, peer, time.Now())
 	if err == nil {
 		err = s.applyCutoffs(list)
 	}
-	if err == nil && refused > 0 && from == nil {
+	if err == nil && refused > 0 && peer == nil {
 		err = fmt.Errorf("store %d of %d %s: %w", refused, len(list), list[0].collection, ErrFull)
 	}
 	return err

@@ -21,13 +21,13 @@ func fileBytes(charged, items int64) int64 { return charged*2 + items*rowOverhea
 
 func usageOf(key itemKey, r row) Usage {
 	var items int64 // a tombstone does not count as an item
-	if r.live() {
+	if r.hasValue() {
 		items = 1
 	}
 	return Usage{Items: items, Bytes: fileBytes(chargedBytes(key, r), items)}
 }
 
-func (u Usage) minus(usage Usage) Usage { return Usage{u.Items - usage.Items, u.Bytes - usage.Bytes} }
+func (u Usage) minus(other Usage) Usage { return Usage{u.Items - other.Items, u.Bytes - other.Bytes} }
 
 // withinEighths reports whether u is at most eighths/8 of limit.
 func (u Usage) withinEighths(limit Usage, eighths int64) bool {
@@ -74,12 +74,14 @@ func (s *Store) loadTotals(t tables, into *totals) {
 
 // OwnUsage estimates how much of the file this site's items take. It also returns the number of writes that were
 // refused for exceeding Config.Bytes.
-func (s *Store) OwnUsage() (bytes int64, refused uint64) { return s.total(ownSite) }
+func (s *Store) OwnUsage() (bytes int64, refused uint64) { return s.usageAndRefusals(ownSite) }
 
 // LowerSitesUsage is like OwnUsage, for the items of the sites below and Config.BytesBelow.
-func (s *Store) LowerSitesUsage() (bytes int64, refused uint64) { return s.total(sitesBelow) }
+func (s *Store) LowerSitesUsage() (bytes int64, refused uint64) {
+	return s.usageAndRefusals(sitesBelow)
+}
 
-func (s *Store) total(totalIndex int) (bytes int64, refused uint64) {
+func (s *Store) usageAndRefusals(totalIndex int) (bytes int64, refused uint64) {
 	if f := s.file.Load(); f != nil {
 		bytes = f.totals[totalIndex].Load()
 	}
@@ -89,14 +91,14 @@ func (s *Store) total(totalIndex int) (bytes int64, refused uint64) {
 // withinLimit reports whether replacing old with r stays within the configured limit. from identifies the peer that
 // sent r, and is nil for a local write. Entries that another node of the site has accepted are exempt, because nodes
 // with different limits would otherwise diverge.
-func (s *Store) withinLimit(t tables, key itemKey, old, r row, from *peerCursor) bool {
+func (s *Store) withinLimit(t tables, key itemKey, old, replacement row, sender *peerCursor) bool {
 	totalIndex := s.totalsIndex(key.origin)
-	growth := usageOf(key, r).minus(usageOf(key, old)).Bytes
+	growth := usageOf(key, replacement).minus(usageOf(key, old)).Bytes
 	limit := s.cfg.Bytes
 	if totalIndex == sitesBelow {
 		limit = s.cfg.BytesBelow
 	}
-	fromNodeOfSite := from != nil && !from.child
+	fromNodeOfSite := sender != nil && !sender.isChildSite
 	// A cutoff is an item that evicts a collection's items up to some time. This site's own cutoffs are exempt too,
 	// because they free space.
 	isOwnCutoff := key.collection == cutoffCollection && totalIndex == ownSite
@@ -111,23 +113,23 @@ func (s *Store) withinLimit(t tables, key itemKey, old, r row, from *peerCursor)
 	return false
 }
 
-func (s *Store) usage(collection string) (u Usage) {
-	name := itemKey{collection, s.cfg.Site, ""}.bytes()
+func (s *Store) collectionUsage(collection string) (u Usage) {
+	itemCounterKey := itemKey{collection, s.cfg.Site, ""}.bytes()
 	_ = s.view(func(t tables) { // a closed store holds nothing
-		u.Items = t.counter(name)
-		u.Bytes = fileBytes(t.counter(append(name, "bytes"...)), u.Items)
+		u.Items = t.counter(itemCounterKey)
+		u.Bytes = fileBytes(t.counter(append(itemCounterKey, "bytes"...)), u.Items)
 	})
 	return u
 }
 
 // Len is the number of this site's items.
-func (c *Collection[T]) Len() int64 { return c.store.usage(c.opts.Name).Items }
+func (c *Collection[T]) Len() int64 { return c.store.collectionUsage(c.opts.Name).Items }
 
 // Collections returns the usage of this site's part of each collection, by name.
 func (s *Store) Collections() map[string]Usage {
 	all := map[string]Usage{}
 	s.optionsByName.Range(func(name, _ any) bool {
-		all[name.(string)] = s.usage(name.(string))
+		all[name.(string)] = s.collectionUsage(name.(string))
 		return true
 	})
 	return all

@@ -84,7 +84,7 @@ func (m *Module) open(h *module.Host) error {
 		})
 	m.backups.HandleRequest(handback.AskObservations,
 		func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
-			return m.Observations.ServeOwn(ctx, conn, child)
+			return m.Observations.ServeHandBack(ctx, conn, child)
 		})
 	if last, _ := m.svc.Restores.Last(); !last.IsZero() { // the site has been restored; an error is reported elsewhere
 		m.Health.Add("restore", m.svc.Check)
