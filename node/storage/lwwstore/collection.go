@@ -30,7 +30,7 @@ type Options struct {
 	TTL              time.Duration // counted from an item's last write; 0: no expiry
 }
 
-// Item is a value or a tombstone.
+// Item is a value, or a tombstone that marks a deleted value. Its origin is the site that wrote it.
 type Item[T any] struct {
 	Origin  identity.Site
 	Key     string
@@ -45,8 +45,8 @@ type Collection[T any] struct {
 	opts  Options
 }
 
-// NewCollection registers a collection with the store. Call it before the store runs; until then the collection has the
-// default options of an unknown one.
+// NewCollection registers a collection with the store. Call it before the store runs. Until then the store treats the
+// collection as unknown: it replicates the items to the sites above, and expires them after fallbackTTL.
 func NewCollection[T any](s *Store, opts Options) *Collection[T] {
 	s.optionsByName.Store(opts.Name, opts)
 	return &Collection[T]{s, opts}
@@ -70,6 +70,7 @@ func (c *Collection[T]) PutAll(values map[string]T) error {
 		}
 		list = append(list, c.ownEntry(key, s2.Encode(nil, text)))
 	}
+	// The nil argument of write, here and below, means that the entries are local and not from a peer.
 	if ev := c.store.evictor(c.opts.Name); ev != nil {
 		return c.store.writeEvicting(ev, list)
 	}
@@ -156,13 +157,14 @@ func (c *Collection[T]) Watch(notify func(Item[T])) error {
 	return c.Each("", "", func(it Item[T]) bool { notify(it); return true })
 }
 
-// decodeItem decodes an entry. An entry that does not fit T is counted and treated as deleted, so that a lower site
-// cannot break listings at the sites above.
+// decodeItem decodes an entry. An entry that does not fit T is counted as unreadable and treated as deleted, so that a
+// lower site cannot break listings at the sites above.
 func (c *Collection[T]) decodeItem(e entry) Item[T] {
 	it := Item[T]{Origin: e.origin, Key: e.key, At: time.Unix(0, e.at), Deleted: true}
 	if e.isTombstone() {
 		return it
 	}
+	// v stays nil for the JSON value null, such as the placeholder of ForceDelete. That also counts as deleted.
 	var v *T
 	text, err := s2.Decode(nil, e.compressed)
 	if err == nil {

@@ -36,9 +36,9 @@ func (g *guardedDB) View(f func(*bbolt.Tx) error) error {
 // Update runs a read-write transaction.
 func (g *guardedDB) Update(f func(*bbolt.Tx) error) error {
 	change := func(tx *bbolt.Tx) error {
-		// A cursor records how far a peer's changes have been received. A replication session that began before the
-		// file was replaced may still store its cursor, although the new file lacks those changes. So while any such
-		// session is running, every transaction also deletes the cursors.
+		// A peer cursor records how far a peer's changes have been received. A replication session that began before
+		// the file was replaced may still store its cursor, although the new file lacks those changes. So while any
+		// such stale session is running, every transaction also deletes the peer cursors.
 		if err := f(tx); err != nil || g.store.inbound.staleCount.Load() == 0 {
 			return err
 		}
@@ -86,6 +86,7 @@ func (g *guardedDB) replaceIfDamaged(err error) *boltfile.DB {
 	return nil
 }
 
+// quarantine moves the damaged file out of the way. It leaves that to the hook Config.Damaged, if there is one.
 func (s *Store) quarantine(cause error) error {
 	s.cfg.Logger.Error("the observation store is damaged and begins empty", "file", s.cfg.Path, "error", cause)
 	if s.cfg.Damaged != nil {
@@ -116,9 +117,10 @@ func deletePeerCursors(tx *bbolt.Tx) (err error) {
 type inboundSessions struct {
 	mu         sync.Mutex
 	open       map[*context.CancelFunc]bool
-	staleCount atomic.Int64 // sessions of a replaced file still running; no cursor is stored meanwhile
+	staleCount atomic.Int64 // sessions that began before the file was replaced, and are still running
 }
 
+// cancelAll cancels all open sessions, and counts them as stale until they have ended.
 func (s *inboundSessions) cancelAll() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -18,7 +18,7 @@ type Priority int
 // An item is evicted only if evicting those of lower priority frees too little space.
 const (
 	Transient   Priority = iota // evicted first, oldest first
-	Established                 // outlasts a flood of transient ones
+	Established                 // evicted only after the transient items, so it outlasts a flood of them
 	Referenced                  // a user's record refers to it; never evicted and never expires
 )
 
@@ -43,7 +43,7 @@ type evictor struct {
 	evicted  atomic.Uint64
 
 	mu                 sync.Mutex
-	usageAtLastFailure Usage // usage when nothing could be evicted; retried after growth by 1/8 of the limit
+	usageAtLastFailure Usage // usage when an attempt last evicted nothing; zero otherwise
 }
 
 // Evict enables eviction for the collection. Eviction starts when this site has limit items in the collection, or when
@@ -94,7 +94,8 @@ func (s *Store) isEvicted(t tables, key itemKey, at int64) bool {
 	return cutoff != 0 && at <= cutoff && key.collection != cutoffCollection
 }
 
-// candidate is a row that may be evicted.
+// candidate is a row that may be evicted. A row is an item as it is stored on disk, and an entry is the same item
+// decoded. at is the item's timestamp.
 type candidate struct {
 	key      []byte
 	at       int64
@@ -151,9 +152,9 @@ func (s *Store) writeEvicting(ev *evictor, list []entry) (fullErr error) {
 	return fullErr
 }
 
-// evict shrinks a collection that has reached its limit to three quarters of that limit. It chooses a cutoff time,
-// moves the timestamps of the items that it spares past the cutoff, and then writes the cutoff, which removes all older
-// items.
+// evict shrinks a collection that has reached its limit to three quarters of that limit. It chooses a cutoff time, and
+// writes a cutoff that removes all items up to that time. Items of high priority are spared: their timestamps are first
+// moved past the cutoff.
 func (s *Store) evict(ev *evictor, now time.Time) error {
 	if !ev.mu.TryLock() { // another writer is already evicting
 		return nil
@@ -165,8 +166,8 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 		ev.usageAtLastFailure = Usage{}
 		return nil
 	}
-	// withinEighths(limit, n) reports whether a usage is at most n/8 of limit. After an attempt that could evict
-	// nothing, wait until usage has grown by an eighth.
+	// If the last attempt could evict nothing, wait until usage has grown by an eighth of the limit since then.
+	// withinEighths(limit, n) reports whether a usage is at most n/8 of limit.
 	if used.minus(ev.usageAtLastFailure).withinEighths(limit, 1) {
 		return nil
 	}
@@ -174,11 +175,12 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	// Items with a priority of minSpared or higher are spared. The first pass evicts only Transient items, and the
-	// second also Established ones.
+	// Items with a priority of lowestSpared or higher are spared. The first pass evicts only Transient items. If that
+	// frees too little, the second pass also evicts Established ones.
 	for lowestSpared := Established; lowestSpared <= Referenced; lowestSpared++ {
-		// Take the oldest items until at most 6/8 of the limit remains, and then any with the same timestamp as the
-		// last. list[n-1] is the newest item to evict.
+		// Choose the oldest items that are not spared, until at most 6/8 of the limit remains. Then add any with the
+		// same timestamp as the last one chosen, because a cutoff cannot separate them. The chosen items are all in
+		// candidates[:prefixLen], mixed with spared ones.
 		remaining, prefixLen := used, 0
 		for i := range candidates {
 			freedEnough := remaining.withinEighths(limit, 6)
@@ -191,8 +193,9 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 				prefixLen = i + 1
 			}
 		}
-		// Spared items must be rewritten, which pays off only if an eighth of the limit is freed. A pass is therefore
-		// used if it brings usage down to 7/8 of the limit or, for the last pass, if it frees more than 1/8.
+		// Spared items must be rewritten, which is worth the cost only if an eighth of the limit is freed. A pass is
+		// therefore carried out if it brings usage down to 7/8 of the limit. The last pass is also carried out if it
+		// frees more than 1/8.
 		freed := used.minus(remaining)
 		isLastPass := lowestSpared == Referenced
 		freesOverAnEighth := !freed.withinEighths(limit, 1)
@@ -200,7 +203,8 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 		if prefixLen == 0 || !worthwhile {
 			continue
 		}
-		// The cutoff removes every item up to its time, so first move the spared items among them past it.
+		// The cutoff removes every item up to its time. Extend the prefix to all those items, and move the spared ones
+		// among them past the cutoff.
 		cutoff := candidates[prefixLen-1].at
 		for prefixLen < len(candidates) && candidates[prefixLen].at == cutoff {
 			prefixLen++
@@ -236,7 +240,7 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 				}
 				e := s.decodeRow(c.key, old)
 				next := t.nextChangeNumber(now)
-				if e.isTombstone() { // unreadable; must not be replicated as a tombstone
+				if e.isTombstone() { // an undecodable row looks like a tombstone, but must not be replicated as one
 					continue
 				}
 				e.at = at + int64(i)
@@ -258,7 +262,7 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 }
 
 // renewReferenced keeps referenced items from expiring. An item in the last quarter of its TTL gets a newer timestamp,
-// which leaves it half of the TTL.
+// after which it has half of the TTL left.
 func (s *Store) renewReferenced(now time.Time) (err error) {
 	s.evictors.Range(func(_, value any) bool {
 		ev := value.(*evictor)

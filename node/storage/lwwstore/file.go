@@ -19,6 +19,10 @@ import (
 )
 
 // Buckets of the file.
+//
+// An item is a value that is identified by its collection, its origin (the site that wrote it) and its key. In memory
+// an item is represented by an entry, and on disk by a row. Each write gets a change number, by which peers fetch the
+// changes that they lack. A peer is another node of this site, or a node of a child site.
 const (
 	bucketItems    = "items" // collection, origin and encrypted key, separated by zero bytes → row
 	bucketLog      = "log"   // change number → item key; each item appears once
@@ -32,7 +36,8 @@ const (
 	pageBytes = 256 << 10
 )
 
-// file is the store's open database file.
+// file is the store's open database file. totals holds the estimated size of its rows, separately for this site and for
+// the sites below.
 type file struct {
 	db *guardedDB
 	id [16]byte // random; a peer's cursor is valid only for the same file ID
@@ -40,7 +45,8 @@ type file struct {
 	totals totals
 }
 
-// peerCursor is the position up to which a peer's changes have been received.
+// peerCursor is the position up to which a peer's changes have been received. fileID identifies the peer's database
+// file, and changeNumber is the last change received from that file.
 type peerCursor struct {
 	peer         string
 	isChildSite  bool
@@ -49,8 +55,8 @@ type peerCursor struct {
 }
 
 // row is an item on disk. Its fields are the change number (8 bytes), the timestamp at the origin (8), the arrival time
-// (8), the replicate-up flag (1), the estimated size in memory (4) and the encrypted value. The origin is the site that
-// wrote the item. A tombstone, which records a deletion, has no value.
+// (8), the flag for replication to the parent site (1), the estimated size in memory (4) and the encrypted value. A
+// tombstone, which records a deletion, has no value.
 type row []byte
 
 const rowHeaderBytes = 29
@@ -80,8 +86,9 @@ const (
 	groupBytes = 8
 )
 
-// encryptKey returns the on-disk form of an item's key. Keys contain addresses and names, so they are encrypted too.
-// The encryption is deterministic and always uses the site's first encryption key, so that lookups work.
+// encryptKey returns the on-disk form of an item's key. Item keys contain addresses and names, so they are encrypted
+// like the values. Lookups need the same result every time. The encryption is therefore deterministic, and always uses
+// the first generation of the site's encryption key.
 func (s *Store) encryptKey(key itemKey) []byte {
 	// All keys without a separator share one group tag.
 	group := s.defaultGroupTag()
@@ -112,8 +119,8 @@ func (s *Store) decryptKey(diskKey []byte) itemKey {
 
 func encodeUint64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
 
-// openIfExists opens the file if it exists. A file that is no longer a valid database is quarantined, because its content can
-// be observed or replicated again.
+// openIfExists opens the file if it exists. A file that is no longer a valid database is quarantined (moved aside).
+// That is acceptable because its content can be observed or replicated again.
 func (s *Store) openIfExists() error {
 	if _, err := os.Stat(s.cfg.Path); errors.Is(err, os.ErrNotExist) {
 		return nil
@@ -265,6 +272,8 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 			// For a row of another site, relay holds the row's proof and names the child site whose quota the row uses.
 			// It is nil for a row of this site.
 			relay, fitsChildQuota := s.newRelayInfo(t, e, diskKey, r)
+			// The row must fit three limits: the child site's quota, the limits of the quota counters that the row is
+			// charged to, and the configured size of the store.
 			if !fitsChildQuota || !s.fitsQuotas(t, e.itemKey, old, r) || !s.withinLimit(t, e.itemKey, old, r, from) {
 				s.refuse(e.itemKey, "has no more room")
 				refused++
@@ -404,8 +413,8 @@ func (s *Store) get(key itemKey) (e entry, err error) {
 	return e, err
 }
 
-// walk calls visitRow for each row under prefix. After each page it calls afterPage, outside the transaction, and stops
-// if that returns false.
+// walk calls onRow for each row under prefix. After each page it calls afterPage, outside the transaction, and stops if
+// that returns false.
 func (s *Store) walk(prefix []byte, onRow func(k []byte, r row), afterPage func() bool) error {
 	return s.walkTables(prefix, func(_ tables, k []byte, r row) { onRow(k, r) }, afterPage)
 }
@@ -488,7 +497,8 @@ func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, 
 	return list, last, err
 }
 
-// loadCursor sets cursor.number to the stored position for the peer's file, if there is one.
+// loadCursor sets cursor.changeNumber to the position that is stored for the peer. It leaves the cursor unchanged if no
+// position is stored, or if the stored position belongs to a different file of that peer.
 func (s *Store) loadCursor(cursor *peerCursor) error {
 	return s.view(func(t tables) {
 		if n, same := bytes.CutPrefix(t.peers.Get([]byte(cursor.peer)), cursor.fileID[:]); same {

@@ -19,11 +19,11 @@ import (
 // signatures, followed by an empty page.
 const (
 	digestsMax     = 1 << 20    // a child with more items receives some duplicates
-	handBackCursor = "handback" // name of the peer cursor whose number is 1 once a hand-back has completed
+	handBackCursor = "handback" // name under which the completion of a hand-back is stored
 )
 
-// walkUpwardItems calls each with the key and digest of every item of origin that replicates upward, including
-// tombstones. The digest covers the item's key and the time of its write.
+// walkUpwardItems calls fn with the key and digest of every item that the site origin has created and that is
+// replicated to its parent. This includes tombstones. The digest covers the item's key and the time of its write.
 func (s *Store) walkUpwardItems(origin identity.Site, fn func(k []byte, digest uint64)) error {
 	continueAfterPage := func() bool { return true }
 	return s.walk(nil /* prefix */, func(k []byte, r row) {
@@ -36,6 +36,9 @@ func (s *Store) walkUpwardItems(origin identity.Site, fn func(k []byte, digest u
 
 // HandedBack reports whether this store has received its site's items from the parent. It is false if the store's file
 // is new or restored.
+//
+// A peerCursor normally stores the number of the last change received from a peer. The cursor named handBackCursor is
+// used as a flag instead: its number is 1 once a hand-back has completed.
 func (s *Store) HandedBack() bool {
 	cursor := peerCursor{peer: handBackCursor}
 	return s.loadCursor(&cursor) == nil && cursor.changeNumber == 1
@@ -48,8 +51,8 @@ func (s *Store) IsEmpty() bool {
 	return empty
 }
 
-// ServeHandBack is the parent's side of a hand-back. It sends the child the items that originated at the child but that the
-// child no longer has.
+// ServeHandBack is the parent's side of a hand-back. It sends the child the items that originated at the child but that
+// the child no longer has.
 func (s *Store) ServeHandBack(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
 	var count uint32
 	if err := binary.Read(conn, binary.BigEndian, &count); err != nil {
@@ -92,7 +95,8 @@ func (s *Store) ServeHandBack(ctx context.Context, conn io.ReadWriter, child ide
 				keys = keys[1:]
 			}
 		})
-		// chains holds the certificate chains needed to verify the page's signatures.
+		// A proof is the signature of an item's origin. chains holds the certificate chains needed to verify the page's
+		// proofs.
 		var chains [][]byte
 		if err == nil {
 			chains, err = s.sign(ctx, page)
@@ -107,8 +111,8 @@ func (s *Store) ServeHandBack(ctx context.Context, conn io.ReadWriter, child ide
 	}
 }
 
-// FetchHandBack fetches this site's own items from the parent's ServeHandBack, and returns the number received. As usual, the
-// later of two writes of a key wins.
+// FetchHandBack fetches this site's own items from the parent's ServeHandBack, and returns the number received. As
+// usual, the later of two writes of a key wins.
 func (s *Store) FetchHandBack(ctx context.Context, conn io.ReadWriter, parent identity.Site) (received int, err error) {
 	// The first four bytes are reserved for the number of digests. Each digest takes eight bytes.
 	request := make([]byte, 4)

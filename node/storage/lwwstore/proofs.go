@@ -23,15 +23,18 @@ import (
 // signature of an entry's origin, the site that wrote the entry.
 const signatureProbe = math.MaxUint64
 
-// digest hashes the entry as its origin wrote it. A site above may have lowered e.at, in which case e.signedAt holds
-// the original timestamp. The digest therefore uses the later of the two.
+// digest hashes the entry as its origin wrote it, which includes the time of the write, e.at. A site above replaces a
+// time that lies too far in the future with the time of arrival, and keeps the original in e.signedAt. The later of the
+// two times is therefore the one that the origin signed.
 func (e entry) digest() [32]byte {
 	key := e.bytes()
 	return gmcrypto.SM3(encodeUint64(uint64(len(key))), key, encodeUint64(uint64(max(e.at, e.signedAt))),
 		[]byte{boolByte(e.replicateUp)}, e.compressed)
 }
 
-// sign attaches proofs to entries for another site, and returns the certificate chains to send with them.
+// sign attaches proofs to entries for another site, and returns the certificate chains to send with them. It signs this
+// site's own entries. Relayed entries keep their origin's proof. attest.Observations is the kind of data under which
+// this store's entries are signed.
 func (s *Store) sign(ctx context.Context, list []entry) ([][]byte, error) {
 	items := make([]attest.Item, len(list))
 	for i, e := range list {
@@ -107,6 +110,7 @@ func appendProofs(b []byte, chains [][]byte, list []entry) []byte {
 // readProofs reads the output of appendProofs. It fills in the proofs of the page's entries, and returns the
 // certificate chains.
 func readProofs(r io.Reader, entries []entry) (chains [][]byte, err error) {
+	// After the first failed read, readBytes keeps the error in err and returns only zeros, which end the loops below.
 	readBytes := func(n int) []byte {
 		b := make([]byte, n)
 		if err == nil {
@@ -131,7 +135,8 @@ func readProofs(r io.Reader, entries []entry) (chains [][]byte, err error) {
 	return chains, err
 }
 
-// gainsProof reports whether e is a signed copy of a row that is stored unsigned.
+// gainsProof reports whether e is a signed copy of a row that is stored unsigned. old is that row, and k is its
+// encrypted key.
 func (s *Store) gainsProof(t tables, e entry, k []byte, old row) bool {
 	if e.proof == nil || e.origin == s.cfg.Site || e.at != old.timestamp() {
 		return false

@@ -8,14 +8,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// bucketRelayed holds a relayInfo for each row of another site, under the row's key. Every write gives a row a new
-// change number. Earlier releases rewrite rows without updating this bucket, so a relayInfo is valid only while its
-// change number equals the row's.
+// bucketRelayed holds a relayInfo for each row of another site, under the row's key. A row is an item as it is stored
+// on disk, and an entry is the same item decoded.
+//
+// Every write gives a row a new change number. Earlier releases rewrite rows without updating this bucket, so a
+// relayInfo is valid only while its change number equals the row's.
 const bucketRelayed = "relayed"
 
 // These quotas limit the items of one child site together with all sites below it, so a child gains no space by
-// inventing sites. The child's tier decides which quota applies. Proofs (the signatures of the items' origins) count
-// too.
+// inventing sites. The child's tier (county, city or province) decides which quota applies. An item's proof, which is
+// the signature of the site that wrote it, counts towards the quota too.
 const (
 	countyQuotaBytes   = 1 << 30
 	cityQuotaBytes     = 4 << 30
@@ -34,6 +36,7 @@ const relayInfoHeaderBytes = 16
 
 func (i relayInfo) chargedBytes() int64 { return int64(binary.BigEndian.Uint64(i[8:])) }
 
+// payerAndProof returns the child whose quota is charged, and the encrypted timestamp and proof, if any.
 func (i relayInfo) payerAndProof() (payer identity.Site, sealed []byte) {
 	name, sealed, _ := bytes.Cut(i[relayInfoHeaderBytes:], []byte{0})
 	return identity.Site(name), sealed
@@ -55,7 +58,8 @@ func subtreeCounter(child identity.Site) []byte { return []byte("branch " + chil
 // where the topology document has moved a site.
 func (s *Store) childOf(origin identity.Site) identity.Site {
 	// A site code has two digits per tier and is padded with zeros to six digits. Prefix returns it without the
-	// padding. The loop climbs from origin, one ancestor at a time.
+	// padding. Each round of the loop replaces origin with its parent, until it reaches the tier of this site's
+	// children.
 	const zeros = "000000"
 	doc := s.cfg.Tree.Document()
 	childDigits := len(s.cfg.Site.Prefix()) + 2
@@ -92,6 +96,7 @@ func (s *Store) newRelayInfo(t tables, e entry, diskKey []byte, r row) (info rel
 	}
 	// The key counts three times, because the items bucket, the change log and bucketRelayed each hold it.
 	size := int64(max(len(r), r.memorySize()) + 3*len(diskKey) + len(e.proof))
+	// See relayInfo for this encoding. Seal appends to info.
 	info = bytes.Join([][]byte{r.changeNumber(), encodeUint64(uint64(size)), []byte(child), {0}}, nil)
 	if e.proof != nil {
 		info = s.cfg.Sealer.Seal(info, append(encodeUint64(uint64(e.signedAt)), e.proof...), diskKey)

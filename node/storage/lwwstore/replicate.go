@@ -101,8 +101,9 @@ func (s *Store) Uplink(ctx context.Context, dial Dial) error {
 // replicateTo pushes changes to one peer, and reconnects after a failure, until ctx ends. upward means that the peer is
 // the parent site.
 func (s *Store) replicateTo(ctx context.Context, dial Dial, upward bool) {
-	// Keep runs one session after another, with backoff. The session's boolean result would reset the backoff. It is
-	// always false here, so only a session that has lasted resets it.
+	// wire.Keep runs one session after another, with backoff between them. It resets the backoff if the session
+	// function returns true, or if the session ran for a long time. This function always returns false, so only the
+	// second rule applies.
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		conn, err := dial(ctx)
 		if err != nil {
@@ -119,6 +120,8 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 	defer ackReader.Wait()
 	defer cancel(nil)
 	defer wire.Bind(ctx, conn)()
+	// acks delivers the numbers that the peer sends. When the connection fails, ctx is cancelled and acks is closed, so
+	// a receive from it never blocks forever.
 	acks := make(chan uint64)
 	ackReader.Go(func() { // read even while idle, because a reconnecting peer may have lost its disk
 		defer close(acks)
@@ -138,6 +141,7 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 	if _, err := conn.Write(s.file.Load().id[:]); err != nil {
 		return err
 	}
+	// The peer's first reply is the number of the last change that it has from this file.
 	sentUpTo := <-acks
 	// Offer to send signatures, with an empty page that has the special number signatureProbe. A peer that does not
 	// support them acknowledges that number as usual. Any other peer replies with the number of the last change that it
@@ -151,6 +155,7 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 		sentUpTo = ack
 	}
 	for ctx.Err() == nil {
+		// This channel is closed at the next change. Load it before reading the changes, so that no change is missed.
 		changed := *s.changed.Load()
 		entries, last, err := s.changesSince(sentUpTo, upward)
 		switch {
@@ -190,17 +195,21 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	defer wire.Bind(ctx, conn)()
 	in := bufio.NewReader(conn)
+	// The cursor records the number of the last change that was received from the peer's database file. It is stored
+	// under the name cursor.peer, so a different name starts again from the first change.
 	cursor := peerCursor{peer: peer.Site.String() + "/" + peer.Node, isChildSite: peer.Site != s.cfg.Site}
 	if cursor.isChildSite {
-		// Exceptions lists the configured exemptions from signature checking. It is part of the cursor's name, so a
-		// change to it resets the cursor, and the child sends again the items that were refused.
+		// Exceptions returns the configured exemptions from signature checking, as text. It is part of the cursor's
+		// name, so a change to the exemptions resets the cursor. The child then sends the items that were refused
+		// again.
 		cursor.peer += s.Signatures.Exceptions()
 	}
 	_, err := io.ReadFull(in, cursor.fileID[:])
 	if err == nil {
 		err = s.loadCursor(&cursor)
 	}
-	// whether each page is followed by certificate chains and proofs (the signatures of the entries' origins)
+	// signed is set once the sender has offered signatures. From then on, each page is followed by certificate chains
+	// and proofs, which are the signatures of the sites that wrote the entries.
 	signed := false
 	for err == nil {
 		// Send the position: first the one to resume from, and afterwards as the acknowledgement of each page.
@@ -222,6 +231,7 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 			continue
 		}
 		entries = slices.DeleteFunc(entries, func(e entry) bool { return !s.acceptsFrom(peer.Site, e) })
+		// Only entries from a child site have their signatures checked.
 		if err == nil && cursor.isChildSite {
 			entries, err = s.verify(ctx, peer.Site, chains, entries)
 		}
@@ -236,8 +246,9 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 	return err
 }
 
-// acceptsFrom reports whether a site may send an entry. A child may send only entries that originate in its current
-// subtree, in collections that replicate upward.
+// acceptsFrom reports whether a site may send an entry. A node of this site may send any entry whose origin, the site
+// that wrote it, is a valid site code. A child may send only entries that originate in its current subtree, in
+// collections that replicate upward.
 func (s *Store) acceptsFrom(from identity.Site, e entry) bool {
 	_, err := identity.ParseSite(string(e.origin))
 	if err == nil {

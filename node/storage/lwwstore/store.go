@@ -17,10 +17,11 @@ import (
 )
 
 const (
-	// maxClockSkew is how far a child's timestamp may be in the future. Beyond that it is replaced by the arrival time,
-	// because valid later writes would otherwise lose to it.
+	// maxClockSkew is how far a timestamp from a child site may be in the future. A later timestamp is replaced by the
+	// arrival time. Otherwise the item would win over valid writes that are made afterwards.
 	maxClockSkew = 10 * time.Minute
-	// lifetime of tombstones, and of the items of collections that only a newer version knows
+	// fallbackTTL is how long tombstones (records of deletions) are kept. It also applies to the items of collections
+	// that this release does not know.
 	fallbackTTL   = 90 * 24 * time.Hour
 	sweepInterval = time.Hour
 )
@@ -31,43 +32,47 @@ type Config struct {
 	Path   string
 	Sealer *gmcrypto.Sealer
 	Clock  *clockguard.Guard
-	Tree   *topology.Lineage // nil: use the site codes alone
-	Logger *slog.Logger      // nil: discard
+	Tree   *topology.Lineage // the tree of sites; if nil, the hierarchy is derived from the site codes
+	Logger *slog.Logger      // if nil, logs are discarded
 
 	// Bytes limits the total size of this site's items (see OwnUsage). BytesBelow limits that of the items of the sites
 	// below (see LowerSitesUsage). If a limit is 0, only the fixed per-site quotas apply.
 	Bytes, BytesBelow int64
 
-	Damaged func() error // moves the damaged file away; nil: it is renamed
+	Damaged func() error // called to move a damaged store file aside; if nil, the store renames the file itself
 }
 
-// Store holds all collections of one node. A collection is a set of items of one type, keyed by origin site and key. Of
-// two writes of one item, the later wins.
+// Store holds all collections of one node. A collection is a set of items of one type. Each item is identified by its
+// origin, the site that wrote it, and by a key. Of two writes of one item, the later wins.
+//
+// A collection may have an evictor, which removes this site's old items to keep the collection within a size limit.
 type Store struct {
 	// Signatures signs items that are replicated upward and verifies items from children. If it is nil, neither is
 	// done. Set it before the store runs.
 	Signatures *attest.Service
 
-	quotaShift    uint // for tests: number of times a child's quota is halved
+	quotaShift    uint // for tests: the quota of a child site is halved this many times
 	cfg           Config
 	optionsByName sync.Map             // collection name → Options
 	evictors      sync.Map             // collection name → *evictor
 	file          atomic.Pointer[file] // nil until something is written
 
-	defaultGroupTag func() []byte // returns the on-disk prefix of the keys that contain no separator
+	defaultGroupTag func() []byte // defaultGroupTag returns the group tag of the keys that contain neither "/" nor a newline. Keys that are equal up to the first such separator form a group. On disk, they are preceded by the group's tag, a keyed hash.
 
 	writeMu       sync.Mutex // held until watchers have been notified
 	watchers      map[string][]func(entry)
 	closed        bool
-	lastTimestamp int64 // of the last write to an evicting collection
+	lastTimestamp int64 // timestamp of the last write to a collection that has an evictor
 	// changed is closed and replaced at every change.
 	changed atomic.Pointer[chan struct{}]
 
 	refused, unreadable atomic.Uint64
-	// items refused because of Config.Bytes and Config.BytesBelow; included in refused
+	// overLimit counts the items refused because of Config.Bytes (at index ownSite) and because of Config.BytesBelow
+	// (at index sitesBelow). They are also counted in refused.
 	overLimit   [2]atomic.Uint64
 	lastRefusal atomic.Pointer[refusal]
 
+	// inbound tracks the sessions in which peers send items to this store.
 	inbound inboundSessions
 }
 
@@ -83,7 +88,10 @@ type itemKey struct {
 	key        string
 }
 
-// entry is an item as stores exchange it.
+// entry is an item in the encoded form in which stores exchange it.
+//
+// at is the time of the write in Unix nanoseconds, and determines which write wins. replicateUp is set if the item is
+// replicated to the sites above.
 type entry struct {
 	itemKey
 	at          int64
@@ -91,7 +99,7 @@ type entry struct {
 	compressed  []byte // compressed JSON; empty for a deletion
 
 	proof     []byte // the origin's signature; nil if unsigned
-	signedAt  int64  // the timestamp that the proof covers, if that is later than at
+	signedAt  int64  // the timestamp that proof covers; later than at if a site above has lowered at (see maxClockSkew)
 	unchanged bool   // the value is the same and only the proof or the time is new, so watchers are not notified
 }
 
@@ -101,8 +109,8 @@ func (e entry) isTombstone() bool { return len(e.compressed) == 0 }
 func Open(cfg Config) (*Store, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	s := &Store{cfg: cfg, watchers: map[string][]func(entry){}}
-	// The built-in cutoff collection replicates evictions. Each of its items gives the time up to which another
-	// collection's items are evicted.
+	// Evictions are replicated through a built-in collection. Each of its items is a cutoff: the time up to which the
+	// items of another collection are evicted.
 	s.optionsByName.Store(cutoffCollection, Options{Name: cutoffCollection, ReplicateUp: true})
 	s.changed.Store(new(make(chan struct{})))
 	s.defaultGroupTag = sync.OnceValue(func() []byte { return s.groupTag("") })
@@ -164,8 +172,8 @@ func (s *Store) LastRefusal() string {
 	return ""
 }
 
-// write stores entries from a peer, or local ones if from is nil. It then removes the items that any cutoff entries in
-// list evict. Refused entries cause ErrFull only in a local write.
+// write stores entries that came from peer, or local entries if peer is nil. If list contains cutoffs (see Open), write
+// then removes the items that they evict. Refused entries cause ErrFull only in a local write.
 func (s *Store) write(list []entry, peer *peerCursor) error {
 	if len(list) == 0 {
 		return nil

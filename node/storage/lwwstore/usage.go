@@ -8,8 +8,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// rowOverhead is the file space that a row takes in addition to its charged bytes, which are the bytes that count
-// against quotas. It covers two copies of the encrypted key, headers, and half-empty pages.
+// rowOverhead is the file space that a row takes in addition to its charged bytes. A row is the stored form of an item,
+// and its charged bytes are the bytes that count against quotas. The overhead covers two copies of the encrypted key,
+// headers, and half-empty pages.
 const rowOverhead = 500
 
 // Usage is the space that items take. Bytes is an estimate of their part of the file.
@@ -34,7 +35,8 @@ func (u Usage) withinEighths(limit Usage, eighths int64) bool {
 	return u.Items*8 <= limit.Items*eighths && u.Bytes*8 <= limit.Bytes*eighths
 }
 
-// These are the indexes into totals: one for this site's items, and one for the items of all sites below.
+// These are the indexes into totals. Sites form a tree, and the store holds both this site's items and the items of all
+// sites below it. Each of the two groups has its own total and its own limit.
 const (
 	ownSite = iota
 	sitesBelow
@@ -51,10 +53,12 @@ func (s *Store) totalsIndex(origin identity.Site) int {
 	return sitesBelow
 }
 
+// loadTotals computes the totals from the counters that are stored in the file.
 func (s *Store) loadTotals(t tables, into *totals) {
 	c := t.counters.Cursor()
 	for k, v := c.First(); k != nil; k, v = c.Next() {
-		// the name of a collection's counter has three parts, separated by zero bytes; skip other counters
+		// The key of a collection's counter has the form of an itemKey: the collection, the origin (the site that wrote
+		// the items) and a third part, separated by zero bytes. Skip all other counters.
 		if strings.Count(string(k), "\x00") < 2 {
 			continue
 		}
@@ -88,9 +92,12 @@ func (s *Store) usageAndRefusals(totalIndex int) (bytes int64, refused uint64) {
 	return bytes, s.overLimit[totalIndex].Load()
 }
 
-// withinLimit reports whether replacing old with r stays within the configured limit. from identifies the peer that
-// sent r, and is nil for a local write. Entries that another node of the site has accepted are exempt, because nodes
-// with different limits would otherwise diverge.
+// withinLimit reports whether replacing the row old with replacement stays within the configured limit, and counts a
+// refusal if it does not. A limit of 0 means none.
+//
+// sender is nil for a local write. Otherwise it is the peer that sent the row, which is either a child site or another
+// node of this site. Rows that another node of this site has accepted are exempt, because nodes with different limits
+// would otherwise diverge.
 func (s *Store) withinLimit(t tables, key itemKey, old, replacement row, sender *peerCursor) bool {
 	totalIndex := s.totalsIndex(key.origin)
 	growth := usageOf(key, replacement).minus(usageOf(key, old)).Bytes
@@ -99,12 +106,13 @@ func (s *Store) withinLimit(t tables, key itemKey, old, replacement row, sender 
 		limit = s.cfg.BytesBelow
 	}
 	fromNodeOfSite := sender != nil && !sender.isChildSite
-	// A cutoff is an item that evicts a collection's items up to some time. This site's own cutoffs are exempt too,
-	// because they free space.
+	// A cutoff is a special item that evicts all of a collection's items up to some time. This site's own cutoffs are
+	// exempt too, because they free space.
 	isOwnCutoff := key.collection == cutoffCollection && totalIndex == ownSite
 	if fromNodeOfSite || isOwnCutoff || limit == 0 || growth <= 0 {
 		return true
 	}
+	// The totals do not yet include bytesAdded, the growth in the current transaction.
 	used := s.file.Load().totals[totalIndex].Load() + t.bytesAdded[totalIndex]
 	if used+growth <= limit {
 		return true
@@ -113,6 +121,8 @@ func (s *Store) withinLimit(t tables, key itemKey, old, replacement row, sender 
 	return false
 }
 
+// collectionUsage returns the usage of this site's items in a collection. It reads the two counters that loadTotals
+// describes.
 func (s *Store) collectionUsage(collection string) (u Usage) {
 	itemCounterKey := itemKey{collection, s.cfg.Site, ""}.bytes()
 	_ = s.view(func(t tables) { // a closed store holds nothing
