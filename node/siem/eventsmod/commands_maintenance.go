@@ -289,7 +289,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		// too, so it needs its own directory for its engines and outboxes (the queues of events for each storage node).
 		// Purpose lets the storage nodes distinguish the two senders.
 		clusterConfig.Dir = filepath.Join(localConfig.Dir, "move")
-		clusterConfig.Purpose = " move"
+		clusterConfig.SenderSuffix = " move"
 		clusterConfig.KeyFile = cfg.Store.KeyFile
 		clusterConfig.Nodes = func() []string { return cfg.Store.Nodes }
 	}

@@ -27,7 +27,7 @@ func (s *Store) RawRequest(ctx context.Context, c event.Class, path string, form
 	if body != nil {
 		form = url.Values{"version": {protocolVersion}}
 	}
-	return s.clients[c].do(ctx, path, form, body)
+	return s.clients[c].callAndDiscard(ctx, path, form, body)
 }
 
 // Metric reads one of the engine's own metrics. All but engine_cpu_seconds_total are up to a second old.

@@ -57,41 +57,41 @@ type client struct {
 func newClient(
 	baseURL, node string,
 	account uint32,
-	cls classConfig,
-	p *process,
+	class classConfig,
+	embedded *process,
 	newEncryptor func() ValueEncryptor,
 ) *client {
 	c := &client{
 		url:     strings.TrimSuffix(baseURL, "/"),
-		class:   cls,
+		class:   class,
 		node:    node,
 		account: account,
-		proc:    p,
+		proc:    embedded,
 		streams: newStreamAssigner(),
 	}
-	if p != nil {
-		c.clock = p.cfg.Clock
+	if embedded != nil {
+		c.clock = embedded.cfg.Clock
 	}
 	c.encoders.New = func() any {
-		r := &rowEncoder{node: node, account: account, streams: c.streams}
+		r := &rowEncoder{node: node, accountID: account, streams: c.streams}
 		if newEncryptor != nil {
 			r.encryptor = newEncryptor()
 		}
 		return r
 	}
-	t := &http.Transport{
+	transport := &http.Transport{
 		MaxIdleConnsPerHost: 16,
 		IdleConnTimeout:     30 * time.Second,
 		DisableCompression:  true,
 		WriteBufferSize:     256 << 10,
 	}
-	if p != nil {
+	if embedded != nil {
 		var dial net.Dialer
-		t.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
-			return dial.DialContext(ctx, "unix", p.address())
+		transport.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
+			return dial.DialContext(ctx, "unix", embedded.address())
 		}
 	}
-	c.http = &http.Client{Transport: t}
+	c.http = &http.Client{Transport: transport}
 	return c
 }
 
@@ -142,8 +142,8 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 	return nil, &QueryError{text}
 }
 
-// do is like call, but discards the response.
-func (c *client) do(ctx context.Context, path string, form url.Values, body []byte) error {
+// callAndDiscard is like call, but discards the response.
+func (c *client) callAndDiscard(ctx context.Context, path string, form url.Values, body []byte) error {
 	respBody, err := c.call(ctx, path, form, body)
 	if err != nil {
 		return err
@@ -181,8 +181,8 @@ func (c *client) encode(b *event.Batch) *rowEncoder {
 
 // Insert sends a batch to the engine. On success the engine has accepted the whole batch. After an error, the caller
 // must not assume that any of it was stored.
-func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
-	cl := s.clients[c]
+func (s *Store) Insert(ctx context.Context, class event.Class, b *event.Batch) error {
+	cl := s.clients[class]
 	if s.quota.isFull() {
 		return fmt.Errorf("%s: %w", cl.class.name, ErrFull)
 	}
@@ -194,10 +194,10 @@ func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error
 	form := url.Values{"version": {protocolVersion}}
 	// Ask the engine to write alerts in order. After a crash, the component that copies alerts into the store looks for
 	// gaps only near the newest alert that it finds.
-	if c == event.ClassAlert && cl.proc != nil {
+	if class == event.ClassAlert && cl.proc != nil {
 		form.Set("ordered", "1")
 	}
-	if err := cl.do(ctx, cl.insertPath(), form, encoder.bytes); err != nil {
+	if err := cl.callAndDiscard(ctx, cl.insertPath(), form, encoder.bytes); err != nil {
 		cl.refusedInserts.Add(1)
 		return fmt.Errorf("insert %d events into the store: %w", b.Len(), err)
 	}
@@ -205,8 +205,8 @@ func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error
 }
 
 // Flush makes all inserted rows visible to queries. Without Flush, that takes a second.
-func (s *Store) Flush(ctx context.Context, c event.Class) error {
-	if err := s.clients[c].do(ctx, "/internal/force_flush", nil, nil); err != nil {
+func (s *Store) Flush(ctx context.Context, class event.Class) error {
+	if err := s.clients[class].callAndDiscard(ctx, "/internal/force_flush", nil, nil); err != nil {
 		return fmt.Errorf("make the store's newest rows visible: %w", err)
 	}
 	return nil
@@ -214,9 +214,9 @@ func (s *Store) Flush(ctx context.Context, c event.Class) error {
 
 // Has returns, in order, the sequence numbers from first to last of this node's events that a class holds. After the
 // engine has died, the journal uses it to find the events to resend.
-func (s *Store) Has(ctx context.Context, c event.Class, first, last uint64) ([]uint64, error) {
-	cl := s.clients[c]
-	if err := s.Flush(ctx, c); err != nil {
+func (s *Store) Has(ctx context.Context, class event.Class, first, last uint64) ([]uint64, error) {
+	cl := s.clients[class]
+	if err := s.Flush(ctx, class); err != nil {
 		return nil, err
 	}
 	q := Query{
@@ -224,7 +224,7 @@ func (s *Store) Has(ctx context.Context, c event.Class, first, last uint64) ([]u
 			first, last, columnSequence, columnSequence),
 	}
 	var stored []uint64
-	err := s.Query(ctx, c, q, func(r Row) error {
+	err := s.Query(ctx, class, q, func(r Row) error {
 		n, err := strconv.ParseUint(r.Get(columnSequence), 10, 64)
 		if err != nil {
 			return fmt.Errorf("read a sequence number from the store: %w", err)

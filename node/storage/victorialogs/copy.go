@@ -56,7 +56,7 @@ func (s *Store) Copy(ctx context.Context, c event.Class, rows []Row) error {
 	if len(body) == 0 {
 		return nil
 	}
-	if err := cl.do(ctx, "/internal/insert", url.Values{"version": {protocolVersion}}, body); err != nil {
+	if err := cl.callAndDiscard(ctx, "/internal/insert", url.Values{"version": {protocolVersion}}, body); err != nil {
 		return fmt.Errorf("copy %d events: %w", len(rows), err)
 	}
 	return nil

@@ -46,7 +46,7 @@ func (d *Days) Count(ctx context.Context, node string, first, next uint64) (map[
 	// events. Here only the client of class 0 is set and queried.
 	engine := &client{url: "http://engine", class: classConfig{name: "count"}, http: d.http}
 	// Make the rows that the engine still buffers visible to the query.
-	if err := engine.do(ctx, "/internal/force_flush", url.Values{}, nil); err != nil {
+	if err := engine.callAndDiscard(ctx, "/internal/force_flush", url.Values{}, nil); err != nil {
 		return nil, err
 	}
 	s := Store{clients: [numClasses]*client{engine}}

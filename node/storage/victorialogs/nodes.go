@@ -27,24 +27,24 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	if err != nil {
 		return nil, err
 	}
-	file, err := filepath.Abs(s.cfg.KeyFile) // the engine runs in its own directory
+	keyPath, err := filepath.Abs(s.cfg.KeyFile) // the engine runs in its own directory
 	if err != nil {
 		return nil, err
 	}
 	cfg := s.cfg
 	// The local engine stores no events, so it needs no repair hook and no share of the store's disk quota.
 	cfg.Repair = nil
-	p := newProcess(cfg, cls, ClusterDir(cfg.Dir, cls.name))
-	p.quota = &quota{}
-	p.flags = []string{"-storageNode.tls", "-storageNode.tlsServerName=" + cluster.ServerName}
+	localEngine := newProcess(cfg, cls, ClusterDir(cfg.Dir, cls.name))
+	localEngine.quota = &quota{}
+	localEngine.flags = []string{"-storageNode.tls", "-storageNode.tlsServerName=" + cluster.ServerName}
 	// The one key file serves as CA certificate, certificate and private key.
 	for _, flagPart := range []string{"CA", "Cert", "Key"} {
-		p.flags = append(p.flags, "-storageNode.tls"+flagPart+"File="+strconv.Quote(file))
+		localEngine.flags = append(localEngine.flags, "-storageNode.tls"+flagPart+"File="+strconv.Quote(keyPath))
 	}
-	c := newClient("http://"+cls.name, cfg.Node, 0 /* account */, cls, p, cfg.NewEncryptor)
+	c := newClient("http://"+cls.name, cfg.Node, 0 /* account */, cls, localEngine, cfg.NewEncryptor)
 	pool, err := cluster.New(cluster.Config{
 		Class:         cls.name,
-		Sender:        cfg.Node + cfg.Purpose,
+		Sender:        cfg.Node + cfg.SenderSuffix,
 		Nodes:         cfg.Nodes,
 		Dir:           outboxDir(cfg.Dir, cls.name),
 		TLS:           key,
@@ -52,12 +52,12 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 		// Sent batches are kept for this long, until the storage node has written them to disk.
 		DurabilityDelay: DurabilityDelay,
 		Version:         protocolVersion,
-		Merger:          waitReadyTransport{next: c.http.Transport, process: p},
-		Logger:          p.log,
+		Merger:          waitReadyTransport{next: c.http.Transport, process: localEngine},
+		Logger:          localEngine.log,
 		Clock:           cfg.Clock,
 		// A site may keep two full copies of its events, and the second is called the mirror. OtherDir is the outbox
 		// directory of the other copy.
-		Second:   cfg.Purpose == mirrorPurpose,
+		Second:   cfg.SenderSuffix == mirrorPurpose,
 		OtherDir: otherOutboxDir(cfg, cls.name),
 	})
 	if err != nil {
@@ -67,7 +67,7 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	// local engine, through Merger, to merge search results.
 	c.proc = nil
 	c.http.Transport = pool
-	s.procs = append(s.procs, p)
+	s.procs = append(s.procs, localEngine)
 	s.pools = append(s.pools, pool)
 	return c, nil
 }

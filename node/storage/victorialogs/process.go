@@ -99,7 +99,7 @@ func (p *process) fillState(s *State) {
 func (p *process) waitReady(ctx context.Context) error {
 	for {
 		p.mu.Lock()
-		up, change := p.up, p.upChanged
+		up, changed := p.up, p.upChanged
 		p.mu.Unlock()
 		if up {
 			return nil
@@ -107,7 +107,7 @@ func (p *process) waitReady(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
-		case <-change:
+		case <-changed:
 		}
 	}
 }
@@ -197,8 +197,8 @@ func (p *process) runOnce(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("make a pipe from the engine: %w", err)
 	}
-	stderr := &engineLog{log: p.log, dropped: &p.droppedRows}
-	cmd.Stderr = stderr
+	errorLog := &engineLog{log: p.log, dropped: &p.droppedRows}
+	cmd.Stderr = errorLog
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start the engine: %w", err)
 	}
@@ -211,7 +211,7 @@ func (p *process) runOnce(ctx context.Context) error {
 		if line == "ready\n" {
 			close(ready)
 		}
-		exited <- stderr.exitError(cmd.Wait())
+		exited <- errorLog.exitError(cmd.Wait())
 	}()
 	startTimer := time.NewTimer(startTimeout)
 	defer startTimer.Stop()

@@ -31,17 +31,17 @@ type Query struct {
 }
 
 func (q *Query) form() url.Values {
-	f := url.Values{"query": {q.Query}, "extra_filters": q.ExtraFilters}
+	params := url.Values{"query": {q.Query}, "extra_filters": q.ExtraFilters}
 	// Set the reference time for relative filters such as "_time:5m". It would otherwise be End.
-	f.Set("time", time.Now().UTC().Format(time.RFC3339Nano))
+	params.Set("time", time.Now().UTC().Format(time.RFC3339Nano))
 	if !q.Start.IsZero() {
-		f.Set("start", q.Start.UTC().Format(time.RFC3339Nano))
+		params.Set("start", q.Start.UTC().Format(time.RFC3339Nano))
 	}
 	if !q.End.IsZero() {
-		f.Set("end", q.End.UTC().Format(time.RFC3339Nano))
+		params.Set("end", q.End.UTC().Format(time.RFC3339Nano))
 	}
 	if q.Limit > 0 {
-		f.Set("limit", strconv.Itoa(q.Limit))
+		params.Set("limit", strconv.Itoa(q.Limit))
 	}
 	hidden := q.HiddenFields
 	if !q.Indexed {
@@ -52,9 +52,9 @@ func (q *Query) form() url.Values {
 		for _, name := range hidden {
 			list = jsontext.Text(append(list, ','), name)
 		}
-		f.Set("hidden_fields_filters", "["+string(list[1:])+"]")
+		params.Set("hidden_fields_filters", "["+string(list[1:])+"]")
 	}
-	return f
+	return params
 }
 
 // Value is one column of a row.
@@ -164,11 +164,11 @@ type Bucket struct {
 
 // Histogram counts rows by time, in steps aligned to the Unix epoch plus offset. It omits steps without rows.
 func (s *Store) Histogram(ctx context.Context, c event.Class, q Query, step, offset time.Duration) ([]Bucket, error) {
-	f := q.form()
-	f.Set("step", strconv.FormatInt(int64(step), 10)+"ns")
-	f.Set("offset", strconv.FormatInt(-int64(offset), 10)+"ns") // the engine shifts the rows, not the steps
-	f.Del("limit")
-	v, err := s.fetchJSON(ctx, c, "/select/logsql/hits", f)
+	params := q.form()
+	params.Set("step", strconv.FormatInt(int64(step), 10)+"ns")
+	params.Set("offset", strconv.FormatInt(-int64(offset), 10)+"ns") // the engine shifts the rows, not the steps
+	params.Del("limit")
+	v, err := s.fetchJSON(ctx, c, "/select/logsql/hits", params)
 	if err != nil {
 		return nil, err
 	}
@@ -209,7 +209,7 @@ type ValueCount struct {
 // and so an upper bound for the others.
 func (s *Store) Top(
 	ctx context.Context, c event.Class, q Query, field string, k int,
-) (list []ValueCount, rest uint64, err error) {
+) (list []ValueCount, maxOtherCount uint64, err error) {
 	name := strconv.Quote(field)
 	q.Query = q.Query + "\n| filter " + name + ":* | top " + strconv.Itoa(k) + " by (" + name + ") hits as n"
 	q.Limit = 0
@@ -222,7 +222,7 @@ func (s *Store) Top(
 		return nil
 	})
 	if err == nil && len(list) == k {
-		rest = list[k-1].Count
+		maxOtherCount = list[k-1].Count
 	}
-	return list, rest, err
+	return list, maxOtherCount, err
 }

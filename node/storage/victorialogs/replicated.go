@@ -41,7 +41,7 @@ func NewReplicated(cfg Config, mirror func() []string) (*Replicated, error) {
 		second := cfg
 		second.Dir = filepath.Join(cfg.Dir, mirrorDir)
 		second.Nodes = mirror
-		second.Purpose = mirrorPurpose
+		second.SenderSuffix = mirrorPurpose
 		configs = append(configs, second)
 	}
 	r := &Replicated{Store: &Store{cfg: cfg}}
@@ -86,7 +86,7 @@ func outboxDir(dir, class string) string { return filepath.Join(ClusterDir(dir, 
 
 // otherOutboxDir returns the outbox directory of the copy that cfg does not describe.
 func otherOutboxDir(cfg Config, class string) string {
-	if cfg.Purpose == mirrorPurpose {
+	if cfg.SenderSuffix == mirrorPurpose {
 		return outboxDir(filepath.Dir(cfg.Dir), class)
 	}
 	return outboxDir(filepath.Join(cfg.Dir, mirrorDir), class)

@@ -45,7 +45,7 @@ const (
 // rowEncoder encodes events as rows. It is reused for many batches.
 type rowEncoder struct {
 	node      string
-	account   uint32
+	accountID uint32
 	encryptor ValueEncryptor // nil = no encryption
 	streams   *streamAssigner
 	words     logsql.Words
@@ -124,7 +124,7 @@ func (r *rowEncoder) add(e *event.Event) {
 	r.truncated = false
 	rowStart := len(r.bytes)
 	// The tenant consists of the account ID and project ID 0.
-	b := binary.BigEndian.AppendUint32(r.bytes, r.account)
+	b := binary.BigEndian.AppendUint32(r.bytes, r.accountID)
 	b = binary.BigEndian.AppendUint32(b, 0)
 	b = append(b, 0, 0) // placeholder for the length of the stream tags: a two-byte varint, so below 2^14
 	streamStart := len(b)
@@ -132,8 +132,8 @@ func (r *rowEncoder) add(e *event.Event) {
 	// several streams. Its value is partKnown for rows without custom field names. That value is written first, and is
 	// overwritten below if the row turns out to have custom names.
 	b = streamTags(b, partKnown, e.Kind, r.node)
-	size := len(b) - streamStart
-	putTwoByteVarint(b[streamStart-2:], size)
+	tagsSize := len(b) - streamStart
+	putTwoByteVarint(b[streamStart-2:], tagsSize)
 	at, replaced := r.timeOf(e)
 	b = binary.BigEndian.AppendUint64(b, uint64(at))
 	countOffset := len(b)
@@ -168,10 +168,10 @@ func (r *rowEncoder) add(e *event.Event) {
 	// A stream takes only a limited number of distinct field names. Choose a part whose stream can still take this
 	// row's names. Then overwrite partKnown, which has the same length, in both the stream tags and the first field.
 	fields := r.bytes[countOffset+2:]
-	part := r.streams.part(e.Kind, e.Text(event.Sender), fields)
+	partTag := r.streams.part(e.Kind, e.Text(event.Sender), fields)
 	tags := r.bytes[streamStart+1:] // skips the byte that holds the number of tags
-	copy(tags[partOffset:], part)
-	copy(fields[partOffset:], part)
+	copy(tags[partOffset:], partTag)
+	copy(fields[partOffset:], partTag)
 }
 
 // putTwoByteVarint fills a two-byte placeholder with n as a varint. n must be below 2^14.
@@ -259,11 +259,11 @@ func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 	if isReservedName(name) {
 		name = reservedNamePrefix + name
 	}
-	if long := name; len(long) > nameBytesMax {
-		name = clip(long, nameBytesMax)
+	if fullName := name; len(fullName) > nameBytesMax {
+		name = clip(fullName, nameBytesMax)
 		if slices.Contains(r.customNames, name) { // keep long names with a common prefix distinct
 			// The suffix takes 9 bytes: a tilde and 8 hex digits.
-			name = fmt.Sprintf("%s~%08x", clip(long, nameBytesMax-9), crc32.ChecksumIEEE([]byte(long)))
+			name = fmt.Sprintf("%s~%08x", clip(fullName, nameBytesMax-9), crc32.ChecksumIEEE([]byte(fullName)))
 		}
 	}
 	if slices.Contains(r.customNames, name) {
@@ -307,9 +307,9 @@ func (r *rowEncoder) beginField(name rankedName) {
 }
 
 // addWordlessValue writes a number, an address or a time, which addWords can skip.
-func (r *rowEncoder) addWordlessValue(add func([]byte) []byte) {
+func (r *rowEncoder) addWordlessValue(appendValue func([]byte) []byte) {
 	r.spans[len(r.spans)-1].noWords = true
-	r.addValue(add)
+	r.addValue(appendValue)
 }
 
 func (r *rowEncoder) addTime(name rankedName, nanos int64) {
@@ -351,19 +351,19 @@ func (r *rowEncoder) addScalar(e *event.Event, f *event.Field) {
 
 // addValue writes the bytes that add appends, with a varint length prefix. It reserves one byte for the prefix, and
 // moves the value if the prefix turns out to be longer.
-func (r *rowEncoder) addValue(add func([]byte) []byte) {
+func (r *rowEncoder) addValue(appendValue func([]byte) []byte) {
 	at := len(r.bytes)
-	r.bytes = add(append(r.bytes, 0))
+	r.bytes = appendValue(append(r.bytes, 0))
 	size := len(r.bytes) - at - 1
 	if size < 0x80 {
 		r.bytes[at] = byte(size)
 		return
 	}
-	var head [binary.MaxVarintLen64]byte
-	n := binary.PutUvarint(head[:], uint64(size))
-	r.bytes = append(r.bytes, head[:n-1]...) // space for the remaining bytes of the length
+	var prefix [binary.MaxVarintLen64]byte
+	n := binary.PutUvarint(prefix[:], uint64(size))
+	r.bytes = append(r.bytes, prefix[:n-1]...) // space for the remaining bytes of the length
 	copy(r.bytes[at+n:], r.bytes[at+1:at+1+size])
-	copy(r.bytes[at:], head[:n])
+	copy(r.bytes[at:], prefix[:n])
 }
 
 // appendText appends s with a varint length prefix.
@@ -388,10 +388,10 @@ func escapeInvalidUTF8(b, raw []byte) []byte {
 
 // appendList appends the items of a list as a JSON array, the format that the engine's json_array_contains_any expects.
 func (r *rowEncoder) appendList(b []byte, e *event.Event, items []event.Field) []byte {
-	begin := len(b)
+	listStart := len(b)
 	b = append(b, '[')
 	for i := range items {
-		size := len(b)
+		lenBeforeItem := len(b)
 		if i > 0 {
 			b = append(b, ',')
 		}
@@ -401,8 +401,8 @@ func (r *rowEncoder) appendList(b []byte, e *event.Event, items []event.Field) [
 		} else {
 			b = e.AppendJSONValue(b, &items[i])
 		}
-		if len(b)-begin > listBytesMax {
-			b = b[:size]
+		if len(b)-listStart > listBytesMax {
+			b = b[:lenBeforeItem]
 			r.truncated = true
 			break
 		}

@@ -47,9 +47,9 @@ type Config struct {
 	Retention RetentionPeriods
 	// Nodes lists the storage nodes that hold the events, as host:port; nil means that there are none. With storage
 	// nodes, the embedded engines store no events, and only merge the storage nodes' responses.
-	Nodes   func() []string
-	KeyFile string // TLS key for the storage nodes
-	Purpose string // suffix of Node that identifies a second store of the same node, its mirror, to storage nodes
+	Nodes        func() []string
+	KeyFile      string // TLS key for the storage nodes
+	SenderSuffix string // suffix of Node that identifies a second store of the same node, its mirror, to storage nodes
 	// MinFree is the free disk space in bytes below which the engine accepts no more rows; 0 = 1 GiB.
 	MinFree int64
 	// Quota is the disk space in bytes that the embedded storages may use together; 0 = unlimited. When it is used up,
