@@ -38,7 +38,8 @@ const maxResponseBytes = 64 << 20
 // maxPreallocBytes limits the buffer that is preallocated for the rows of a batch.
 const maxPreallocBytes = 16 << 20
 
-// client sends requests to the engine (the VictoriaLogs process or cluster) that stores one class of events.
+// client sends requests to the engine (the VictoriaLogs process or cluster) that stores one class of events, such as
+// alerts, logs or traffic.
 type client struct {
 	url            string
 	class          classConfig
@@ -52,8 +53,8 @@ type client struct {
 	refusedInserts atomic.Uint64
 }
 
-// newClient returns a client for one class. p is the embedded engine, which is dialled through its Unix socket, or nil
-// for a cluster at baseURL.
+// newClient returns a client for one class. embedded is the embedded engine, which is dialled through its Unix socket.
+// It is nil for a cluster at baseURL.
 func newClient(
 	baseURL, node string,
 	account uint32,
@@ -114,6 +115,7 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 		return nil, fmt.Errorf("ask the event store: %w", err)
 	}
 	r.Header.Set("Content-Type", contentType)
+	// A query names its tenant in a header. An insert does not, because each encoded row contains the tenant.
 	if c.account != 0 && path[:len("/select")] == "/select" {
 		r.Header.Set("AccountID", strconv.FormatUint(uint64(c.account), 10))
 	}
@@ -136,6 +138,7 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 		return nil, fmt.Errorf("%s: %w (status %d: %s)", c.class.name, ErrDown, resp.StatusCode, errorBody)
 	}
 	text := strings.TrimSpace(string(errorBody))
+	// If the engine's message introduces the cause with "err: ", report only the cause.
 	if _, reason, found := strings.Cut(text, "err: "); found {
 		text = reason
 	}
@@ -165,7 +168,8 @@ func (c *client) insertPath() string {
 func (c *client) encode(b *event.Batch) *rowEncoder {
 	encoder := c.encoders.Get().(*rowEncoder)
 	encoder.reset(time.Now(), c.class.retention)
-	// The system clock may have jumped, so also accept event times near the time that it was expected to show.
+	// If the system clock may have jumped, also accept event times near the time that it was expected to show. A nil
+	// clock guard counts as trusted.
 	if !c.clock.Trusted() {
 		encoder.acceptTimesNear(c.clock.Status().Expected, c.class.retention)
 	}
@@ -192,8 +196,9 @@ func (s *Store) Insert(ctx context.Context, class event.Class, b *event.Batch) e
 		return nil
 	}
 	form := url.Values{"version": {protocolVersion}}
-	// Ask the engine to write alerts in order. After a crash, the component that copies alerts into the store looks for
-	// gaps only near the newest alert that it finds.
+	// Ask the engine to write alerts in order, so that a crash can lose only the newest ones. The component that copies
+	// alerts into the store relies on this: after a crash, it looks for missing alerts only near the newest stored
+	// alert.
 	if class == event.ClassAlert && cl.proc != nil {
 		form.Set("ordered", "1")
 	}
@@ -212,8 +217,9 @@ func (s *Store) Flush(ctx context.Context, class event.Class) error {
 	return nil
 }
 
-// Has returns, in order, the sequence numbers from first to last of this node's events that a class holds. After the
-// engine has died, the journal uses it to find the events to resend.
+// Has returns the sequence numbers of this node's events that are stored in a class, from first to last inclusive and
+// in ascending order. After the engine has died, the journal (the node's buffer of events on disk) uses the result to
+// find the events to resend.
 func (s *Store) Has(ctx context.Context, class event.Class, first, last uint64) ([]uint64, error) {
 	cl := s.clients[class]
 	if err := s.Flush(ctx, class); err != nil {

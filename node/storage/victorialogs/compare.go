@@ -24,9 +24,9 @@ const (
 // Span selects a range of the events that came through one node's event journal, the write-ahead log that numbers them.
 type Span struct {
 	Class       event.Class
-	Node        string    // site/node
+	Node        string    // the node that wrote the journal, as site/node
 	First, Next uint64    // sequence numbers from First to before Next
-	Start, End  time.Time // as in Query
+	Start, End  time.Time // times from Start to before End; zero means unbounded
 }
 
 // InHour narrows the span to an hour in HourLayout.
@@ -36,9 +36,9 @@ func (s Span) InHour(hour string) Span {
 	return s
 }
 
-// journalFilter returns a LogsQL filter that matches only events from the event journal. It excludes the alerts that
-// come from the ledger (the site's replicated state), which have small sequence numbers of their own. The journal's
-// numbers start at the current time in microseconds, far above 1<<40.
+// journalFilter returns a LogsQL filter that matches only events from the event journal. Alerts also reach the store
+// from the ledger (the site's replicated state), with small sequence numbers of their own. The filter excludes those
+// alerts by their numbers. The journal's numbers start at the current time in microseconds, far above 1<<40.
 func journalFilter(c event.Class) string {
 	if c == event.ClassAlert {
 		return fmt.Sprintf(`!(%s:="alert" %s:range[0,%d))`, columnDataset, columnSequence, uint64(1)<<40)
@@ -46,9 +46,9 @@ func journalFilter(c event.Class) string {
 	return "*"
 }
 
-// query returns a query over the span, followed by the given LogsQL pipes. It filters on ordinary fields instead of on
-// the engine's index of streams, because an engine that was killed may have written rows without registering their
-// stream.
+// query returns a query over the span, followed by the given LogsQL pipes. It filters on ordinary fields instead of
+// using the storage engine's index of log streams. If the engine was killed, it may have written rows without adding
+// their stream to that index.
 func (s Span) query(pipes string) Query {
 	text := fmt.Sprintf("%s %s:=%q %s:range[%d,%d) | %s", journalFilter(s.Class), event.Node, s.Node, columnSequence,
 		s.First, s.Next, pipes)
@@ -175,6 +175,8 @@ func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copi
 		return nil
 	}
 	err = s.FindMissing(ctx, target, span, func(piece Span, missing map[uint64]bool) error {
+		// The "delete" pipe only omits the two stream columns from the result, because Copy does not need them. The
+		// piece may also hold events that target already has, and those are skipped.
 		return s.Query(ctx, span.Class, piece.query("delete _stream, _stream_id"), func(r Row) error {
 			n, err := strconv.ParseUint(r.Get(columnSequence), 10, 64)
 			if err != nil || !missing[n] {
@@ -198,8 +200,8 @@ func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copi
 }
 
 // StoredTime returns the timestamp under which an event of the journal was stored. That is the event's own time if it
-// was plausible, and otherwise its arrival time. The second result is false if the event is now too old to be stored
-// under the same timestamp again.
+// was plausible on arrival, and otherwise its arrival time. The second result reports whether the event would get the
+// same timestamp if it were written again now. It is false once the event has become too old for that.
 func (s *Store) StoredTime(c event.Class, e *event.Event, now time.Time) (time.Time, bool) {
 	// The encoder is used only to choose the timestamp of the event's row. It chooses twice: first with its clock at
 	// the event's arrival time (Ingest), and then with its clock at now.

@@ -14,8 +14,9 @@ import (
 )
 
 const (
-	// engineRetention is the longest retention that VictoriaLogs accepts. The engine would delete both old and future
-	// days by the system clock alone, so this package handles expiry instead.
+	// engineRetention is the longest retention that the engine, the VictoriaLogs child process, accepts. It effectively
+	// turns off the engine's own expiry. That would trust the system clock, and delete days that are too old or lie in
+	// the future. This package handles expiry instead.
 	engineRetention = "36500d"
 
 	expiryInterval = 5 * time.Second
@@ -26,7 +27,8 @@ const (
 	emergencyQuotaPercent = 98
 
 	dayNameLayout = "20060102"
-	// expiredDir holds a day while its files are removed, so that the engine never opens half a day after a crash.
+	// expiredDir is the directory to which a day is moved before its files are removed. After a crash, the engine
+	// therefore never opens a partly deleted day.
 	expiredDir = "expired"
 )
 
@@ -36,7 +38,8 @@ type storedDay struct {
 	start, end time.Time
 }
 
-// runExpiry deletes expired days until ctx ends.
+// runExpiry deletes expired days until ctx ends. It does nothing if the store has no clock, as in commands that only
+// open a store.
 func (p *process) runExpiry(ctx context.Context) {
 	if p.cfg.Clock == nil {
 		return
@@ -104,6 +107,7 @@ func (p *process) isAboutToRefuse() bool {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	// volumeFree is 0 until it is first measured. The engine refuses events below MinFree.
 	return p.volumeFree > 0 && p.volumeFree < 2*p.cfg.MinFree
 }
 
@@ -118,7 +122,8 @@ func (p *process) deleteDay(ctx context.Context, name string) error {
 	}
 	defer func() { _ = engine.Close() }() // nothing was written through it
 
-	// A day is already detached if an earlier attempt failed after this step. The engine has no error code for that.
+	// Detach makes the engine release the day. The day is already detached if an earlier attempt failed after this
+	// step. The engine has no error code for that case, so match the error's text.
 	if err := engine.Detach(ctx, name); err != nil && !strings.Contains(err.Error(), "isn't attached") {
 		return err
 	}

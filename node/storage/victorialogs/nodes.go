@@ -42,6 +42,8 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 		localEngine.flags = append(localEngine.flags, "-storageNode.tls"+flagPart+"File="+strconv.Quote(keyPath))
 	}
 	c := newClient("http://"+cls.name, cfg.Node, 0 /* account */, cls, localEngine, cfg.NewEncryptor)
+	// The pool sends events to the storage nodes, and queues them in an outbox directory until then. cfg.Purpose is a
+	// suffix that distinguishes this node's mirror store from its main store.
 	pool, err := cluster.New(cluster.Config{
 		Class:         cls.name,
 		Sender:        cfg.Node + cfg.SenderSuffix,
@@ -49,14 +51,15 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 		Dir:           outboxDir(cfg.Dir, cls.name),
 		TLS:           key,
 		RetentionDays: wholeDays(cls.retention),
-		// Sent batches are kept for this long, until the storage node has written them to disk.
+		// The pool keeps a sent batch for this long, which is the time that a storage node may need to write it to
+		// disk.
 		DurabilityDelay: DurabilityDelay,
 		Version:         protocolVersion,
 		Merger:          waitReadyTransport{next: c.http.Transport, process: localEngine},
 		Logger:          localEngine.log,
 		Clock:           cfg.Clock,
-		// A site may keep two full copies of its events, and the second is called the mirror. OtherDir is the outbox
-		// directory of the other copy.
+		// A site may keep two full copies of its events, and the second is called the mirror. Second is true if this
+		// pool serves the mirror. OtherDir is the outbox directory of the other copy.
 		Second:   cfg.SenderSuffix == mirrorPurpose,
 		OtherDir: otherOutboxDir(cfg, cls.name),
 	})
@@ -136,9 +139,10 @@ func (s *Store) checkNodes(ctx context.Context) (err error) {
 
 // Ordered wraps a Store for the node's event journal, whose sequence numbers only increase.
 //
-// The journal calls Has to find out which numbers are stored, and that query normally needs all storage nodes to be up.
-// Ordered remembers when the storage nodes have confirmed that they hold nothing beyond some number. It answers Has for
-// later numbers without a query, so that the loss of one storage node does not block new events.
+// The journal calls Has to find out which of its sequence numbers are already stored. That query normally needs all
+// storage nodes to be up. Once the storage nodes have confirmed that they hold nothing beyond some number, Ordered
+// remembers that number, and advances it with every insert. It answers Has for later numbers without a query, so that
+// the loss of one storage node does not block new events.
 type Ordered struct {
 	*Store
 	// firstUnused holds, for each class, a sequence number such that no storage node has that number or a later one. It
@@ -146,7 +150,7 @@ type Ordered struct {
 	firstUnused [numClasses]atomic.Uint64
 }
 
-// Insert calls Store.Insert and tracks the highest sequence number sent.
+// Insert calls Store.Insert. If firstUnused is known, Insert advances it past the batch's last event.
 func (o *Ordered) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
 	err := o.Store.Insert(ctx, c, b)
 	mayBeStored := err == nil || ctx.Err() != nil // a canceled insert may have been stored too
@@ -169,8 +173,9 @@ func (o *Ordered) Has(ctx context.Context, c event.Class, first, last uint64) ([
 	if err != nil || firstUnused != 0 || !hasStorageNodes {
 		return stored, err
 	}
-	// If no event follows last, remember the first unused number. The query excludes the alerts from the ledger (the
-	// site's replicated state), which have their own sequence numbers.
+	// Ask whether any of this node's events follows last. If none does, the first unused number is known, so remember
+	// it. The query excludes the alerts from the ledger (the site's replicated state), which have their own sequence
+	// numbers.
 	laterEventsQuery := fmt.Sprintf("{%s=%q,%s!=%q} %s:range(%d,%d] | limit 1", event.Node, o.cfg.Node, columnDataset,
 		"alert", columnSequence, last, int64(math.MaxInt64))
 	if n, err := o.Count(ctx, c, Query{Query: laterEventsQuery}); err == nil && n == 0 {

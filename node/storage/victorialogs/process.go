@@ -25,18 +25,19 @@ const (
 	// memory for up to two flush intervals. The remaining four seconds are for writing.
 	DurabilityDelay = 15 * time.Second
 	flushInterval   = 3 * time.Second
-	// storageNodeFlushInterval replaces flushInterval on a dedicated storage node. It can be longer, because there a
-	// row waits only one second, in the engine's own buffer, before the flush intervals begin.
+	// storageNodeFlushInterval replaces flushInterval on a dedicated storage node, which is a member of a VictoriaLogs
+	// cluster. Rows do not wait there for a block to fill, but only one second in the engine's own buffer. The flush
+	// interval can therefore be longer without exceeding DurabilityDelay.
 	storageNodeFlushInterval = 5 * time.Second
 
-	startTimeout    = 2 * time.Minute  // opening a storage after a crash reads all its parts
+	startTimeout    = 2 * time.Minute  // long, because after a crash the engine reads all data files of its storage
 	stopTimeout     = 20 * time.Second // for the engine to write its buffered rows
 	minRestartDelay = 100 * time.Millisecond
 	maxRestartDelay = 3 * time.Second // so that the engine is back within 5 s of any crash
 )
 
-// process supervises the engine of one storage, which holds the events of one class. It restarts the engine whenever it
-// exits.
+// process supervises one engine, and restarts it whenever it exits. The engine serves one storage, which is the
+// directory that holds the events of one class.
 type process struct {
 	class             classConfig
 	dir               string
@@ -54,8 +55,9 @@ type process struct {
 	quota             *quota
 	usedBytes         *atomic.Int64 // this storage's use of the quota
 	upChanged         chan struct{} // closed and replaced when up changes
-	socket            string        // path by which this process dials the engine
-	// dirFile is the open directory that socketPath returns together with socket.
+	socket            string        // path by which the node dials the engine
+	// dirFile is set if the socket's real path is too long to dial. socket then refers to the directory through this
+	// file's descriptor, so the file must stay open.
 	dirFile *os.File
 
 	// volumeFree is the free space of the volume in bytes, regardless of the quota. It is 0 until it is first measured.
@@ -130,7 +132,7 @@ func (p *process) recordState(up bool, exitReason string) {
 	}
 }
 
-// address returns the path by which this process dials the engine's socket; see socketPath.
+// address returns the path by which the node dials the engine's socket; see socketPath.
 func (p *process) address() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -148,6 +150,7 @@ func (p *process) run(ctx context.Context) {
 	retry := task.Backoff{First: minRestartDelay, Max: maxRestartDelay}
 	exitReason := ""
 	for {
+		// Before each start, let the caller repair the storage, given the reason for the last exit.
 		if p.cfg.Repair != nil {
 			p.cfg.Repair(ctx, p.dir, exitReason)
 		}
@@ -177,6 +180,7 @@ func (p *process) runOnce(ctx context.Context) error {
 	}
 	args := append(slices.Clone(p.cfg.Command[1:]), filepath.Join(p.dir, socketName),
 		"-storageDataPath=data",
+		// engineRetention is the longest retention that the engine accepts, because runExpiry deletes old data instead.
 		"-retentionPeriod="+engineRetention,
 		"-futureRetention="+engineRetention,
 		"-memory.allowedBytes="+strconv.FormatInt(p.class.memory, 10),
@@ -187,7 +191,7 @@ func (p *process) runOnce(ctx context.Context) error {
 		"-loggerFormat=json",
 	)
 	cmd := exec.Command(p.cfg.Command[0], append(args, p.flags...)...)
-	memoryLimit := p.class.memory * 3 / 2 // the memory for caches, and half as much again
+	memoryLimit := p.class.memory * 3 / 2 // the memory allowed for caches, plus 50%
 	cmd.Env = append(os.Environ(), "GOMEMLIMIT="+strconv.FormatInt(memoryLimit, 10))
 	stdin, err := cmd.StdinPipe()
 	if err != nil {

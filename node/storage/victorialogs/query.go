@@ -25,8 +25,8 @@ type Query struct {
 	ExtraFilters []string  // filters that every row must also pass; they enforce the caller's permissions
 	HiddenFields []string  // fields that can be neither read nor searched; "x.*" hides all with that prefix
 	Limit        int       // the newest rows only; 0 = all, in any order
-	// the query was rewritten by logsql.Indexed to use the word index column, logsql.WordsField, which is otherwise
-	// hidden
+	// Indexed means that logsql.Indexed has rewritten the query to use logsql.WordsField, the column that holds the
+	// word index. That column is otherwise hidden.
 	Indexed bool
 }
 
@@ -47,9 +47,10 @@ func (q *Query) form() url.Values {
 	if !q.Indexed {
 		hidden = append(slices.Clip(hidden), logsql.WordsField)
 	}
-	if len(hidden) > 0 { // the engine reads only the first value of this parameter
+	if len(hidden) > 0 { // send one JSON array, because the engine reads only the first value of this parameter
 		var list []byte
 		for _, name := range hidden {
+			// Append a comma and the quoted name. The first comma is dropped below.
 			list = jsontext.Text(append(list, ','), name)
 		}
 		params.Set("hidden_fields_filters", "["+string(list[1:])+"]")
@@ -127,7 +128,7 @@ func parseRow(p *fastjson.Parser, line []byte) (Row, error) {
 	}
 	row := make(Row, 0, o.Len())
 	o.Visit(func(name []byte, v *fastjson.Value) {
-		// columnPart is an internal tag that assigns the row to a stream.
+		// Leave out columnPart, an internal tag that assigns the row to one of the engine's log streams.
 		if string(name) != columnPart {
 			row = append(row, Value{string(name), string(v.GetStringBytes())})
 		}
@@ -205,8 +206,8 @@ type ValueCount struct {
 	Count uint64
 }
 
-// Top returns the k most frequent values of a field. If there may be more values, rest is the count of the last one,
-// and so an upper bound for the others.
+// Top returns the k most frequent values of a field. If there may be more values, maxOtherCount is the count of the
+// last one returned, and so an upper bound for the counts of the others. Otherwise it is 0.
 func (s *Store) Top(
 	ctx context.Context, c event.Class, q Query, field string, k int,
 ) (list []ValueCount, maxOtherCount uint64, err error) {

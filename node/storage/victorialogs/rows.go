@@ -50,7 +50,8 @@ type rowEncoder struct {
 	streams   *streamAssigner
 	words     logsql.Words
 	bytes     []byte
-	// indexed by event.Name: the number of the last row that had the field; detects duplicate fields
+	// lastRowWithField detects duplicate fields. It is indexed by event.Name, and holds the rowNumber of the last row
+	// that had the field.
 	lastRowWithField []uint32
 	rowNumber        uint32
 	customNames      []string    // this row's custom field names, which are those not predefined as an event.Name
@@ -67,8 +68,9 @@ type rowEncoder struct {
 	now             int64
 }
 
-// reset begins a request body. Only event times in (now-retention+24h, now+1h] are accepted, and timeOf replaces any
-// others. Older rows would expire at once, and newer rows would fall outside the times that users search.
+// reset begins a request body. A row may be stored under a time up to one hour after now, and no earlier than one day
+// after the start of the retention period. Older rows would expire at once, and newer rows would fall outside the times
+// that users search. timeOf replaces an event's time if it is outside this range.
 func (r *rowEncoder) reset(now time.Time, retention time.Duration) {
 	r.bytes = r.bytes[:0]
 	r.setClock(now, retention)
@@ -98,8 +100,8 @@ func (r *rowEncoder) timeOf(e *event.Event) (at int64, replaced bool) {
 	// An event from a replayed capture file has both an arrival time (Ingest) and a TimeClaimed field. Its own time is
 	// the capture's original time, which detection used. It is stored under its arrival time.
 	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil
-	// An event's time may be ahead by allowedLead. The lead is measured from the event's arrival instead of from now,
-	// so that every copy of the event gets the same time, however late that copy is written.
+	// An event's time may be ahead by allowedLead. The lead is measured from the event's arrival instead of from now.
+	// If the event is stored in two copies, both then get the same time, however late the second is written.
 	allowedLead := r.newestAccepted - r.now
 	inFuture := e.Ingest != 0 && e.Time > e.Ingest+allowedLead
 	switch {
@@ -128,9 +130,9 @@ func (r *rowEncoder) add(e *event.Event) {
 	b = binary.BigEndian.AppendUint32(b, 0)
 	b = append(b, 0, 0) // placeholder for the length of the stream tags: a two-byte varint, so below 2^14
 	streamStart := len(b)
-	// The engine groups rows with equal tags into a stream. The tag "part" divides the rows of one event kind among
-	// several streams. Its value is partKnown for rows without custom field names. That value is written first, and is
-	// overwritten below if the row turns out to have custom names.
+	// The engine groups rows with equal tags into a stream. The tag named "part" divides the rows of one event kind
+	// among several streams. Rows without custom field names have the constant partKnown as its value. That value is
+	// written first, and is overwritten below if the row turns out to have custom names.
 	b = streamTags(b, partKnown, e.Kind, r.node)
 	tagsSize := len(b) - streamStart
 	putTwoByteVarint(b[streamStart-2:], tagsSize)
@@ -143,6 +145,7 @@ func (r *rowEncoder) add(e *event.Event) {
 	r.addText(knownColumns.part, partKnown)
 	r.addText(knownColumns.dataset, e.Kind)
 	r.addText(knownColumns.byName[event.Node], r.node)
+	// Mark the field as written, so that addFields skips a field of the same name in the event.
 	r.lastRowWithField[event.Node] = r.rowNumber
 	r.addUint(knownColumns.sequence, e.Sequence)
 	r.addUint(knownColumns.severity, uint64(e.Severity))
@@ -165,8 +168,9 @@ func (r *rowEncoder) add(e *event.Event) {
 		r.sortFields()
 		return
 	}
-	// A stream takes only a limited number of distinct field names. Choose a part whose stream can still take this
-	// row's names. Then overwrite partKnown, which has the same length, in both the stream tags and the first field.
+	// A stream takes only a limited number of distinct field names. Choose a value for the tag "part" whose stream can
+	// still take this row's names. Then overwrite partKnown, which has the same length, in both the stream tags and the
+	// first field.
 	fields := r.bytes[countOffset+2:]
 	partTag := r.streams.part(e.Kind, e.Text(event.Sender), fields)
 	tags := r.bytes[streamStart+1:] // skips the byte that holds the number of tags
@@ -181,8 +185,8 @@ func putTwoByteVarint(placeholder []byte, n int) {
 }
 
 // addWords adds logsql.WordsField, which holds hashes of the current row's mixed-case words, if there are any.
-// Case-insensitive searches need that field. Unlike collectMixedCaseWords, addWords skips values that cannot contain
-// such a word.
+// Case-insensitive searches need that field. Numbers, addresses and times cannot contain such a word, so they are
+// skipped.
 func (r *rowEncoder) addWords() {
 	r.words.Reset()
 	for _, s := range r.spans {
@@ -257,6 +261,7 @@ func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 	}
 	name := e.NameOf(f)
 	if isReservedName(name) {
+		// The prefix keeps the field from colliding with a column of the event's header or of the engine.
 		name = reservedNamePrefix + name
 	}
 	if fullName := name; len(fullName) > nameBytesMax {
@@ -322,6 +327,7 @@ func (r *rowEncoder) addText(name rankedName, v string) {
 	r.bytes = appendText(r.bytes, v)
 }
 
+// addUint writes a numeric field, unless its value is zero.
 func (r *rowEncoder) addUint(name rankedName, v uint64) {
 	if v != 0 {
 		r.beginField(name)
@@ -331,11 +337,12 @@ func (r *rowEncoder) addUint(name rankedName, v uint64) {
 
 // addScalar writes a value that is not a list.
 func (r *rowEncoder) addScalar(e *event.Event, f *event.Field) {
+	// raw is nil unless the value is text.
 	raw := e.Raw(f)
 	if raw != nil && !utf8.Valid(raw) {
 		raw = escapeInvalidUTF8(nil, raw)
 	}
-	// pass a number in a custom field to the encryptor too, because it may be a phone number
+	// A number in a custom field may be a phone number, so convert it to text and pass it to the encryptor too.
 	if raw == nil && r.encryptor != nil && !f.Name().Known() {
 		raw = e.AppendValue(nil, f)
 	}
@@ -349,8 +356,8 @@ func (r *rowEncoder) addScalar(e *event.Event, f *event.Field) {
 	}
 }
 
-// addValue writes the bytes that add appends, with a varint length prefix. It reserves one byte for the prefix, and
-// moves the value if the prefix turns out to be longer.
+// addValue writes the bytes that appendValue appends, with a varint length prefix. It reserves one byte for the prefix,
+// and moves the value if the prefix turns out to be longer.
 func (r *rowEncoder) addValue(appendValue func([]byte) []byte) {
 	at := len(r.bytes)
 	r.bytes = appendValue(append(r.bytes, 0))

@@ -22,7 +22,8 @@ type RetentionPeriods [numClasses]time.Duration
 
 const numClasses = int(event.ClassAlert) + 1
 
-// classConfig holds the settings of the storage of one event class.
+// classConfig holds the settings of one storage. A storage is the VictoriaLogs database that holds the events of one
+// class.
 type classConfig struct {
 	name      string
 	retention time.Duration
@@ -40,16 +41,16 @@ func defaultClasses() [numClasses]classConfig {
 
 // Config configures a Store.
 type Config struct {
-	Node      string   // site/node; a column and a stream tag of every row
+	Node      string   // this node's name, as site/node; it is stored in every row, as a column and as a stream tag
 	Dir       string   // directory of the storages; embedded engine only
-	Command   []string // starts this program as an engine; the socket and the engine's flags are appended
-	URL       string   // of a VictoriaLogs cluster; "" = embedded
+	Command   []string // command line that runs this program as an engine (see Store); the socket and flags are appended
+	URL       string   // URL of an external VictoriaLogs cluster; "" = embedded engines
 	Retention RetentionPeriods
 	// Nodes lists the storage nodes that hold the events, as host:port; nil means that there are none. With storage
 	// nodes, the embedded engines store no events, and only merge the storage nodes' responses.
 	Nodes        func() []string
 	KeyFile      string // TLS key for the storage nodes
-	SenderSuffix string // suffix of Node that identifies a second store of the same node, its mirror, to storage nodes
+	SenderSuffix string // appended to Node, so that storage nodes can tell apart two stores of one node, such as its mirror
 	// MinFree is the free disk space in bytes below which the engine accepts no more rows; 0 = 1 GiB.
 	MinFree int64
 	// Quota is the disk space in bytes that the embedded storages may use together; 0 = unlimited. When it is used up,
@@ -129,6 +130,7 @@ func New(cfg Config) (*Store, error) {
 		p.quota = &s.quota
 		p.usedBytes = &s.quota.usedBytes[i]
 		s.procs = append(s.procs, p)
+		// The host in the URL is only a placeholder, because the client dials the engine's Unix socket.
 		s.clients[i] = newClient("http://"+cls.name, cfg.Node, 0 /* account */, cls, p, cfg.NewEncryptor)
 	}
 	return s, nil
@@ -164,8 +166,8 @@ func (s *Store) Ready(ctx context.Context) error {
 }
 
 // Generation identifies the running instance of a class's engine. If it returns the same value before an Insert and at
-// some later time, the engine has not died in between. 0 means that no engine is running. A cluster at a URL always has
-// generation 1.
+// some later time, the engine has not exited in between. 0 means that no engine is running. A cluster at a URL always
+// has generation 1.
 func (s *Store) Generation(c event.Class) uint64 {
 	if s.pools != nil {
 		return s.pools[c].Generation()
