@@ -30,10 +30,10 @@ const (
 // Without this buffer, the engine makes a part from the latest rows, in which every stream has a short block. That is
 // expensive: each merge decodes, tokenizes and compresses short blocks again, whereas it only copies full ones.
 type blockBuffer struct {
-	store      func(*logstorage.LogRows) // makes a searchable part of the rows
+	storePart  func(*logstorage.LogRows) // makes a searchable part of the rows
 	defaultMsg string
 	maxWait    time.Duration
-	chunks     sync.Pool // *[chunkBytes]byte
+	chunkPool  sync.Pool // *[chunkBytes]byte
 
 	mu            sync.Mutex
 	streams       map[string]*streamRows // by stream tags
@@ -46,15 +46,15 @@ type blockBuffer struct {
 
 // streamRows are the waiting rows of a stream, encoded as they were sent.
 type streamRows struct {
-	chunks [][]byte
-	size   int       // by the engine's estimate
-	since  time.Time // arrival of the first row
-	busy   bool      // the stream's previous rows filled a block
+	chunks      [][]byte
+	size        int       // by the engine's estimate
+	since       time.Time // arrival of the first row
+	filledBlock bool      // the stream's previous rows filled a block
 }
 
 func newBlockBuffer(store func(*logstorage.LogRows), defaultMsg string, age time.Duration) *blockBuffer {
-	b := &blockBuffer{store: store, defaultMsg: defaultMsg, maxWait: age, streams: map[string]*streamRows{}}
-	b.chunks.New = func() any { return new([chunkBytes]byte) }
+	b := &blockBuffer{storePart: store, defaultMsg: defaultMsg, maxWait: age, streams: map[string]*streamRows{}}
+	b.chunkPool.New = func() any { return new([chunkBytes]byte) }
 	return b
 }
 
@@ -84,7 +84,7 @@ func (b *blockBuffer) add(body []byte, ordered bool) error {
 		s.size += size
 		if s.size >= blockBytes {
 			b.write(s)
-			s.busy = true
+			s.filledBlock = true
 		}
 		completedBlock := s.size == 0 // write has just emptied the stream
 		if b.bufferedBytes > maxBufferedBytes || (ordered && completedBlock) {
@@ -121,7 +121,7 @@ func (b *blockBuffer) bufferRow(s *streamRows, row []byte) {
 	}
 	var chunk []byte
 	if len(row) <= chunkBytes {
-		chunk = b.chunks.Get().(*[chunkBytes]byte)[:0]
+		chunk = b.chunkPool.Get().(*[chunkBytes]byte)[:0]
 	}
 	chunk = append(chunk, row...)
 	s.chunks = append(s.chunks, chunk)
@@ -143,7 +143,7 @@ func (b *blockBuffer) write(streams ...*streamRows) {
 			}
 			b.bufferedBytes -= cap(chunk)
 			if cap(chunk) == chunkBytes {
-				b.chunks.Put((*[chunkBytes]byte)(chunk[:chunkBytes]))
+				b.chunkPool.Put((*[chunkBytes]byte)(chunk[:chunkBytes]))
 			}
 		}
 		clear(s.chunks)
@@ -152,7 +152,7 @@ func (b *blockBuffer) write(streams ...*streamRows) {
 	}
 	b.row.Reset()
 	if rows.RowsCount() > 0 {
-		b.store(rows)
+		b.storePart(rows)
 	}
 }
 
@@ -185,7 +185,7 @@ func (b *blockBuffer) flushOldLocked(now time.Time, age time.Duration) {
 	due := func(s *streamRows) bool { return now.Sub(s.since) >= age }
 	for _, s := range b.streams {
 		if due(s) {
-			b.flushLocked(func(s *streamRows) bool { return due(s) || !s.busy })
+			b.flushLocked(func(s *streamRows) bool { return due(s) || !s.filledBlock })
 			return
 		}
 	}

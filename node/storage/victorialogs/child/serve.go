@@ -50,13 +50,13 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 		insertutil.SetLogRowsStorage(&vlstorage.Storage{})
 		internalselect.Init()
 	}
-	ended := make(chan error, 1)
+	serveErr := make(chan error, 1)
 	// Collect inserted rows into full blocks, which the engine merges more cheaply than short ones. A row waits up to
 	// BufferAge for its block to fill. storePart then writes the block to the engine.
 	blocks := newBlockBuffer(storePart, *insertutil.DefaultMsgValue, BufferAge)
 	defer blocks.close()
 	server.Handler = withBlocks(blocks, server.Handler)
-	go func() { ended <- server.Serve(listener) }()
+	go func() { serveErr <- server.Serve(listener) }()
 	if _, err := io.WriteString(stdout, "ready\n"); err != nil {
 		return fmt.Errorf("notify the parent process: %w", err)
 	}
@@ -66,7 +66,7 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 		close(stdinClosed)
 	}()
 	select {
-	case err := <-ended:
+	case err := <-serveErr:
 		return fmt.Errorf("serve %s: %w", args[0], err)
 	case <-stdinClosed:
 	}
