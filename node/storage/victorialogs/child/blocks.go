@@ -24,8 +24,8 @@ const (
 	chunkBytes       = 32 << 10
 )
 
-// blockBuffer passes rows to the engine (VictoriaLogs) in full blocks of one stream. The engine stores blocks in
-// immutable "parts", which it merges later.
+// blockBuffer passes rows to the engine (VictoriaLogs) in full blocks of one stream. A stream is the set of rows that
+// have the same stream tags. The engine stores blocks in immutable "parts", which it merges later.
 //
 // Without this buffer, the engine makes a part from the latest rows, in which every stream has a short block. That is
 // expensive: each merge decodes, tokenizes and compresses short blocks again, whereas it only copies full ones.
@@ -123,6 +123,7 @@ func (b *blockBuffer) bufferRow(s *streamRows, row []byte) {
 	if len(row) <= chunkBytes {
 		chunk = b.chunkPool.Get().(*[chunkBytes]byte)[:0]
 	}
+	// A row that is larger than chunkBytes gets a newly allocated chunk of its own.
 	chunk = append(chunk, row...)
 	s.chunks = append(s.chunks, chunk)
 	b.bufferedBytes = b.bufferedBytes + cap(chunk)
@@ -179,8 +180,9 @@ func (b *blockBuffer) flushLocked(chosen func(*streamRows) bool) {
 	}
 }
 
-// flushOldLocked writes the streams that have a row of at least the given age. If there are any, it also writes all
-// streams that are not busy, so that the few rows of those streams share parts instead of each making its own.
+// flushOldLocked writes the streams that have a row of at least the given age. If there are any, it also writes every
+// stream whose previous rows did not fill a block. Such streams have few rows, which then share parts instead of each
+// making its own.
 func (b *blockBuffer) flushOldLocked(now time.Time, age time.Duration) {
 	due := func(s *streamRows) bool { return now.Sub(s.since) >= age }
 	for _, s := range b.streams {

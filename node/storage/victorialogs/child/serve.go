@@ -41,7 +41,8 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 		return err
 	}
 	server := &http.Server{Handler: newEngineHandler(), ReadHeaderTimeout: 10 * time.Second}
-	// A merger stores nothing itself. It only combines the search results of storage nodes.
+	// The engine's flags decide whether this process is a merger. A merger stores nothing itself, and only combines the
+	// search results of storage nodes. Any other process opens its local storage.
 	if isMerger() {
 		server.Handler = &merger{next: server.Handler}
 	} else {
@@ -52,7 +53,8 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	}
 	serveErr := make(chan error, 1)
 	// Collect inserted rows into full blocks, which the engine merges more cheaply than short ones. A row waits up to
-	// BufferAge for its block to fill. storePart then writes the block to the engine.
+	// BufferAge for its block to fill. storePart then writes the block to the engine. DefaultMsgValue is the message
+	// that a row gets if it has none.
 	blocks := newBlockBuffer(storePart, *insertutil.DefaultMsgValue, BufferAge)
 	defer blocks.close()
 	server.Handler = withBlocks(blocks, server.Handler)
@@ -78,8 +80,8 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	return nil
 }
 
-// listen opens the socket, replacing any that a dead engine left. It uses a relative name, because a socket path is
-// limited to 107 bytes.
+// listen opens the socket, replacing any that a dead engine left. A socket path is limited to 107 bytes, so listen
+// changes the working directory to that of the socket and uses a relative name.
 func listen(socket string) (net.Listener, error) {
 	if err := os.Chdir(filepath.Dir(socket)); err != nil {
 		return nil, fmt.Errorf("enter the store's directory: %w", err)
@@ -112,6 +114,8 @@ func newEngineHandler() http.Handler {
 			serve(r.Context(), w, r)
 		})
 	}
+	// If a query fails after its response has begun, abort the connection. The library would otherwise append the error
+	// to the rows.
 	mux.Handle("/internal/select/", abortOnLateError(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		internalselect.RequestHandler(r.Context(), w, r)
 	})))
