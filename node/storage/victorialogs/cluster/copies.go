@@ -132,7 +132,7 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 		if c.gapReason(i) != nil {
 			continue
 		}
-		answer, err := c.sendToCopy(strictCtx, i, r, body)
+		resp, err := c.sendToCopy(strictCtx, i, r, body)
 		if err != nil {
 			failure = err
 			continue
@@ -140,12 +140,12 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 		// Check the copy again, because the pool may have detected data loss during the request. A server error is
 		// passed on only if no other copy is left to try.
 		isLastCandidate := i == len(c.pools)-1 && c.gapReason(i) == nil
-		isServerError := answer.StatusCode >= http.StatusInternalServerError
+		isServerError := resp.StatusCode >= http.StatusInternalServerError
 		usable := !isServerError || isLastCandidate
 		if c.Lacking(i) == nil && usable {
-			return answer, nil
+			return resp, nil
 		}
-		_ = answer.Body.Close() // nothing was written, so the error does not matter
+		_ = resp.Body.Close() // nothing was written, so the error does not matter
 	}
 	// If the only copy is complete, a partial search would just repeat the request that has failed.
 	if failure != nil && len(c.pools) == 1 && c.gapReason(0) == nil {
@@ -174,13 +174,13 @@ func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, 
 			best = p
 		}
 	}
-	answer, err := best.RoundTrip(withBody(r.Context(), r, body))
+	resp, err := best.RoundTrip(withBody(r.Context(), r, body))
 	// Tell the caller of AllowPartial why the result is incomplete. A single pool may already have stored its own
 	// reason.
 	if reportedGap.Load() == "" || len(c.pools) > 1 {
 		reportedGap.Store(gap.Error())
 	}
-	return answer, err
+	return resp, err
 }
 
 // usableShare estimates the fraction of its events that a pool would find. It is the fraction of its storage nodes that
@@ -210,11 +210,11 @@ func (c *Copies) insert(r *http.Request, body []byte) (*http.Response, error) {
 		if err := other.MarkSuspect(); err != nil {
 			return nil, err
 		}
-		answer, err := p.RoundTrip(withBody(r.Context(), r, body))
+		resp, err := p.RoundTrip(withBody(r.Context(), r, body))
 		if err := other.MarkSuspect(); err != nil { // a check that started in the meantime has not seen these events
 			p.cfg.Logger.Error("the other copy could not be marked for a check", "error", err)
 		}
-		return answer, err
+		return resp, err
 	}
 	return nil, c.combinedGapReason()
 }

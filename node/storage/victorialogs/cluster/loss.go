@@ -55,7 +55,7 @@ func (p *Pool) loadHistory() error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		p.cfg.Logger.Error("the list of removed storage nodes is damaged and begins anew", "error", err)
 	}
-	return p.readSuspicion()
+	return p.readSuspectMarker()
 }
 
 // changeHistoryLocked applies a change and writes the result.
@@ -99,17 +99,17 @@ func (p *Pool) markSuspectLocked() error {
 	if err := MarkSuspect(p.cfg.Dir); err != nil {
 		return err
 	}
-	return p.readSuspicionLocked()
+	return p.readSuspectMarkerLocked()
 }
 
-func (p *Pool) readSuspicion() error {
+func (p *Pool) readSuspectMarker() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.readSuspicionLocked()
+	return p.readSuspectMarkerLocked()
 }
 
-// readSuspicionLocked reloads the suspect marker from disk, where another process may have written it.
-func (p *Pool) readSuspicionLocked() error {
+// readSuspectMarkerLocked reloads the suspect marker from disk, where another process may have written it.
+func (p *Pool) readSuspectMarkerLocked() error {
 	token, err := os.ReadFile(filepath.Join(p.cfg.Dir, suspectFile))
 	switch {
 	case err == nil:
@@ -134,7 +134,7 @@ func (p *Pool) SuspectToken() string {
 func (p *Pool) ClearSuspect(token string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if err := p.readSuspicionLocked(); err != nil {
+	if err := p.readSuspectMarkerLocked(); err != nil {
 		return err
 	}
 	if token == "" || token != p.suspectToken {
@@ -225,8 +225,8 @@ func (p *Pool) detectRollback(ctx context.Context, m *member, sess session, node
 
 // replaceOutboxLocked handles a storage node whose data directory has changed. The batches in the old outbox move to
 // the new one.
-func (p *Pool) replaceOutboxLocked(m *member, dir string) error {
-	if err := p.noteLossLocked(m, filepath.Base(dir)); err != nil {
+func (p *Pool) replaceOutboxLocked(m *member, newOutboxDir string) error {
+	if err := p.noteLossLocked(m, filepath.Base(newOutboxDir)); err != nil {
 		return err
 	}
 	if err := m.outbox.close(); err != nil {
@@ -236,7 +236,7 @@ func (p *Pool) replaceOutboxLocked(m *member, dir string) error {
 	if err := durable.Remove(filepath.Join(m.outbox.dir, addressFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	return moveSegments(m.outbox.dir, dir)
+	return moveSegments(m.outbox.dir, newOutboxDir)
 }
 
 // admitLocked checks a newly listed storage node, and refuses it if searches would then find its events twice. That

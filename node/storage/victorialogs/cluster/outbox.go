@@ -36,7 +36,7 @@ type outbox struct {
 	segments     []*segment
 	file         *os.File // the last segment, while it is open for appending
 	fileOpenedAt time.Time
-	size         int64
+	fileSize     int64
 	dirtySince   time.Time // time of the oldest unsynced write; zero if there is none
 	dirNeedsSync bool      // a file was created since the directory was last synced
 }
@@ -57,8 +57,8 @@ func segmentsIn(dir string) (paths []string, err error) {
 	return paths, err
 }
 
-// reopen lists all segments and marks them as unacknowledged.
-func (o *outbox) reopen() ([]string, error) {
+// beginResend lists all segments and marks them as unacknowledged.
+func (o *outbox) beginResend() ([]string, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if err := o.closeFileLocked(); err != nil {
@@ -88,7 +88,7 @@ func (o *outbox) add(body []byte) error {
 		}
 		o.file = file
 		o.fileOpenedAt = time.Now()
-		o.size = 0
+		o.fileSize = 0
 		o.dirNeedsSync = true
 		o.segments = append(o.segments, &segment{path: path})
 	}
@@ -96,10 +96,10 @@ func (o *outbox) add(body []byte) error {
 	record = binary.BigEndian.AppendUint32(record, uint32(len(body)))
 	record = binary.BigEndian.AppendUint32(record, crc32.ChecksumIEEE(body))
 	record = append(record, body...)
-	if _, err := o.file.WriteAt(record, o.size); err != nil {
+	if _, err := o.file.WriteAt(record, o.fileSize); err != nil {
 		return err // a partial record fails its checksum
 	}
-	o.size += int64(len(record))
+	o.fileSize += int64(len(record))
 	o.segments[len(o.segments)-1].ackedAt = time.Time{}
 	if o.dirtySince.IsZero() {
 		o.dirtySince = time.Now()
@@ -111,8 +111,8 @@ func (o *outbox) add(body []byte) error {
 func (o *outbox) undo(body []byte) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.size -= int64(recordHeaderBytes + len(body))
-	return errors.Join(o.file.Truncate(o.size), o.file.Sync())
+	o.fileSize -= int64(recordHeaderBytes + len(body))
+	return errors.Join(o.file.Truncate(o.fileSize), o.file.Sync())
 }
 
 // markAcked records that the storage node has acknowledged all batches.
@@ -128,10 +128,10 @@ func (o *outbox) markAcked() {
 
 // release removes the segments that were acknowledged before the given time. It first calls saveLastRow with the newest
 // of those segments. The pool later asks the storage node for that row, to detect whether the node was rolled back.
-func (o *outbox) release(before time.Time, saveLastRow func(path string) error) (err error) {
+func (o *outbox) release(ackedBefore time.Time, saveLastRow func(path string) error) (err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	releasable := func(s *segment) bool { return !s.ackedAt.IsZero() && s.ackedAt.Before(before) }
+	releasable := func(s *segment) bool { return !s.ackedAt.IsZero() && s.ackedAt.Before(ackedBefore) }
 	if n := len(o.segments); n > 0 && releasable(o.segments[n-1]) {
 		err = o.closeFileLocked()
 	}
@@ -151,8 +151,8 @@ func (o *outbox) release(before time.Time, saveLastRow func(path string) error) 
 	return err
 }
 
-// sync flushes the file to disk if a write has waited for maxSyncDelay.
-func (o *outbox) sync() error {
+// syncIfDue flushes the file to disk if a write has waited for maxSyncDelay.
+func (o *outbox) syncIfDue() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if time.Since(o.dirtySince) < maxSyncDelay {

@@ -122,27 +122,27 @@ func (p *Pool) Run(ctx context.Context) {
 	tick := time.NewTicker(checkInterval)
 	defer tick.Stop()
 	// done is closed when a round ends. If a caller of Check requested the round, it is that caller's channel.
-	done := make(chan struct{})
-	lastProblem := "" // a repeated error is logged only once
+	roundDone := make(chan struct{})
+	lastErrText := "" // a repeated error is logged only once
 	for {
-		problem := ""
+		errText := ""
 		if err := p.check(ctx); err != nil && ctx.Err() == nil {
-			problem = err.Error()
-			if problem != lastProblem {
+			errText = err.Error()
+			if errText != lastErrText {
 				p.cfg.Logger.Error("the batches for storage nodes cannot be kept", "error", err)
 			}
 		}
 		p.firstCheckOnce.Do(func() { close(p.firstCheckDone) })
-		close(done)
-		done = make(chan struct{})
-		lastProblem = problem
+		close(roundDone)
+		roundDone = make(chan struct{})
+		lastErrText = errText
 		select {
 		case <-ctx.Done():
 			for _, m := range p.listMembers() {
 				p.retire(m)
 			}
 			return
-		case done = <-p.checkRequests:
+		case roundDone = <-p.checkRequests:
 		case <-tick.C:
 		}
 	}
@@ -173,7 +173,7 @@ func await(ctx context.Context, done <-chan struct{}) error {
 func (p *Pool) Generation() uint64 {
 	for _, m := range p.listMembers() {
 		if box, _ := p.outboxAndSession(m); box != nil {
-			_ = p.noteOutboxError(box.sync()) // an error increments the generation
+			_ = p.noteOutboxError(box.syncIfDue()) // an error increments the generation
 		}
 	}
 	return p.generation.Load()
@@ -235,7 +235,7 @@ func (p *Pool) check(ctx context.Context) error {
 	if err := p.syncMembers(p.cfg.Nodes()); err != nil {
 		return err
 	}
-	if err := p.readSuspicion(); err != nil {
+	if err := p.readSuspectMarker(); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)

@@ -51,27 +51,27 @@ func (p *Pool) request(ctx context.Context, to session, path string, body []byte
 	if body != nil {
 		r.Header.Set("Content-Encoding", "zstd")
 	}
-	answer, err := p.http.RoundTrip(r)
+	response, err := p.http.RoundTrip(r)
 	if err != nil {
 		return nil, err
 	}
-	if answer.StatusCode/100 == 2 {
-		return answer.Body, nil
+	if response.StatusCode/100 == 2 {
+		return response.Body, nil
 	}
-	defer answer.Body.Close()
-	text, _ := io.ReadAll(io.LimitReader(answer.Body, 4096)) // the status code is enough if the read fails
-	return nil, &statusError{code: answer.StatusCode, text: strings.TrimSpace(string(text))}
+	defer response.Body.Close()
+	text, _ := io.ReadAll(io.LimitReader(response.Body, 4096)) // the status code is enough if the read fails
+	return nil, &statusError{code: response.StatusCode, text: strings.TrimSpace(string(text))}
 }
 
 // call is like request, but discards the response body.
 func (p *Pool) call(ctx context.Context, to session, path string, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, insertTimeout)
 	defer cancel()
-	answer, err := p.request(ctx, to, path, body)
+	response, err := p.request(ctx, to, path, body)
 	if err != nil {
 		return err
 	}
-	return answer.Close()
+	return response.Close()
 }
 
 func (p *Pool) insertAt(ctx context.Context, to session, body []byte) error {
@@ -94,12 +94,12 @@ func (p *Pool) senderParams() url.Values {
 func (p *Pool) fetchStatus(ctx context.Context, to session, path string) (status Status, err error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
-	answer, err := p.request(ctx, to, path, nil)
+	response, err := p.request(ctx, to, path, nil)
 	if err != nil {
 		return status, err
 	}
-	defer answer.Close()
-	text, err := io.ReadAll(io.LimitReader(answer, maxStatusBytes))
+	defer response.Close()
+	text, err := io.ReadAll(io.LimitReader(response, maxStatusBytes))
 	if err == nil {
 		err = json.Unmarshal(text, &status)
 	}
@@ -121,15 +121,15 @@ func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
 	default:
 		return p.search(r, body)
 	}
-	answer := &http.Response{StatusCode: http.StatusOK, Body: http.NoBody, Request: r}
+	response := &http.Response{StatusCode: http.StatusOK, Body: http.NoBody, Request: r}
 	// Invalid rows and full disks are reported with an HTTP status, as a single engine reports them.
 	e, isStatus := errors.AsType[*statusError](err)
 	if isStatus && (e.code == http.StatusBadRequest || e.code == http.StatusTooManyRequests) {
-		answer.StatusCode, answer.Body = e.code, io.NopCloser(strings.NewReader(e.text))
+		response.StatusCode, response.Body = e.code, io.NopCloser(strings.NewReader(e.text))
 	} else if err != nil {
 		return nil, err
 	}
-	return answer, nil
+	return response, nil
 }
 
 // pickLocked chooses the storage node for a batch, so that each gets bytes in proportion to its free disk.
@@ -154,8 +154,8 @@ func (p *Pool) assign(ctx context.Context, size int) (*member, error) {
 	// Events that replace lost ones go to the storage node that lost them. Refilling marks the context of such an
 	// insert.
 	if ctx.Value(refillKey{}) != nil {
-		if to, err := p.pickForRefillLocked(); to != nil || err != nil {
-			return to, err
+		if target, err := p.pickForRefillLocked(); target != nil || err != nil {
+			return target, err
 		}
 	}
 	to := p.pickLocked()
@@ -169,11 +169,11 @@ func (p *Pool) assign(ctx context.Context, size int) (*member, error) {
 // resent if necessary. insert returns nil once the batch is in an outbox. After an error, the batch is in no outbox.
 func (p *Pool) insert(ctx context.Context, body []byte) error {
 	for ctx.Err() == nil {
-		to, err := p.assign(ctx, len(body))
+		target, err := p.assign(ctx, len(body))
 		if err != nil {
 			return err
 		}
-		if to == nil {
+		if target == nil {
 			// No storage node accepts events. If any is up, the reason is that their disks are full, which the engine's
 			// protocol reports as status 429.
 			if up, _ := p.sessions(); len(up) > 0 {
@@ -181,7 +181,7 @@ func (p *Pool) insert(ctx context.Context, body []byte) error {
 			}
 			return errNoNode
 		}
-		if done, err := p.insertInto(ctx, to, body); done {
+		if done, err := p.insertInto(ctx, target, body); done {
 			return err
 		}
 	}
@@ -192,11 +192,11 @@ func (p *Pool) insert(ctx context.Context, body []byte) error {
 func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done bool, err error) {
 	m.writeMu.Lock()
 	defer m.writeMu.Unlock()
-	box, to := p.outboxAndSession(m)
+	nodeOutbox, to := p.outboxAndSession(m)
 	if to.token == "" {
 		return false, nil
 	}
-	if err := p.noteOutboxError(box.add(body)); err != nil {
+	if err := p.noteOutboxError(nodeOutbox.add(body)); err != nil {
 		return true, err
 	}
 	err = p.insertAt(ctx, to, body)
@@ -206,7 +206,7 @@ func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done boo
 	if err != nil {
 		staysInOutbox := true
 		if full || isRejected(err) {
-			undoErr := box.undo(body)
+			undoErr := nodeOutbox.undo(body)
 			staysInOutbox = undoErr != nil
 		}
 		if staysInOutbox {
@@ -214,7 +214,7 @@ func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done boo
 			return true, nil // this storage node may have the batch, so it must not go to another
 		}
 	}
-	box.markAcked()
+	nodeOutbox.markAcked()
 	if full {
 		p.mu.Lock()
 		m.status.Full = true
@@ -298,13 +298,13 @@ func (p *Pool) search(r *http.Request, body []byte) (*http.Response, error) {
 		request := r.Clone(ctx)
 		request.Body = io.NopCloser(bytes.NewReader(body))
 		request.Header.Set(NodesHeader, strings.Join(list, ","))
-		answer, err := p.cfg.Merger.RoundTrip(request)
-		failed := err != nil || answer.StatusCode >= http.StatusInternalServerError
+		response, err := p.cfg.Merger.RoundTrip(request)
+		failed := err != nil || response.StatusCode >= http.StatusInternalServerError
 		if !failed || attempt == maxAttempts {
-			return answer, err
+			return response, err
 		}
 		if err == nil {
-			_ = answer.Body.Close() // nothing was written, so the error does not matter
+			_ = response.Body.Close() // nothing was written, so the error does not matter
 		}
 		if err := p.Check(ctx); err != nil { // a storage node may have failed since the last check
 			return nil, err

@@ -88,38 +88,38 @@ func splitRows(b []byte) (rows []row, err error) {
 
 // resend sends a storage node the rows that it lost in a failure. They come from its outbox, which holds on disk, in
 // segment files, the recent batches that the storage node may have had only in memory.
-func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, err error) {
-	paths, err := box.reopen()
+func (p *Pool) resend(ctx context.Context, target session, box *outbox) (sent int, err error) {
+	paths, err := box.beginResend()
 	if err != nil {
 		return 0, err
 	}
 	for _, path := range paths {
-		bodies, err := readSegment(path)
+		compressedBatches, err := readSegment(path)
 		if err != nil {
 			return sent, err
 		}
 		// Make the storage node's rows searchable, so that resendRows finds those that it already has.
-		if err := p.call(ctx, to, pathFlush, nil); err != nil {
+		if err := p.call(ctx, target, pathFlush, nil); err != nil {
 			return sent, err
 		}
 		// Collect rows until they fill a chunk or the segment ends, and then resend them.
 		var rows []row
 		size := 0
-		for i, body := range bodies {
+		for i, body := range compressedBatches {
 			plain, err := p.decoder.DecodeAll(body, nil)
 			if err != nil {
 				return sent, fmt.Errorf("%s: %w", path, errDamagedBatch)
 			}
-			more, err := splitRows(plain)
+			batchRows, err := splitRows(plain)
 			if err != nil {
 				return sent, fmt.Errorf("%s: %w", path, err)
 			}
-			rows = append(rows, more...)
+			rows = append(rows, batchRows...)
 			size = size + len(plain)
-			if size < resendChunkBytes && i < len(bodies)-1 {
+			if size < resendChunkBytes && i < len(compressedBatches)-1 {
 				continue
 			}
-			n, err := p.resendRows(ctx, to, rows)
+			n, err := p.resendRows(ctx, target, rows)
 			sent += n
 			if err != nil {
 				return sent, err
@@ -129,7 +129,7 @@ func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, e
 	}
 	// Once resend returns, searches of this storage node count as complete. Flush, so that they find the resent rows.
 	if sent > 0 {
-		if err := p.call(ctx, to, pathFlush, nil); err != nil {
+		if err := p.call(ctx, target, pathFlush, nil); err != nil {
 			return sent, err
 		}
 	}
@@ -141,10 +141,10 @@ func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, e
 const resendChunkBytes = 8 << 20
 
 // resendRows sends a storage node those rows that neither it nor any other storage node that is up already has.
-func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int, err error) {
+func (p *Pool) resendRows(ctx context.Context, target session, rows []row) (sent int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, resendTimeout)
 	defer cancel()
-	stored, err := p.countStoredRows(ctx, to, rows)
+	stored, err := p.countStoredRows(ctx, target, rows)
 	if err != nil {
 		return 0, err
 	}
@@ -152,11 +152,11 @@ func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int
 	// ignored result of sessions only says that some storage nodes are down.
 	others, _ := p.sessions()
 	for _, other := range others {
-		more, err := p.countStoredRows(ctx, other, rows)
+		otherCounts, err := p.countStoredRows(ctx, other, rows)
 		if err != nil {
 			return 0, err
 		}
-		for key, n := range more {
+		for key, n := range otherCounts {
 			stored[key] += n
 		}
 	}
@@ -172,9 +172,9 @@ func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int
 	if sent == 0 {
 		return 0, nil
 	}
-	err = p.insertAt(ctx, to, p.encoder.EncodeAll(body, nil))
+	err = p.insertAt(ctx, target, p.encoder.EncodeAll(body, nil))
 	if isRejected(err) { // Drop the rows. Retrying forever would keep the storage node out of every search.
-		p.cfg.Logger.Error("a storage node refuses events that were sent again", "address", to.address, "events", sent,
+		p.cfg.Logger.Error("a storage node refuses events that were sent again", "address", target.address, "events", sent,
 			"error", err)
 		return 0, nil
 	}
@@ -207,10 +207,10 @@ func (p *Pool) countStoredRows(ctx context.Context, sess session, rows []row) (m
 	}
 	defer answer.Close()
 	stored := map[rowKey]int{}
-	lines := json.NewDecoder(answer)
+	decoder := json.NewDecoder(answer)
 	for {
 		var fields map[string]string
-		if err := lines.Decode(&fields); errors.Is(err, io.EOF) {
+		if err := decoder.Decode(&fields); errors.Is(err, io.EOF) {
 			return stored, nil
 		} else if err != nil {
 			return nil, err

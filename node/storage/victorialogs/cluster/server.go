@@ -169,9 +169,9 @@ func (s *sender) lock(ctx context.Context) bool {
 
 func (s *sender) unlock() { <-s.insertLock }
 
-// exchangeReports records the sender's bit mask of incomplete copies (see Status.Lacking), and returns the non-zero
+// exchangeLackingMasks records the sender's bit mask of incomplete copies (see Status.Lacking), and returns the non-zero
 // masks of all senders.
-func (s *Server) exchangeReports(r *http.Request, from *sender) map[string]uint8 {
+func (s *Server) exchangeLackingMasks(r *http.Request, from *sender) map[string]uint8 {
 	mask, _ := strconv.ParseUint(r.URL.Query().Get("lacking"), 10, 8) // earlier releases send none
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -210,7 +210,7 @@ func (s *Server) writeStatus(w http.ResponseWriter, r *http.Request, from *sende
 		return
 	}
 	status.Session = session
-	status.Lacking = s.exchangeReports(r, from)
+	status.Lacking = s.exchangeLackingMasks(r, from)
 	status.UntrustedTime = s.compareClocks(r)
 	_ = json.NewEncoder(w).Encode(status) // the sender detects a failed write
 }
@@ -242,18 +242,18 @@ func (s *Server) forward(
 		return
 	}
 	request.Header = r.Header.Clone()
-	answer, err := s.engine.RoundTrip(request)
+	response, err := s.engine.RoundTrip(request)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
 	}
-	defer answer.Body.Close()
+	defer response.Body.Close()
 	if s.engine.Generation() != generation {
 		http.Error(w, errRestarted.Error(), http.StatusConflict)
 		return
 	}
-	w.WriteHeader(answer.StatusCode)
-	if _, err := io.Copy(w, answer.Body); err != nil {
+	w.WriteHeader(response.StatusCode)
+	if _, err := io.Copy(w, response.Body); err != nil {
 		panic(http.ErrAbortHandler) // a truncated response must not look complete
 	}
 }
