@@ -17,9 +17,11 @@ var (
 	errBehind  = errors.New("the storage nodes are catching up with the journal")
 )
 
-// Copies routes the searches of one class of data (events, logs or alerts) to a pool that has all of it. A pool is a
-// set of storage nodes that together hold one full copy. Each pool is filled by its own reader of the journal, which is
-// this node's local log of events.
+// Copies routes the searches of one class of data (events, logs or alerts) to a pool that has all of it.
+//
+// A pool is a set of storage nodes that together hold one full copy. "Node" alone means a member of the site that
+// receives events and sends them to the storage nodes. Each pool is filled by its own reader of the journal, which is
+// this node's local log of events. A copy has a gap if a search of it may miss events.
 type Copies struct {
 	pools []*Pool
 	// Behind reports whether a copy has yet to get events from this node's journal. It is set before the pools run.
@@ -112,7 +114,7 @@ func (c *Copies) combinedGapReason() error {
 	return fmt.Errorf("neither copy is complete (first: %w; second: %w)", gaps[0], gaps[1])
 }
 
-// RoundTrip implements http.RoundTripper, and serves the same requests as a single engine.
+// RoundTrip implements http.RoundTripper. It serves the same requests as a single VictoriaLogs server.
 func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 	body, err := io.ReadAll(r.Body)
 	if err := errors.Join(err, r.Body.Close()); err != nil {
@@ -137,8 +139,8 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 			failure = err
 			continue
 		}
-		// Check the copy again, because the pool may have detected data loss during the request. A server error is
-		// passed on only if no other copy is left to try.
+		// A server error is passed on only if this is the last copy and it is still reachable and complete. Whatever
+		// the status, check Lacking again, because the pool may have detected data loss during the request.
 		isLastCandidate := i == len(c.pools)-1 && c.gapReason(i) == nil
 		isServerError := resp.StatusCode >= http.StatusInternalServerError
 		usable := !isServerError || isLastCandidate
@@ -205,13 +207,13 @@ func (c *Copies) insert(r *http.Request, body []byte) (*http.Response, error) {
 		if c.gapReason(i) != nil {
 			continue
 		}
-		// There are exactly two copies here. Mark the other one both before and after the insert.
+		// There are exactly two copies here. Mark the other copy both before and after the insert.
 		other := c.pools[1-i]
 		if err := other.MarkSuspect(); err != nil {
 			return nil, err
 		}
 		resp, err := p.RoundTrip(withBody(r.Context(), r, body))
-		if err := other.MarkSuspect(); err != nil { // a check that started in the meantime has not seen these events
+		if err := other.MarkSuspect(); err != nil { // Mark it again, because a check that started in the meantime has not seen these events.
 			p.cfg.Logger.Error("the other copy could not be marked for a check", "error", err)
 		}
 		return resp, err
@@ -242,8 +244,8 @@ func (p *Pool) lackingReports() map[string]uint8 {
 	return all
 }
 
-// ExpiredBefore returns the first day (20060102, UTC) that no storage node has deliberately deleted, or "" if none
-// reports such a day.
+// ExpiredBefore returns the day (20060102, UTC) before which some storage node has deliberately deleted events, or ""
+// if no storage node reports such a day.
 func (p *Pool) ExpiredBefore() (day string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -14,10 +14,13 @@ import (
 	"fengsui/federation/durable"
 )
 
-// These files are in Config.Dir or in an outbox directory. An outbox holds the batches that one storage node may not
-// have written to disk yet, and its directory is named after that storage node's ID.
+// These files are in Config.Dir or in an outbox directory.
+//
+// A Pool manages the storage nodes (its members) that together hold one copy of the events. Each storage node has an
+// outbox, which holds the batches of rows that the storage node may not have written to disk yet. An outbox stores its
+// batches in segment files, in a directory that is named after the storage node's ID.
 const (
-	suspectFile = "suspect"      // exists while the pool may lack events; holds a random token
+	suspectFile = "suspect"      // the suspect marker: exists while the pool may lack events, and holds a random token
 	historyFile = "history.json" // see history
 	newestFile  = "newest.json"  // in an outbox: the key of the last row that the storage node has written to disk
 )
@@ -40,11 +43,13 @@ type history struct {
 }
 
 // loadHistory reads the history and the suspect marker saved by earlier runs. A pool is suspect while it may lack
-// events. A site may keep a second pool as a full copy of the first. If that second pool has never been used, it starts
-// as suspect, because the first may already have events.
+// events.
+//
+// A site may keep two full copies of its events, each in its own pool. They are called the first and the second copy.
 func (p *Pool) loadHistory() error {
 	entries, _ := os.ReadDir(p.cfg.Dir) // a missing directory counts as unused
-	// Second is set if this pool is the second of two full copies of the events.
+	// The pool of the second copy starts as suspect if it has never been used, because the first copy may already have
+	// events.
 	if p.cfg.Second && len(entries) == 0 {
 		return p.MarkSuspect()
 	}
@@ -147,7 +152,8 @@ func (p *Pool) ClearSuspect(token string) error {
 	return nil
 }
 
-// noteLossLocked marks the pool as suspect because a storage node has lost data.
+// noteLossLocked marks the pool as suspect because the storage node m has lost data. It also directs the refill to m,
+// whose current ID is id.
 func (p *Pool) noteLossLocked(m *member, id string) error {
 	p.cfg.Logger.Warn("a storage node has lost data: its events are sent again", "address", m.address)
 	if err := p.markSuspectLocked(); err != nil {
@@ -166,14 +172,16 @@ func (p *Pool) noteRemoval(outboxDir string) error {
 	return p.changeHistoryLocked(func(h *history) { h.Removed = append(h.Removed, filepath.Base(outboxDir)) })
 }
 
-// newestRow is the stored form of a rowKey.
+// newestRow is the content of newestFile. It is the stored form of a rowKey, which identifies one event (row) within
+// the site.
 type newestRow struct {
 	At       int64  `json:"at"`
 	Node     string `json:"node"`
 	Sequence string `json:"sequence"`
 }
 
-// rememberNewest saves the key of the last row of a segment that is about to be removed from its outbox.
+// rememberNewest saves the key of the last row of a segment that is about to be removed from its outbox. detectRollback
+// later checks that the storage node still has that row.
 func (p *Pool) rememberNewest(segmentPath string) error {
 	bodies, err := readSegment(segmentPath)
 	if err != nil || len(bodies) == 0 {
@@ -223,8 +231,8 @@ func (p *Pool) detectRollback(ctx context.Context, m *member, sess session, node
 	return durable.Remove(file)
 }
 
-// replaceOutboxLocked handles a storage node whose data directory has changed. The batches in the old outbox move to
-// the new one.
+// replaceOutboxLocked handles a storage node whose data directory has been replaced, so that it has a new ID and a new
+// outbox directory. It records a loss, and moves the batches of the old outbox to newOutboxDir.
 func (p *Pool) replaceOutboxLocked(m *member, newOutboxDir string) error {
 	if err := p.noteLossLocked(m, filepath.Base(newOutboxDir)); err != nil {
 		return err
@@ -232,7 +240,8 @@ func (p *Pool) replaceOutboxLocked(m *member, newOutboxDir string) error {
 	if err := m.outbox.close(); err != nil {
 		return err
 	}
-	// Remove the address file first, so that after a crash the old outbox no longer belongs to a listed storage node.
+	// The address file ties an outbox to the address of a listed storage node. Remove it before moving the segments, so
+	// that after a crash the old outbox no longer belongs to that storage node.
 	if err := durable.Remove(filepath.Join(m.outbox.dir, addressFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -240,13 +249,17 @@ func (p *Pool) replaceOutboxLocked(m *member, newOutboxDir string) error {
 }
 
 // admitLocked checks a newly listed storage node, and refuses it if searches would then find its events twice. That
-// happens in two cases:
+// happens in two cases.
 //
-//   - The storage node is superseded, and some current member is not.
-//   - The storage node has served in the other copy, and some current member has not.
+// In the first case, the storage node is superseded, and some current member is not. That member may hold the events
+// that were sent again.
+//
+// In the second case, the storage node has served in the pool of the other copy, and some current member has not. The
+// two may then hold both copies of the same events.
 //
 // An admitted storage node is taken off the Removed list.
 func (p *Pool) admitLocked(id string) error {
+	// OtherDir is the directory of the other copy's pool. It has an outbox for each storage node that has served there.
 	inOtherCopy := func(id string) bool {
 		_, err := os.Stat(filepath.Join(p.cfg.OtherDir, id))
 		return p.cfg.OtherDir != "" && err == nil
@@ -273,7 +286,8 @@ func (p *Pool) admitLocked(id string) error {
 	})
 }
 
-// checkNotInFirstCopy refuses a storage node that the first copy lists under another address.
+// checkNotInFirstCopy prevents one storage node from serving both copies. In the pool of the second copy, it refuses a
+// storage node that the first copy lists under another address.
 func (p *Pool) checkNotInFirstCopy(id string) error {
 	if !p.cfg.Second {
 		return nil

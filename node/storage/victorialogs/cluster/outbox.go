@@ -20,15 +20,15 @@ const (
 	segmentSuffix = ".rows"
 	maxSegmentAge = 2 * time.Second
 	// maxSyncDelay is how long a batch may wait for fsync. A crash in that time loses nothing, because the event
-	// journal keeps the batch for much longer.
+	// journal, which stores events before they are sent to storage nodes, keeps the batch for much longer.
 	maxSyncDelay      = time.Second
 	recordHeaderBytes = 8 // length and CRC-32
 )
 
 // outbox holds the batches of events that one storage node may not have written to disk yet, so that they can be sent
-// again. A storage node writes a batch within Config.DurabilityDelay of acknowledging it. The outbox therefore keeps
-// the batches of that most recent period. If the storage node fails, the outbox keeps the batches of the period before
-// the failure.
+// again. A storage node acknowledges a batch while the batch is only in memory, and writes it within
+// Config.DurabilityDelay. The outbox therefore keeps each batch for that long after its acknowledgement. If the storage
+// node fails, the outbox keeps its batches until they have been sent again.
 type outbox struct {
 	dir string
 
@@ -44,7 +44,7 @@ type outbox struct {
 // segment is one file of an outbox. It holds a sequence of records, each with a header and one batch.
 type segment struct {
 	path    string
-	ackedAt time.Time // when the storage node acknowledged all of it; zero until then
+	ackedAt time.Time // when the storage node had acknowledged all batches in the file; zero until then
 }
 
 func segmentsIn(dir string) (paths []string, err error) {
@@ -57,7 +57,8 @@ func segmentsIn(dir string) (paths []string, err error) {
 	return paths, err
 }
 
-// beginResend lists all segments and marks them as unacknowledged.
+// beginResend returns the paths of all segment files, so that the caller can send their batches again. It closes the
+// current file, and marks every segment as unacknowledged.
 func (o *outbox) beginResend() ([]string, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -73,7 +74,7 @@ func (o *outbox) beginResend() ([]string, error) {
 }
 
 // add appends a batch. Before the next add, the caller must call markAcked, undo (if the storage node refused the
-// batch) or reopen.
+// batch) or beginResend.
 func (o *outbox) add(body []byte) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -126,8 +127,11 @@ func (o *outbox) markAcked() {
 	}
 }
 
-// release removes the segments that were acknowledged before the given time. It first calls saveLastRow with the newest
-// of those segments. The pool later asks the storage node for that row, to detect whether the node was rolled back.
+// release removes the segments that were acknowledged before ackedBefore.
+//
+// It first calls saveLastRow with the newest of those segments, so that the caller can remember the last event (row) in
+// it. The caller later asks the storage node for that row. If the row is missing, the storage node has been rolled back
+// to older data.
 func (o *outbox) release(ackedBefore time.Time, saveLastRow func(path string) error) (err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

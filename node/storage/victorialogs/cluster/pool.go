@@ -45,24 +45,26 @@ type Config struct {
 	Version         string            // version of the engine's insert protocol
 	Merger          http.RoundTripper // the local engine that merges search results
 	Logger          *slog.Logger
-	// while this clock is trusted, its time is sent to the storage nodes; nil = never sent
+	// Clock is this node's clock. While it is trusted, its time is sent to the storage nodes. If Clock is nil, no time
+	// is sent.
 	Clock *clockguard.Guard
 
-	Second   bool   // this pool is the second of two copies
+	Second   bool   // true if this pool holds the second of the two copies
 	OtherDir string // Dir of the other copy's pool, even if that copy is not in use now
 }
 
 // Pool manages the storage nodes that hold one copy of one class of events.
 type Pool struct {
-	cfg            Config
-	http           *http.Transport
-	encoder        *zstd.Encoder
-	decoder        *zstd.Decoder
+	cfg     Config
+	http    *http.Transport
+	encoder *zstd.Encoder
+	decoder *zstd.Decoder
+	// generation is incremented whenever an accepted batch may have been lost. See Generation.
 	generation     atomic.Uint64
 	checkRequests  chan chan struct{} // requests a check; the channel sent is closed when the check ends
 	firstCheckDone chan struct{}      // closed after the first check
 	firstCheckOnce sync.Once
-	// returns a bit for each of the two copies that may lack this node's events; set by NewCopies
+	// lackingMask returns a mask in which bit i is set if copy i may lack events of this node. NewCopies sets it.
 	lackingMask func() uint8
 
 	mu      sync.Mutex
@@ -121,7 +123,8 @@ func (p *Pool) Run(ctx context.Context) {
 	defer p.http.CloseIdleConnections()
 	tick := time.NewTicker(checkInterval)
 	defer tick.Stop()
-	// done is closed when a round ends. If a caller of Check requested the round, it is that caller's channel.
+	// roundDone is closed when the next round of checks ends. If a caller of Check requests that round, the select
+	// below replaces roundDone with the caller's channel, so that closing it wakes the caller.
 	roundDone := make(chan struct{})
 	lastErrText := "" // a repeated error is logged only once
 	for {
@@ -168,8 +171,8 @@ func await(ctx context.Context, done <-chan struct{}) error {
 	}
 }
 
-// Generation returns a number that changes whenever an accepted batch may have been lost. It first syncs each outbox
-// whose writes have waited for maxSyncDelay, so that a failure to write them is reflected in the result.
+// Generation returns a number that changes whenever an accepted batch may have been lost. It first syncs to disk each
+// outbox that has had unsynced writes for maxSyncDelay, so that a failed sync is reflected in the result.
 func (p *Pool) Generation() uint64 {
 	for _, m := range p.listMembers() {
 		if box, _ := p.outboxAndSession(m); box != nil {
@@ -235,6 +238,7 @@ func (p *Pool) check(ctx context.Context) error {
 	if err := p.syncMembers(p.cfg.Nodes()); err != nil {
 		return err
 	}
+	// suspectToken mirrors a file in the pool's directory, so read that file again.
 	if err := p.readSuspectMarker(); err != nil {
 		return err
 	}
@@ -305,8 +309,8 @@ func (p *Pool) syncMembers(addresses []string) error {
 	return nil
 }
 
-// checkMember refreshes the status of a storage node that is up, and releases the batches that it has written to disk.
-// It opens a new session with one that is down.
+// checkMember refreshes the status of a storage node that is up, and removes from its outbox the batches that it has
+// written to disk. If the storage node is down, or that refresh fails, checkMember tries to open a new session.
 func (p *Pool) checkMember(ctx context.Context, m *member) {
 	if box, sess := p.outboxAndSession(m); sess.token != "" {
 		requestedAt := time.Now()
@@ -321,7 +325,8 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 			m.status = status
 			p.mu.Unlock()
 			// The storage node was still running at requestedAt. It has therefore written to disk every batch that it
-			// acknowledged at least DurabilityDelay earlier.
+			// acknowledged at least DurabilityDelay earlier. rememberNewest saves the key of the last row that is
+			// removed, so that detectRollback can later look for that row.
 			durableBefore := requestedAt.Add(-p.cfg.DurabilityDelay)
 			err = p.noteOutboxError(box.release(durableBefore, p.rememberNewest))
 		}
@@ -329,7 +334,8 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 			return
 		}
 		p.markDown(m, err)
-		// reconnecting could time out too, and searches wait for this check
+		// After a timeout, reconnect only in the next round. Reconnecting now could time out too, and searches wait for
+		// this round to end.
 		if errors.Is(err, context.DeadlineExceeded) {
 			return
 		}
@@ -389,6 +395,7 @@ func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 	if !validID.MatchString(id) {
 		return nil, errors.New("it is not a storage node")
 	}
+	// One storage node must not serve both copies.
 	if err := p.checkNotInFirstCopy(id); err != nil {
 		return nil, err
 	}
@@ -404,6 +411,7 @@ func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 		}
 	}
 	if m.outbox == nil {
+		// This storage node is newly listed. Refuse it if searches would find its events twice.
 		if err := p.admitLocked(id); err != nil {
 			return nil, err
 		}
@@ -456,7 +464,8 @@ func (p *Pool) adoptOrphans(ctx context.Context) error {
 	return err
 }
 
-// moveSegments moves the segments of one outbox directory to another, and then deletes the first directory.
+// moveSegments moves the segments (the files of batches) of one outbox directory to another, and then deletes the first
+// directory.
 func moveSegments(from, to string) error {
 	paths, err := segmentsIn(from)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {

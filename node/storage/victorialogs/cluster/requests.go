@@ -132,7 +132,8 @@ func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response, nil
 }
 
-// pickLocked chooses the storage node for a batch, so that each gets bytes in proportion to its free disk.
+// pickLocked chooses the storage node for a batch, so that each gets bytes in proportion to its free disk. It returns
+// the one with the lowest load, which is the number of bytes sent to a storage node divided by its free bytes.
 func (p *Pool) pickLocked() (best *member) {
 	for _, m := range p.members {
 		// A storage node has a session token only while it is up.
@@ -151,8 +152,8 @@ func (p *Pool) pickLocked() (best *member) {
 func (p *Pool) assign(ctx context.Context, size int) (*member, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	// Events that replace lost ones go to the storage node that lost them. Refilling marks the context of such an
-	// insert.
+	// Events that replace lost ones go to the storage node that lost them. The caller marks such an insert with a
+	// context from [Refilling].
 	if ctx.Value(refillKey{}) != nil {
 		if target, err := p.pickForRefillLocked(); target != nil || err != nil {
 			return target, err
@@ -214,6 +215,7 @@ func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done boo
 			return true, nil // this storage node may have the batch, so it must not go to another
 		}
 	}
+	// The batch was either accepted or taken out again, so the storage node has acknowledged all batches in the outbox.
 	nodeOutbox.markAcked()
 	if full {
 		p.mu.Lock()

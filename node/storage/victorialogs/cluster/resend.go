@@ -17,13 +17,13 @@ import (
 
 const columnSequence = "event.sequence"
 
-// row is an event in the engine's binary form.
+// row is an event in the binary form in which the engine (VictoriaLogs) accepts it.
 type row struct {
 	rowKey
 	bytes []byte
 }
 
-// rowKey identifies an event within a site.
+// rowKey identifies an event within a site, by its time, the node that received it, and that node's sequence number.
 type rowKey struct {
 	at             int64
 	node, sequence string
@@ -57,7 +57,7 @@ func (r *rowReader) uvarint() uint64 {
 func (r *rowReader) text() []byte { return r.take(r.uvarint()) }
 
 // splitRows splits a batch into rows. Each row has an 8-byte tenant, a stream name, an 8-byte time, a field count, and
-// a name and a value for each field. The count is a varint, and all strings are length-prefixed.
+// a name and a value for each field. The count is a varint, and each string has its length as a varint prefix.
 func splitRows(b []byte) (rows []row, err error) {
 	const tenantBytes, timeBytes = 8, 8
 	r := rowReader{rest: b}
@@ -86,8 +86,10 @@ func splitRows(b []byte) (rows []row, err error) {
 	return rows, nil
 }
 
-// resend sends a storage node the rows that it lost in a failure. They come from its outbox, which holds on disk, in
-// segment files, the recent batches that the storage node may have had only in memory.
+// resend sends a storage node the rows that it lost in a failure. target is the current session with that storage node.
+//
+// The rows come from box, the storage node's outbox. An outbox keeps the recently sent batches in segment files on this
+// node's disk, because the storage node may have had them only in memory.
 func (p *Pool) resend(ctx context.Context, target session, box *outbox) (sent int, err error) {
 	paths, err := box.beginResend()
 	if err != nil {
@@ -127,7 +129,8 @@ func (p *Pool) resend(ctx context.Context, target session, box *outbox) (sent in
 			rows, size = nil, 0
 		}
 	}
-	// Once resend returns, searches of this storage node count as complete. Flush, so that they find the resent rows.
+	// Once resend returns, the search results of this storage node are taken to be complete. Flush first, so that
+	// searches find the resent rows.
 	if sent > 0 {
 		if err := p.call(ctx, target, pathFlush, nil); err != nil {
 			return sent, err
@@ -140,7 +143,7 @@ func (p *Pool) resend(ctx context.Context, target session, box *outbox) (sent in
 // resendChunkBytes is the amount of row data that is checked and resent at a time.
 const resendChunkBytes = 8 << 20
 
-// resendRows sends a storage node those rows that neither it nor any other storage node that is up already has.
+// resendRows sends the target those rows that are not stored yet, either there or on any other storage node that is up.
 func (p *Pool) resendRows(ctx context.Context, target session, rows []row) (sent int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, resendTimeout)
 	defer cancel()
@@ -148,8 +151,9 @@ func (p *Pool) resendRows(ctx context.Context, target session, rows []row) (sent
 	if err != nil {
 		return 0, err
 	}
-	// The rows may come from the outbox of a storage node that has left, and any of the others may have them. The
-	// ignored result of sessions only says that some storage nodes are down.
+	// Ask the other storage nodes too. The rows may come from the outbox of a storage node that has left the cluster,
+	// and any of the others may have received them since. The error from sessions only says that some storage nodes are
+	// down, so it is ignored.
 	others, _ := p.sessions()
 	for _, other := range others {
 		otherCounts, err := p.countStoredRows(ctx, other, rows)
@@ -160,6 +164,7 @@ func (p *Pool) resendRows(ctx context.Context, target session, rows []row) (sent
 			stored[key] += n
 		}
 	}
+	// Several rows can have the same key, so each stored row cancels only one row to resend.
 	var body []byte
 	for _, r := range rows {
 		if stored[r.rowKey] > 0 {
@@ -173,7 +178,7 @@ func (p *Pool) resendRows(ctx context.Context, target session, rows []row) (sent
 		return 0, nil
 	}
 	err = p.insertAt(ctx, target, p.encoder.EncodeAll(body, nil))
-	if isRejected(err) { // Drop the rows. Retrying forever would keep the storage node out of every search.
+	if isRejected(err) { // drop the rows, because endless retries would keep the storage node out of every search
 		p.cfg.Logger.Error("a storage node refuses events that were sent again", "address", target.address, "events", sent,
 			"error", err)
 		return 0, nil

@@ -61,7 +61,7 @@ type Engine interface {
 	Status() (Status, error)
 }
 
-// Server serves one class of a storage node.
+// Server is the HTTP handler for one class of events (events, logs or alerts) on a storage node.
 type Server struct {
 	// Clock, if it is set, is compared with the trusted clocks of the senders.
 	Clock *clockguard.Guard
@@ -87,7 +87,8 @@ func NewServer(engine Engine) *Server {
 	return &Server{engine: engine, senders: map[string]*sender{}, sessions: map[string]*sender{}}
 }
 
-// ServeHTTP implements http.Handler. Status 400 and 429 come only from the engine.
+// ServeHTTP implements http.Handler. The server itself never responds with status 400 or 429. A sender can therefore
+// take 400 to mean that the engine rejected the request, and 429 to mean that the engine has no capacity for it.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path == pathOpen {
 		s.open(w, r)
@@ -99,6 +100,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case from == nil:
 		http.Error(w, errRestarted.Error(), http.StatusConflict)
 	case r.URL.Path == pathStatus:
+		// The empty argument is the session token, which is returned only when a session is opened.
 		s.writeStatus(w, r, from, "")
 	case r.URL.Path == pathInsert:
 		s.insert(w, r, from, token)
@@ -169,8 +171,8 @@ func (s *sender) lock(ctx context.Context) bool {
 
 func (s *sender) unlock() { <-s.insertLock }
 
-// exchangeLackingMasks records the sender's bit mask of incomplete copies (see Status.Lacking), and returns the non-zero
-// masks of all senders.
+// exchangeLackingMasks records the sender's bit mask of incomplete copies (see Status.Lacking), and returns the
+// non-zero masks of all senders.
 func (s *Server) exchangeLackingMasks(r *http.Request, from *sender) map[string]uint8 {
 	mask, _ := strconv.ParseUint(r.URL.Query().Get("lacking"), 10, 8) // earlier releases send none
 	s.mu.Lock()
@@ -194,6 +196,8 @@ func (s *Server) compareClocks(r *http.Request) time.Time {
 	}
 	seconds, err := strconv.ParseInt(r.URL.Query().Get("time"), 10, 64)
 	if err == nil {
+		// The sender takes the role of a parent site here: no data is deleted before it has also expired by the
+		// sender's clock.
 		s.Clock.CompareWithParent(time.Unix(seconds, 0))
 	}
 	status := s.Clock.Status()
