@@ -57,7 +57,8 @@ func assemble(opt Options) *Node {
 	n := &Node{opt: opt}
 	// The site layer: replication, storage, and the links to other sites. n.damage watches for damaged files, and
 	// n.platforms connects other vendors' platforms.
-	n.mesh = addModule(n, mesh.New(tables, mesh.Options{Raft: n.opt.Raft, Retry: n.opt.LedgerRetry, Socket: n.opt.Socket}))
+	n.mesh = addModule(n,
+		mesh.New(tables, mesh.Options{Raft: n.opt.Raft, Retry: n.opt.LedgerRetry, Socket: n.opt.Socket}))
 	n.storage = addModule(n, storagemod.New(n.mesh))
 	n.damage = addModule(n, damagemod.New(n.mesh, n.storage))
 	addModule(n, clockmod.New(n.mesh))
@@ -85,8 +86,9 @@ func assemble(opt Options) *Node {
 
 	// The security operations (SOC) layer: notification, triage, cases and reports.
 	dispatch := addModule(n, dispatchmod.New(masking, n.records, enrichment))
-	triage := addModule(n, triagemod.New(n.mesh, n.tree, n.policy, masking, n.records, enrichment, n.events, n.detection,
-		n.sensor, dispatch))
+	triage := addModule(n,
+		triagemod.New(n.mesh, n.tree, n.policy, masking, n.records, enrichment, n.events, n.detection,
+			n.sensor, dispatch))
 	cases := addModule(n, casesmod.New(n.tree, n.policy, masking, n.records, dispatch, triage))
 	addModule(n, planmod.New())
 	addModule(n, exchangemod.New(cases))
@@ -105,15 +107,17 @@ func assemble(opt Options) *Node {
 	addModule(n, websitemod.New(n.tree, n.policy, enrichment, intel, vulns))
 	fileScan := addModule(n, filescanmod.New(n.policy, n.sensor))
 	dataSecurity := addModule(n, datasecmod.New(n.policy, n.detection, triage, vulns))
-	addModule(n, appauditmod.New(n.policy, masking, n.records, n.detection, search, dispatch, cases, assets, dataSecurity))
+	addModule(n, appauditmod.New(n.policy, masking, n.records, n.detection, search, dispatch, cases, assets,
+		dataSecurity))
 	addModule(n, agentmod.New())
 	hosts := addModule(n, hostsmod.New(n.mesh, n.tree, n.collector, assets, vulns, fileScan))
 	addModule(n, responsemod.New(n.tree, n.policy, n.records, dispatch, triage, cases, hosts))
 	addModule(n, honeypotmod.New(n.mesh, dispatch, cases))
 	// This module recovers lost data from the parent site, and returns such data to child sites.
 	addModule(n, handbackmod.New(n.tree, backups, n.records, dispatch, assets, hosts))
-	n.doctor = addModule(n, doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, enrichment, n.detection, n.sensor,
-		n.collector, dispatch, intel, n.events, nodeStatusAPI{n}))
+	n.doctor = addModule(n,
+		doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, enrichment, n.detection, n.sensor,
+			n.collector, dispatch, intel, n.events, nodeStatusAPI{n}))
 	addModule(n, storecatalogmod.New(n.records, search, cases, intel, assets, vulns, n.doctor))
 	return n
 }

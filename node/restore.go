@@ -74,7 +74,8 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 		return nil, err
 	}
 	if site := identity.Site(cfg.Site); backupCopy.Keys.Site != site {
-		return nil, fmt.Errorf("this is a backup of %s, and %s is configured for %s", backupCopy.Keys.Site, cfg.Data, site)
+		return nil, fmt.Errorf("this is a backup of %s, and %s is configured for %s", backupCopy.Keys.Site, cfg.Data,
+			site)
 	}
 	opt.Progress(fmt.Sprintf("checking the backup that %s/%s made at %s", backupCopy.Keys.Site, backupCopy.Node,
 		beijing.Stamp(backupCopy.At)))
@@ -99,7 +100,12 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if err := state.Restore(snapshot); err != nil {
 		return nil, err
 	}
-	out := &RecoveryResult{Site: backupCopy.Keys.Site, Node: cfg.Node, DataAsOf: backupCopy.At, Result: &nodefiles.Result{}}
+	out := &RecoveryResult{
+		Site:     backupCopy.Keys.Site,
+		Node:     cfg.Node,
+		DataAsOf: backupCopy.At,
+		Result:   &nodefiles.Result{},
+	}
 	if err := checkNodeNameUnused(state, out.Site, cfg.Node); err != nil {
 		return nil, err
 	}

@@ -133,7 +133,8 @@ func (f *Fold) Advance(now time.Time) {
 		f.close(f.keysByEnd[n])
 		n++
 	}
-	f.keysByEnd = f.keysByEnd[n:] // reslice rather than shift, which in a flood would copy the whole table for each alert
+	// reslice rather than shift, which in a flood would copy the whole table for each alert
+	f.keysByEnd = f.keysByEnd[n:]
 }
 
 // Flush closes every window.

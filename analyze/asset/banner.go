@@ -120,7 +120,8 @@ func Recognise(protocol, banner string) OpenPort {
 	case banner == "":
 		return port
 	case protocol == "mysql" && strings.Contains(searchText, "-mariadb"):
-		searchText = "mariadb " + strings.TrimPrefix(searchText, "5.5.5-") // a prefix that MariaDB sends for old clients
+		// a prefix that MariaDB sends for old clients
+		searchText = "mariadb " + strings.TrimPrefix(searchText, "5.5.5-")
 	case protocol == "mysql" || protocol == "pgsql" || protocol == "mssql":
 		searchText = protocol + " " + searchText
 	case searchText == "apache":

@@ -202,7 +202,8 @@ func (s *System) classifyRequest(a *Act, target, module, action string) {
 // citizen's name or ID number.
 func actionName(action string) string {
 	_, firstRuneSize := utf8.DecodeRuneInString(action)
-	match := actionDetails.FindStringIndex(action[firstRuneSize:]) // skip the first character, which may be a bracket or a digit
+	// skip the first character, which may be a bracket or a digit
+	match := actionDetails.FindStringIndex(action[firstRuneSize:])
 	// An action that consists only of digits is kept whole.
 	if match == nil || strings.Trim(action, "0123456789") == "" {
 		return action

@@ -152,8 +152,10 @@ func (f *finding) alert(s *System, at time.Time) *alert.Alert {
 		Count:  1,
 		Entity: "system:" + s.Name,
 		Metadata: map[string][]string{
-			"title_zh": {s.Title + "：" + properties.titleZH}, LabelSystem: {s.Name},
-			scenario.LabelWhy: {fmt.Sprintf(f.en, f.formatArgs...)}, scenario.LabelWhyZH: {fmt.Sprintf(f.zh, f.formatArgs...)},
+			"title_zh":          {s.Title + "：" + properties.titleZH},
+			LabelSystem:         {s.Name},
+			scenario.LabelWhy:   {fmt.Sprintf(f.en, f.formatArgs...)},
+			scenario.LabelWhyZH: {fmt.Sprintf(f.zh, f.formatArgs...)},
 		},
 	}
 	if properties.stage != "" {

@@ -248,7 +248,8 @@ func (s *slidingSum) add(at time.Time, span time.Duration, amount int64) int64 {
 	case s.amounts == nil:
 		s.newestSlot = slot
 		s.amounts = make([]int64, windowSlots)
-	case slotsAhead >= windowSlots || slotsAhead <= -windowSlots: // also reset on a jump back, to recover from a wrong clock
+	case slotsAhead >= windowSlots || slotsAhead <= -windowSlots:
+		// also reset on a jump back, to recover from a wrong clock
 		s.newestSlot = slot
 		clear(s.amounts)
 	case slotsAhead > 0:

@@ -251,7 +251,8 @@ func (r *reader) resource(name string, definition form.Node) {
 		"sensitive": func(n form.Node) { res.Sensitive = r.Bool(n) },
 		"roles":     func(n form.Node) { res.Roles = form.List(r.Reader, n, readRoleName) },
 	})
-	r.Need(len(res.pages)+len(res.actions)+len(res.tables) > 0, definition, "a resource has a path, an action or a table")
+	r.Need(len(res.pages)+len(res.actions)+len(res.tables) > 0, definition,
+		"a resource has a path, an action or a table")
 	// A resource that is restricted to certain roles is always sensitive.
 	res.Sensitive = res.Sensitive || len(res.Roles) > 0
 	r.s.Resources = append(r.s.Resources, res)

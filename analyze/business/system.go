@@ -21,7 +21,8 @@ type System struct {
 	Roles       []*Role
 	Resources   []*Resource // the first match wins
 
-	fields        [slotCount]field // for each attribute of an operation (account, path, ...): the log field that the description names
+	// for each attribute of an operation (account, path, ...): the log field that the description names
+	fields        [slotCount]field
 	roleByAccount map[string]*Role
 }
 

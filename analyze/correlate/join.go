@@ -184,7 +184,8 @@ func (j *joiner) assign(i int, f *Finding) {
 	if attack == nil && outward && f.Stage != "" {
 		attack = j.progressByVictim[victim].attack.ifActiveAt(f)
 	}
-	if f.Stage == "" && (attack == nil || isPivot) { // without a stage, only a known attacker ties a finding to an attack
+	// without a stage, only a known attacker ties a finding to an attack
+	if f.Stage == "" && (attack == nil || isPivot) {
 		return
 	}
 	if attack == nil {

@@ -248,7 +248,8 @@ func (c *roleContext) outcome(r Roles) alert.Outcome {
 	// The server refused the request, and the exploit is not a blind one, which may work regardless of the response.
 	case c.activity == attacking && c.Refused() && !c.blindExploit && r.Victim != c.clientSide:
 		return alert.OutcomeFailed
-	case fromVictim && c.onlyHint, r.Attacker == alert.SideUnknown: // a hint proves nothing, and neither does traffic without an attacker, such as a DNS lookup
+	case fromVictim && c.onlyHint, r.Attacker == alert.SideUnknown:
+		// a hint proves nothing, and neither does traffic without an attacker, such as a DNS lookup
 		return ""
 	case fromVictim && (c.success || c.activity == controlling || c.activity == intruding || c.matchesOutput):
 		return alert.OutcomeSucceeded

@@ -37,7 +37,8 @@ const (
 	LabelTechnique = "mitre_technique_id"
 )
 
-// stageByClassOrTechnique maps signature classes (as spelled in alerts), tactics and the most common techniques to stages.
+// stageByClassOrTechnique maps signature classes (as spelled in alerts), tactics and the most common techniques to
+// stages.
 var stageByClassOrTechnique = invertLists(map[Stage]string{
 	Reconnaissance: "Attempted Information Leak|Information Leak|Detection of a Network Scan|access to a potentially vulnerable web application|" +
 		"reconnaissance|T1046|T1590|T1592|T1595",

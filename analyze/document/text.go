@@ -34,8 +34,10 @@ type File struct {
 	Syntax   Syntax
 	Encoding string // original encoding; "XLSX" for a workbook, whose Text is its cells as CSV
 	Text     []byte
-	Root     *Node // For JSON, Root is the list of top-level values. For XML, it is the parent of the root element. For other files it is nil, and the method Table reads their content.
-	Losses   Losses
+	// For JSON, Root is the list of top-level values. For XML, it is the parent of the root element. For other files it
+	// is nil, and the method Table reads their content.
+	Root   *Node
+	Losses Losses
 
 	// These fields configure the method Table, which reads the file as rows and columns. Fields lists the expected
 	// columns, and is used only to describe the columns in Summary. Mapping renames headings. RowsMax limits the rows;

@@ -15,8 +15,9 @@ import (
 // that it holds.
 type Place struct {
 	Field event.Name
-	Kind  Kind // IP also matches listed networks; for URL, Field holds the host and the field url.original holds the rest
-	Port  bool // the value is looked up together with the event's destination.port
+	// IP also matches listed networks; for URL, Field holds the host and the field url.original holds the rest
+	Kind Kind
+	Port bool // the value is looked up together with the event's destination.port
 }
 
 // Places returns the fields that are searched for indicators, in incoming logs and in stored events.

@@ -147,7 +147,9 @@ func (s *Set) add(indicator *Indicator) bool {
 }
 
 func (s *Set) addPrefix(p netip.Prefix, indicator *Indicator) bool {
-	at := slices.IndexFunc(s.prefixGroups, func(n prefixGroup) bool { return n.bits == p.Bits() && n.v4 == p.Addr().Is4() })
+	at := slices.IndexFunc(s.prefixGroups, func(n prefixGroup) bool {
+		return n.bits == p.Bits() && n.v4 == p.Addr().Is4()
+	})
 	if at < 0 {
 		s.prefixGroups = append(s.prefixGroups, prefixGroup{
 			bits:   p.Bits(),

@@ -257,7 +257,8 @@ func sigmaMatcher(text string) (func(*sigmarule.Rule) bool, error) {
 // in its path.
 func sigmaGroups(r *sigmarule.Rule) []string {
 	file := r.File
-	if _, inner, ok := strings.Cut(file, ": "); ok { // File may have the form "name of the enclosing document: path"; keep only the path
+	// File may have the form "name of the enclosing document: path"; keep only the path
+	if _, inner, ok := strings.Cut(file, ": "); ok {
 		file = inner
 	}
 	names := groupNames(file)

@@ -19,8 +19,8 @@ func (t Tally) People() (n int) {
 	return n
 }
 
-// Serious reports whether the tally holds any identity card, bank card or passport number, or at least listNumbersMin phone
-// numbers. A few phone numbers are not serious, because public notices list contacts on purpose.
+// Serious reports whether the tally holds any identity card, bank card or passport number, or at least listNumbersMin
+// phone numbers. A few phone numbers are not serious, because public notices list contacts on purpose.
 func (t Tally) Serious() bool {
 	return t[Identity]+t[Card]+t[Passport] > 0 || t[Phone] >= listNumbersMin
 }

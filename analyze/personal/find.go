@@ -146,8 +146,8 @@ func (f *finder) scanLine(text []byte, prevEnd, lineStart int, n number) {
 		if cell < len(f.cells) && len(bytes.TrimLeft(text[cellStart:n.from], " \t,|\"'=+")) == 0 {
 			key.cell = cell
 		}
-		// kindByFormat returns the kind of identifier whose format the number has. weak means that the format is so common
-		// that the number counts only if its label names the kind.
+		// kindByFormat returns the kind of identifier whose format the number has. weak means that the format is so
+		// common that the number counts only if its label names the kind.
 		kind, weak := kindByFormat(n.bytes())
 		const separatorBytesMax = len(`", "`)
 		followsNumber := prevEnd > lineStart && n.from-prevEnd <= separatorBytesMax

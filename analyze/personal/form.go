@@ -107,7 +107,8 @@ func kindByFormat(n []byte) (k Kind, weak bool) {
 		return Card, false
 	case len(n) >= 16 && len(n) <= 19 && n[0] >= '3' && luhn(n): // debit cards from before UnionPay
 		return Card, true
-	case len(n) == 20 && IsIdentity(n[:18]) && hasProvinceCode(n): // a disability card: an identity number and two more digits
+	case len(n) == 20 && IsIdentity(n[:18]) && hasProvinceCode(n):
+		// a disability card: an identity number and two more digits
 		return Identity, true
 	case len(n) == 15 && hasProvinceCode(n) && isMonthAndDay(n[8:]): // an old identity number, without a check digit
 		return Identity, true

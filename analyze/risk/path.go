@@ -102,7 +102,12 @@ func newGraph(machines []Machine) graph {
 	for i, m := range machines {
 		if at := slices.IndexFunc(m.Openings, func(o Opening) bool { return o.Exposed }); at >= 0 {
 			exposed := m.Openings[at]
-			g.entrySteps = append(g.entrySteps, Step{Machine: i, How: FromOutside, Port: exposed.Port, Opening: exposed.ID})
+			g.entrySteps = append(g.entrySteps, Step{
+				Machine: i,
+				How:     FromOutside,
+				Port:    exposed.Port,
+				Opening: exposed.ID,
+			})
 		} else if m.Marks.Has(Compromised) {
 			g.entrySteps = append(g.entrySteps, Step{Machine: i, How: IsThere})
 		}

@@ -134,7 +134,8 @@ type periodicity struct {
 
 func (p *periodicity) add(st *step, view *eventView) *reason {
 	at := view.at
-	if f := view.Find(event.EventStart); f != nil && f.Type() == event.TypeTime { // use a flow's start, because its event time is its end
+	// use a flow's start, because its event time is its end
+	if f := view.Find(event.EventStart); f != nil && f.Type() == event.TypeTime {
 		at = time.UnixMicro(int64(f.Number()))
 	}
 	switch pause := at.Sub(p.last); {

@@ -42,7 +42,8 @@ func (s *Set) resolveCorrelations() []*rule.Error {
 		}
 		for _, r := range s.rules {
 			if rejectReasons[r] == "" && r.Correlates && r.chainDepth(0) > chainMax {
-				rejectReasons[r] = fmt.Sprintf("more than %d correlations stand one upon the other, or in a circle", chainMax)
+				rejectReasons[r] = fmt.Sprintf("more than %d correlations stand one upon the other, or in a circle",
+					chainMax)
 			}
 		}
 		if len(rejectReasons) == 0 {
@@ -73,7 +74,11 @@ func (s *Set) linkInputs(r *Rule) string {
 		return ""
 	}
 	if !r.Correlates { // the legacy "| count()" syntax: the rule counts its own hits
-		r.feeds = append(r.feeds, correlationInput{correlation: r, groupByFields: r.Window.GroupBy, valueFields: r.Window.Fields})
+		r.feeds = append(r.feeds, correlationInput{
+			correlation:   r,
+			groupByFields: r.Window.GroupBy,
+			valueFields:   r.Window.Fields,
+		})
 		return ""
 	}
 	for ruleIndex, name := range r.Window.Rules {
@@ -151,7 +156,11 @@ func (b *builder) bindAll(feeds []correlationInput) []boundInput {
 	all := make([]boundInput, len(feeds))
 	for i := range feeds {
 		f := &feeds[i]
-		all[i] = boundInput{correlationInput: f, groupBySlots: b.slotsOf(f.groupByFields), valueSlots: b.slotsOf(f.valueFields)}
+		all[i] = boundInput{
+			correlationInput: f,
+			groupBySlots:     b.slotsOf(f.groupByFields),
+			valueSlots:       b.slotsOf(f.valueFields),
+		}
 		if f.correlation.Correlates {
 			all[i].downstream = b.bindAll(f.correlation.feeds)
 		}

@@ -17,10 +17,11 @@ const (
 // indexes into matcher.atoms. Each atom is keyed by its whole text, a prefix, a suffix or a gram. A gram is four
 // consecutive bytes of the text, packed into a uint32.
 type index struct {
-	equal        map[string][]int32
-	prefixes     [maxAffixBytes + 1]map[string][]int32 // indexed by the length of the key, like suffixes
-	suffixes     [maxAffixBytes + 1]map[string][]int32
-	gramFilter   *[1 << gramBits / 64]uint64 // Bloom filter over the keys of the map grams, to avoid most lookups in that map
+	equal    map[string][]int32
+	prefixes [maxAffixBytes + 1]map[string][]int32 // indexed by the length of the key, like suffixes
+	suffixes [maxAffixBytes + 1]map[string][]int32
+	// Bloom filter over the keys of the map grams, to avoid most lookups in that map
+	gramFilter   *[1 << gramBits / 64]uint64
 	grams        map[uint32][]int32
 	unindexed    []int32 // tried on every value
 	atomsPerGram map[uint32]int

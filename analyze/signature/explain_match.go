@@ -233,7 +233,8 @@ func (t *ruleTrace) traceHeader() bool {
 		What: "header",
 		Held: true,
 		Detail: strings.Join([]string{
-			ruleText.Proto.Text, ruleText.Src.Text, ruleText.SrcPorts.Text, "->", ruleText.Dst.Text, ruleText.DstPorts.Text,
+			ruleText.Proto.Text, ruleText.Src.Text, ruleText.SrcPorts.Text,
+			"->", ruleText.Dst.Text, ruleText.DstPorts.Text,
 		}, " "),
 	})
 	return true

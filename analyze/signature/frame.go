@@ -77,8 +77,8 @@ func optFrame(b *builder, o rule.Option) error {
 	return errorAt(0, "frame %q is not known", name)
 }
 
-// scheduleFrame sets the plan of a rule that inspects a frame. A plan says for which protocol and directions the rule is
-// evaluated.
+// scheduleFrame sets the plan of a rule that inspects a frame. A plan says for which protocol and directions the rule
+// is evaluated.
 func (b *builder) scheduleFrame() error {
 	s := b.out
 	// A part holds the rule's keywords for one buffer. All parts must inspect the same frame, and none may test

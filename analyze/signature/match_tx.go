@@ -354,7 +354,9 @@ func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete
 			if s.bothSidesOfTx {
 				otherSide := &state.sides[other]
 				otherSide.matched = append(otherSide.matched, ruleNum)
-				otherSide.candidates = slices.DeleteFunc(otherSide.candidates, func(n uint32) bool { return n == ruleNum })
+				otherSide.candidates = slices.DeleteFunc(otherSide.candidates, func(n uint32) bool {
+					return n == ruleNum
+				})
 			}
 			w.clearPayloadMatch(s)
 			for _, applyEffect := range s.txEffects {

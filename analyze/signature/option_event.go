@@ -41,7 +41,8 @@ func optDecodeEvent(b *builder, o rule.Option) error {
 		return optStreamEvent(b, o)
 	}
 	e, ok := packet.ParseEvent(name)
-	if name == "afpacket.trunc_pkt" { // Suricata raises this for truncated frames, but this engine's live capture never truncates one
+	// Suricata raises this for truncated frames, but this engine's live capture never truncates one
+	if name == "afpacket.trunc_pkt" {
 		b.neverMatch()
 		return nil
 	}

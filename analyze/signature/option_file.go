@@ -133,7 +133,9 @@ func optFileDigest(algorithm string, sum func([]byte) []byte) func(*builder, rul
 				return false
 			}
 			digest := f.Sum(algorithm)
-			if digest == nil && !f.Cut() { // The digest was not computed while the file was streaming. Cut is false if Data holds all of the file's bytes.
+			// The digest was not computed while the file was streaming. Cut is false if Data holds all of the file's
+			// bytes.
+			if digest == nil && !f.Cut() {
 				digest = sum(f.Data)
 			}
 			if digest == nil {

@@ -90,7 +90,9 @@ func packetKeywords() map[string]keyword {
 		},
 		"icmpv6.mtu": {
 			value: valueNeeded,
-			parse: packetNumberKeyword(1<<32-1, isPacketTooBig, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Rest) }),
+			parse: packetNumberKeyword(1<<32-1, isPacketTooBig, func(p *packet.Packet) uint64 {
+				return uint64(p.ICMP.Rest)
+			}),
 		},
 		"flags":     {value: valueNeeded, parse: optFlags},
 		"tcp.flags": {value: valueNeeded, parse: optFlags},

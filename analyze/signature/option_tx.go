@@ -143,7 +143,8 @@ func optURILen(b *builder, o rule.Option) error {
 		return errorAt(len(text)+1, "%q is not norm or raw", uriForm)
 	}
 	uriList := b.listOf(findBuffer(name))
-	uriList.steps = append(uriList.steps, &inspect.Check{Test: func(data []byte) bool { return cond.Match(uint64(len(data))) }})
+	uriList.steps = append(uriList.steps,
+		&inspect.Check{Test: func(data []byte) bool { return cond.Match(uint64(len(data))) }})
 	// End the sticky buffer, as the keyword pkt_data does.
 	return optPktData(b, o)
 }

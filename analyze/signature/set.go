@@ -267,7 +267,12 @@ func (a *assembler) addTx(s *sig, matcher *bufferMatcher, pattern prefilterPatte
 			if !buffer.Dirs.Has(d) || !ruleInspectsSide {
 				continue
 			}
-			key := tableKey{app: schedule.app, dir: d, name: matcher.buffer.name, transformNames: matcher.transformNames}
+			key := tableKey{
+				app:            schedule.app,
+				dir:            d,
+				name:           matcher.buffer.name,
+				transformNames: matcher.transformNames,
+			}
 			b := a.builders[key]
 			if b == nil {
 				b = &prefilter.Builder{}

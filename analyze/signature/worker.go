@@ -84,16 +84,17 @@ type Worker struct {
 	chunkBytes       []byte         // backing storage for chunks
 	advancedTxs      []txView       // transactions that advanced on the current packet
 	otherSide        field.View     // the other side of the current transaction
-	currentTxApp     appSet         // protocol of the current transaction; differs from the flow's after a protocol upgrade
-	matched          []match
-	currentTxState   *txState
-	freeTxStates     []*txState                    // for reuse
-	tables           map[classKey]*prefilter.Table // local cache of the set's prefilter tables
-	recentTables     [1 << recentBits]recentTable  // the most recently used entries of tables, looked up by ports
-	reportedAborts   uint64                        // aborted searches that have been added to shared
-	onTaggedPacket   TaggedPacket
-	costs            []Cost // indexed by the rule's number in the set; nil unless Profile is on
-	gate             func() // waits for other workers, see Gate
+	// protocol of the current transaction; differs from the flow's after a protocol upgrade
+	currentTxApp   appSet
+	matched        []match
+	currentTxState *txState
+	freeTxStates   []*txState                    // for reuse
+	tables         map[classKey]*prefilter.Table // local cache of the set's prefilter tables
+	recentTables   [1 << recentBits]recentTable  // the most recently used entries of tables, looked up by ports
+	reportedAborts uint64                        // aborted searches that have been added to shared
+	onTaggedPacket TaggedPacket
+	costs          []Cost // indexed by the rule's number in the set; nil unless Profile is on
+	gate           func() // waits for other workers, see Gate
 
 	// pktvars holds the texts that regular expressions have captured on one packet.
 	pktvars       variableValues

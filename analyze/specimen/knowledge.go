@@ -94,7 +94,8 @@ func (k *Knowledge) add(more *Knowledge) error {
 	for _, t := range k.Traits {
 		words += len(slices.Concat(t.Words...))
 		if words > maxTraitWords {
-			return fmt.Errorf("traits have at most %d words in all: long lists are for indicators or YARA", maxTraitWords)
+			return fmt.Errorf("traits have at most %d words in all: long lists are for indicators or YARA",
+				maxTraitWords)
 		}
 	}
 	for family, hashes := range more.Families {

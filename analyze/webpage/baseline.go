@@ -64,7 +64,8 @@ func isHan(r rune) bool { return unicode.Is(unicode.Han, r) }
 type Baseline struct {
 	Seen    bool     `json:"seen"`
 	Outline *Outline `json:"outline,omitempty"`
-	Marks   []string `json:"marks,omitempty"` // the known signs: keys (Sign.Key) of the signs that are accepted as normal, oldest first
+	// the known signs: keys (Sign.Key) of the signs that are accepted as normal, oldest first
+	Marks []string `json:"marks,omitempty"`
 }
 
 // Evaluate returns the signs that should raise an alarm. Signs that the baseline already knows are skipped. On the

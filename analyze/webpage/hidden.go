@@ -127,7 +127,8 @@ func scriptShowsElement(code, id string) bool {
 	const nearBytes = 80
 	for _, quotedID := range []string{"'" + id + "'", `"` + id + `"`, "#" + id + "'", "#" + id + `"`} {
 		if at := strings.Index(code, quotedID); at >= 0 &&
-			containsAny(strings.ToLower(code[max(0, at-nearBytes):min(len(code), at+nearBytes)]), "block", "show", "toggle",
+			containsAny(strings.ToLower(code[max(0, at-nearBytes):min(len(code), at+nearBytes)]), "block", "show",
+				"toggle",
 				"fadein", "slidedown", "open") {
 			return true
 		}

@@ -49,8 +49,8 @@ func GridOf(file []byte) Grid {
 	return grid
 }
 
-// PercentDifferent returns the percentage of grid squares that are much brighter or darker in other. It returns 0 if either grid
-// is missing.
+// PercentDifferent returns the percentage of grid squares that are much brighter or darker in other. It returns 0 if
+// either grid is missing.
 func (g Grid) PercentDifferent(other Grid) int {
 	const threshold = 48
 	if len(g) == 0 || len(g) != len(other) {

@@ -80,7 +80,8 @@ func parseStyleSheet(root *html.Node) styleSheet {
 		depth := 0
 		for rule := range strings.SplitSeq(stripCSSComments(n.FirstChild.Data), "}") {
 			openingBraces := strings.Count(rule, "{")
-			if depth == 0 && openingBraces == 1 { // Only a plain top-level rule counts. A piece with more braces begins a block such as @media.
+			// Only a plain top-level rule counts. A piece with more braces begins a block such as @media.
+			if depth == 0 && openingBraces == 1 {
 				sheet.add(rule)
 			}
 			depth = max(0, depth+openingBraces-1)

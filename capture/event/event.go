@@ -151,7 +151,12 @@ func addText[T string | []byte](e *Event, name Name, position listPosition, v T)
 		v = v[:end]
 		e.setFlagOnce(EventTruncated)
 	}
-	e.fields = append(e.fields, Field{name: name, size: uint16(len(v)), position: position, numberOrOffset: uint64(len(e.text))})
+	e.fields = append(e.fields, Field{
+		name:           name,
+		size:           uint16(len(v)),
+		position:       position,
+		numberOrOffset: uint64(len(e.text)),
+	})
 	e.text = append(e.text, v...)
 }
 

@@ -32,7 +32,8 @@ type cut struct {
 	// full means that the cut accepts no more packets.
 	full bool
 
-	draft               bool      // the alert may turn out to be a repeat, so the cut is not written until the caller confirms it
+	// the alert may turn out to be a repeat, so the cut is not written until the caller confirms it
+	draft               bool
 	waitsForPackets     bool      // still collecting, and so counted in the quota of open cuts
 	earlyWriteAt        time.Time // capture time of the early write; zero means that none is pending
 	unchangedSinceWrite bool      // the early write has happened, and nothing was added after it

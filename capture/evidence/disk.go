@@ -46,7 +46,8 @@ func (s *Store) writeFile(j *job, shouldSync bool) error {
 			j.incident = s.files[at].incident
 		}
 		// The index is updated before the rename, so that a crash leaves no file without an index record.
-		syncIndex := shouldSync && j.level.effective() <= High // only for High and Critical files; lower levels are more severe
+		// only for High and Critical files; lower levels are more severe
+		syncIndex := shouldSync && j.level.effective() <= High
 		s.addToIndex(syncIndex, j.fileInfo)
 		err = os.Rename(f.Name(), s.filePath(name))
 	}

@@ -50,7 +50,12 @@ type File struct {
 
 // New returns an open file. cfg may be nil.
 func New(cfg *Config, dir flow.Direction, name []byte) *File {
-	f := &File{Dir: dir, Name: append([]byte(nil), name[:min(len(name), NameBytesMax)]...), maxDataBytes: KeepDefault, cfg: cfg}
+	f := &File{
+		Dir:          dir,
+		Name:         append([]byte(nil), name[:min(len(name), NameBytesMax)]...),
+		maxDataBytes: KeepDefault,
+		cfg:          cfg,
+	}
 	if cfg != nil {
 		if cfg.Keep > 0 {
 			f.maxDataBytes = cfg.Keep

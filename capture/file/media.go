@@ -21,13 +21,15 @@ func identifyImage(b []byte) (Type, bool) {
 	// The signatures of bitmaps, icons and cursors are weak, so their header fields must also be plausible.
 	case hasPrefix(b, "BM") && isPlausibleBitmap(w):
 		return Type{"image/bmp", describeBitmap(w)}, true
-	case hasPrefix(b, "\x00\x00\x01\x00") && isPlausibleIconDirectory(w) && w.le16(10) < 2: // an icon has 0 or 1 color planes
+	case hasPrefix(b, "\x00\x00\x01\x00") && isPlausibleIconDirectory(w) && w.le16(10) < 2:
+		// an icon has 0 or 1 color planes
 		return Type{
 			"image/vnd.microsoft.icon",
 			fmt.Sprintf("MS Windows icon resource - %d icon%s, %dx%d", w.le16(4), pluralSuffix(w.le16(4)),
 				iconDimension(w.u8(6)), iconDimension(w.u8(7))),
 		}, true
-	case hasPrefix(b, "\x00\x00\x02\x00") && isPlausibleIconDirectory(w) && w.le32(14) > 40: // the first image must be larger than its 40-byte header
+	case hasPrefix(b, "\x00\x00\x02\x00") && isPlausibleIconDirectory(w) && w.le32(14) > 40:
+		// the first image must be larger than its 40-byte header
 		return Type{
 			"image/x-win-bitmap",
 			fmt.Sprintf("MS Windows cursor resource - %d icon%s, %dx%d", w.le16(4), pluralSuffix(w.le16(4)),

@@ -36,7 +36,8 @@ type StoreConfig struct {
 	FileBytesMax   int   // of one file, 16 MiB
 	MemoryBytesMax int64 // of files not written yet, 128 MiB
 	Gzip           bool  // files are compressed on disk (name.gz)
-	Vault          Vault // nil stores plaintext; otherwise files and their sidecars (see Store) are encrypted (name.sealed)
+	// nil stores plaintext; otherwise files and their sidecars (see Store) are encrypted (name.sealed)
+	Vault Vault
 
 	Kept func(Sighting) // optional; called for each stored file, including duplicates; must not block
 }
@@ -409,7 +410,8 @@ func (s *Store) writeAtomic(path string, fill func(io.Writer) error) (int64, err
 func (s *Store) evictOldest() {
 	removed := 0
 	// The newest file always stays.
-	for len(s.oldestFirst)-removed > 1 && (s.diskBytes.Load() > s.cfg.BytesMax || len(s.oldestFirst)-removed > s.cfg.FilesMax) {
+	for len(s.oldestFirst)-removed > 1 &&
+		(s.diskBytes.Load() > s.cfg.BytesMax || len(s.oldestFirst)-removed > s.cfg.FilesMax) {
 		oldest := s.oldestFirst[removed]
 		removed++
 		delete(s.entries, oldest.digest)

@@ -54,7 +54,8 @@ func (b *builder) matchHost(n *node) (*cond, error) {
 	}
 	switch q.proto {
 	case "":
-		return anyOf(matchProtocol(typeIP, 12, 16), matchProtocol(typeARP, 14, 24), matchProtocol(typeRARP, 14, 24)), nil
+		return anyOf(matchProtocol(typeIP, 12, 16), matchProtocol(typeARP, 14, 24),
+			matchProtocol(typeRARP, 14, 24)), nil
 	case "ip":
 		return matchProtocol(typeIP, 12, 16), nil
 	case "arp":

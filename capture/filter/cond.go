@@ -104,7 +104,13 @@ func (e *emitter) emit(c *cond, trueLabel, falseLabel int) {
 		for _, ins := range c.load {
 			e.steps = append(e.steps, step{ins: ins})
 		}
-		e.steps = append(e.steps, step{jump: c.jump, val: c.val, compareX: c.compareX, onTrue: trueLabel, onFalse: falseLabel})
+		e.steps = append(e.steps, step{
+			jump:     c.jump,
+			val:      c.val,
+			compareX: c.compareX,
+			onTrue:   trueLabel,
+			onFalse:  falseLabel,
+		})
 	}
 }
 

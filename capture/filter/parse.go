@@ -64,8 +64,9 @@ type value struct {
 // arith is an arithmetic expression: a constant, the packet's length, a load, or an operator applied to left and right.
 // A load, such as tcp[13:1], reads size bytes from the header of proto, at the index that left gives.
 type arith struct {
-	textOffset  int
-	op          string // "" for a constant, "len" for the length, "[" for a load, "neg" for a negation, or a binary operator
+	textOffset int
+	// "" for a constant, "len" for the length, "[" for a load, "neg" for a negation, or a binary operator
+	op          string
 	constant    uint32
 	proto       string
 	size        uint32

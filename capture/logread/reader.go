@@ -226,7 +226,8 @@ func (r *Reader) applyPacks(line []byte, preferredPack string, e *event.Event) R
 		r.trace = Trace{Line: line, Header: r.header}
 		r.packs.Listen(&r.trace.Packs)
 	}
-	result := r.packs.Line(line, &r.header, normalize.Hints{Pack: preferredPack, Zone: r.sender.Zone, Received: r.now}, e)
+	result := r.packs.Line(line, &r.header, normalize.Hints{Pack: preferredPack, Zone: r.sender.Zone, Received: r.now},
+		e)
 	r.assumedZone = r.packs.AssumedZone()
 	// Fate is the trace's field for the outcome.
 	r.trace.Packs.Fate = result

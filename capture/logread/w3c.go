@@ -102,7 +102,8 @@ func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 		return 0, false
 	}
 	if r.matchLayout(l, h.Line) {
-		*h = logs.Header{Priority: -1} // the whole line is a row, so its first columns were mistaken for a syslog header
+		// the whole line is a row, so its first columns were mistaken for a syslog header
+		*h = logs.Header{Priority: -1}
 	} else if !r.matchLayout(l, h.Message) {
 		return 0, false
 	}

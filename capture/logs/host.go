@@ -28,7 +28,8 @@ func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 		}
 	} else {
 		hasSeparator := s.skipWord(",", "\t", "，", "[", "【", "：") >= 0
-		if !hasSeparator && h.Priority < 0 { // Priority is -1 for a line without a syslog priority; only there do "|" and ";" count as separators
+		// Priority is -1 for a line without a syslog priority; only there do "|" and ";" count as separators
+		if !hasSeparator && h.Priority < 0 {
 			hasSeparator = s.skipAny("|;")
 		}
 		if !hasSeparator {

@@ -57,8 +57,8 @@ func (s *timeScanner) parseSuffix(d *date, now time.Time, zone *time.Location) (
 	if !d.isValid() {
 		return time.Time{}, false, 0
 	}
-	// Look for AM or PM only if the date has a year. A time without a year is from syslog, where the next word is a host
-	// name, which might be "PM".
+	// Look for AM or PM only if the date has a year. A time without a year is from syslog, where the next word is a
+	// host name, which might be "PM".
 	if d.year != 0 {
 		before := s.at
 		s.skip(' ')

@@ -197,7 +197,8 @@ func parsePort(v []byte) (uint64, bool) {
 	// The port follows the last colon. If there is none, or the colons belong to a bare IPv6 address, it follows the
 	// last "/" or "(". Otherwise v is the port itself.
 	portAt := bytes.LastIndexByte(v, ':') + 1
-	isBareIPv6 := portAt > 0 && bytes.IndexByte(v[:portAt-1], ':') >= 0 && bytes.IndexByte(v, '.') < 0 && bytes.IndexByte(v, ']') < 0
+	isBareIPv6 := portAt > 0 && bytes.IndexByte(v[:portAt-1], ':') >= 0 && bytes.IndexByte(v, '.') < 0 &&
+		bytes.IndexByte(v, ']') < 0
 	if portAt == 0 || isBareIPv6 {
 		portAt = bytes.LastIndexAny(v, "/(") + 1
 	}

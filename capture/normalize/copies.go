@@ -61,7 +61,8 @@ func Verdict(word string) string {
 // constantFor returns the constant that the pack always writes to the named field, or "".
 func (p *pack) constantFor(name event.Name) (text string) {
 	for i := range p.mappings {
-		if m := &p.mappings[i]; m.destination == toField && m.customName == "" && m.name == name && len(m.constant) == 1 {
+		if m := &p.mappings[i]; m.destination == toField && m.customName == "" && m.name == name &&
+			len(m.constant) == 1 {
 			text = m.constant[0]
 		}
 	}

@@ -24,7 +24,8 @@ type winEventStep struct {
 
 func (c *compiler) compileWinEvent(n yamlNode) step {
 	s := &winEventStep{sourceSlot: slotMessage, keys: c.keys}
-	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.sourceSlot = c.slot(node, c.text(node)) }})
+	c.dispatchMembers(n,
+		map[string]func(yamlNode){"from": func(node yamlNode) { s.sourceSlot = c.slot(node, c.text(node)) }})
 	// A passthrough rule selects the XML elements and attributes that the parser appends to ps.extras, where parseXML
 	// reads them. An empty path selects all of them. The prefix "x" is a placeholder that is never written to an event.
 	recordAll := []passthroughRule{{path: "", fieldPrefix: "x"}}
@@ -92,7 +93,8 @@ func (c *compiler) compileWinText(n yamlNode) step {
 		providerSlot: c.slot(n, "winlog.provider_name"),
 		keys:         c.keys,
 	}
-	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.sourceSlot = c.slot(node, c.text(node)) }})
+	c.dispatchMembers(n,
+		map[string]func(yamlNode){"from": func(node yamlNode) { s.sourceSlot = c.slot(node, c.text(node)) }})
 	return s
 }
 

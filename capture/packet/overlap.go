@@ -42,7 +42,9 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 		t.events.Add(eventForIPVersion(p, EventIPv4FragOverlap, EventIPv6FragOverlap))
 	}
 	if end <= t.contiguous && end <= coveredEnd {
-		return // All of its bytes have already arrived. t.contiguous is the number of bytes received without a gap from the start of the packet.
+		// All of its bytes have already arrived. t.contiguous is the number of bytes received without a gap from the
+		// start of the packet.
+		return
 	}
 	// Copy the fragment's bytes into the gaps between the stored parts that win against it. copyFrom is the first
 	// offset that has been neither copied nor skipped. newPartStart is the start that will be recorded for the

@@ -172,7 +172,8 @@ func (pi *Pipeline) restartDetection(f *flow.Flow, fs *flowState) {
 	f.AppDone = [2]bool{}
 	f.AppDir = [2]flow.App{}
 	if pi.ctx.Next != flow.AppUnknown {
-		if pi.ctx.Next != flow.AppTLS { // assign the announced protocol at once, except TLS, which its first bytes must confirm
+		// assign the announced protocol at once, except TLS, which its first bytes must confirm
+		if pi.ctx.Next != flow.AppTLS {
 			pi.assignProtocol(f, fs, pi.ctx.Next, pi.ctx.NextData)
 		}
 		pi.ctx.Next = flow.AppUnknown

@@ -90,7 +90,12 @@ func (c *Config) Faults(s *Stats) []Fault {
 		{Kind: FaultVLAN, Count: s.Flows.VLANMismatch, Of: allSessions, Handled: repairs.VLAN != flow.VLANStrict},
 		{Kind: FaultSynAckFirst, Count: mirror.SynAckFirst, Of: s.Flows.TCP, Handled: synAckFirstHandled},
 		{Kind: FaultOneSided, Count: oneSided, Of: mirror.Sessions, Handled: oneSidedHandled},
-		{Kind: FaultMidstream, Count: mirror.Midstream, Of: mirror.Sessions, Handled: repairs.Midstream || midstreamOptionSuffices},
+		{
+			Kind:    FaultMidstream,
+			Count:   mirror.Midstream,
+			Of:      mirror.Sessions,
+			Handled: repairs.Midstream || midstreamOptionSuffices,
+		},
 	}
 }
 

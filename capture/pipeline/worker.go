@@ -26,7 +26,8 @@ type flowState struct {
 	txAdvanced        bool          // a transaction advanced since emitFinishedTxs ran
 	detectionRestarts int           // how often protocol detection was restarted after a change of protocol
 
-	mustCheckSecondDir bool // protocol detection must still check secondDir, the direction that did not decide the protocol
+	// protocol detection must still check secondDir, the direction that did not decide the protocol
+	mustCheckSecondDir bool
 	secondDir          flow.Direction
 	wantsTLS           bool // the protocol announced a switch to TLS
 	streamBytes        int  // stream bytes charged to the memory budget

@@ -87,7 +87,8 @@ func Read(r io.Reader) (*Table, error) {
 		first, err1 := netip.ParseAddr(record[0])
 		last, err2 := netip.ParseAddr(record[1])
 		if err := errors.Join(err1, err2); err != nil || !first.Is4() || !last.Is4() || last.Less(first) {
-			if line == 1 && !strings.ContainsAny(record[0], ".．。") { // a first field with a dot is a mistyped address, not a heading
+			// a first field with a dot is a mistyped address, not a heading
+			if line == 1 && !strings.ContainsAny(record[0], ".．。") {
 				continue
 			}
 			return nil, fmt.Errorf("line %d: %q to %q is not an IPv4 address range", line, record[0], record[1])
@@ -104,7 +105,11 @@ func Read(r io.Reader) (*Table, error) {
 			indexOf[p] = placeIndex
 			t.places = append(t.places, p)
 		}
-		ranges = append(ranges, addressRange{first: ipv4ToUint32(first), last: ipv4ToUint32(last), placeIndex: placeIndex})
+		ranges = append(ranges, addressRange{
+			first:      ipv4ToUint32(first),
+			last:       ipv4ToUint32(last),
+			placeIndex: placeIndex,
+		})
 	}
 	t.flatten(ranges)
 	return t, nil

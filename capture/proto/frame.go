@@ -89,7 +89,8 @@ func (fr *Framer) Stream(p Parser, c *Context, dir flow.Direction, offset uint64
 	fr.input = b
 	fr.streamOffset = int64(offset)
 	for i := range fr.wanted {
-		if f := fr.wanted[i].openFrame[dir]; f != nil && f.next < fr.streamOffset { // bytes of this frame were lost in a gap, and its end may have been among them, so end it here
+		// bytes of this frame were lost in a gap, and its end may have been among them, so end it here
+		if f := fr.wanted[i].openFrame[dir]; f != nil && f.next < fr.streamOffset {
 			f.complete = true
 		}
 	}

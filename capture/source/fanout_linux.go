@@ -50,7 +50,8 @@ func (r *ring) loadFanoutProgram(fragmented []tunnelKey) error {
 func (s *sharedInterface) pinTunnel(r *ring, key tunnelKey) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	// Once the list is longer than maxFragmentedTunnels, the program pins all tunnels, so nothing more needs to be added.
+	// Once the list is longer than maxFragmentedTunnels, the program pins all tunnels, so nothing more needs to be
+	// added.
 	if len(s.fragmentedTunnels) > maxFragmentedTunnels || slices.Contains(s.fragmentedTunnels, key) {
 		return nil
 	}

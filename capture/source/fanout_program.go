@@ -50,7 +50,8 @@ func fragmentedTunnel(frame []byte, ethernet bool) (tunnelKey, bool) {
 type bpfBuilder struct {
 	code   []bpf.Instruction
 	labels map[string]int
-	jumps  map[int][2]string // for the index of each jump instruction, the labels for true and false; "" means the next instruction
+	// for the index of each jump instruction, the labels for true and false; "" means the next instruction
+	jumps map[int][2]string
 }
 
 func (b *bpfBuilder) add(list ...bpf.Instruction) { b.code = append(b.code, list...) }
@@ -161,7 +162,8 @@ func fanoutProgram(networkOffset uint32, loadEtherType bpf.Instruction, fragment
 	asm.jumpIf(bpf.JumpBitsSet, 0x30, "", "outer")
 	advanceX(16)
 	asm.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0})
-	asm.jumpIf(bpf.JumpBitsSet, 7, "", "byVersion") // these flags announce 4 bytes of optional fields; extension headers are not followed
+	// these flags announce 4 bytes of optional fields; extension headers are not followed
+	asm.jumpIf(bpf.JumpBitsSet, 7, "", "byVersion")
 	advanceX(4)
 	asm.jump("byVersion")
 	// Skip the UDP and GENEVE headers, and the options, whose length is in 4-byte words.

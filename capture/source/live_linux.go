@@ -20,8 +20,9 @@ import (
 )
 
 const (
-	pollInterval     = 100 * time.Millisecond // short, so that cancellation takes effect soon
-	idleTickInterval = time.Second            // an idle source emits an empty frame this often, to advance its consumer's clock
+	pollInterval = 100 * time.Millisecond // short, so that cancellation takes effect soon
+	// an idle source emits an empty frame this often, to advance its consumer's clock
+	idleTickInterval = time.Second
 	statsInterval    = time.Second
 )
 
@@ -63,7 +64,12 @@ type live struct {
 // beforehand whether opening will succeed.
 func Live(iface string, rings int, opts LiveOptions) []Source {
 	opts.fill()
-	t := &sharedInterface{iface: iface, opts: opts, rings: make([]*ring, max(rings, 1)), boundIfaceIndex: make([]int, max(rings, 1))}
+	t := &sharedInterface{
+		iface:           iface,
+		opts:            opts,
+		rings:           make([]*ring, max(rings, 1)),
+		boundIfaceIndex: make([]int, max(rings, 1)),
+	}
 	list := make([]Source, len(t.rings))
 	for i := range list {
 		list[i] = &live{shared: t, index: i}

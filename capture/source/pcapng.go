@@ -138,7 +138,11 @@ func (r *ngReader) addInterface(b []byte) error {
 		return r.in.formatError("more than %d interfaces", interfacesMax)
 	}
 	// Time stamps are in microseconds unless an option says otherwise.
-	i := ngInterface{link: packet.LinkType(r.byteOrder.Uint16(b)), snaplen: r.byteOrder.Uint32(b[4:]), ticksPerSecond: 1_000_000}
+	i := ngInterface{
+		link:           packet.LinkType(r.byteOrder.Uint16(b)),
+		snaplen:        r.byteOrder.Uint32(b[4:]),
+		ticksPerSecond: 1_000_000,
+	}
 	// Options follow the 8-byte fixed part. Each has a 2-byte code, a 2-byte length and a value padded to 4 bytes.
 	b = b[8:]
 	for len(b) >= 4 {

@@ -210,7 +210,8 @@ func (s *Session) applyAck(sender, receiver *side, t *packet.TCPHeader, ack int6
 }
 
 // store adds p's payload to the sender's stream at sequence offset off, up to the depth limit. doubtRank is zero, or
-// rankMaybeDropped or rankLikelyDropped if the receiver may have dropped the segment, so that another copy can replace it.
+// rankMaybeDropped or rankLikelyDropped if the receiver may have dropped the segment, so that another copy can replace
+// it.
 func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet, doubtRank int64) {
 	payload := p.Payload
 	end := off + int64(len(payload))

@@ -265,7 +265,10 @@ func (a *Assembler) Release(s *Session) {
 	var urgent [2][]int64
 	for i := range emptyWindows {
 		urgent[i] = s.side[i].urgent[:0]
-		emptyWindows[i] = window{suspect: s.side[i].win.suspect[:0], outOfOrderSegments: s.side[i].win.outOfOrderSegments[:0]}
+		emptyWindows[i] = window{
+			suspect:            s.side[i].win.suspect[:0],
+			outOfOrderSegments: s.side[i].win.outOfOrderSegments[:0],
+		}
 		// Drop an unusually large list of out-of-order segments, so that a free session holds little memory.
 		if cap(emptyWindows[i].outOfOrderSegments) > 64 {
 			emptyWindows[i].outOfOrderSegments = nil

@@ -27,10 +27,11 @@ type window struct {
 	suspect            []span    // sorted spans of suspect contiguous bytes; a copy of lower rank replaces them
 	outOfOrderSegments []segment // sorted by off, not overlapping, all beyond end
 	outOfOrderBytes    int       // capacity of the buffers in outOfOrderSegments
-	gapDeliveredOnce   bool      // the chunk after a gap is handed to pattern matching twice, as in Suricata; set in between
-	gap                bool      // bytes before base were lost; reported with the next chunk for pattern matching
-	parserStopped      bool      // no parser wants these bytes
-	rawStopped         bool      // pattern matching does not want them
+	// the chunk after a gap is handed to pattern matching twice, as in Suricata; set in between
+	gapDeliveredOnce bool
+	gap              bool // bytes before base were lost; reported with the next chunk for pattern matching
+	parserStopped    bool // no parser wants these bytes
+	rawStopped       bool // pattern matching does not want them
 }
 
 // span is the byte range [from, to) with the rank of its segment.
@@ -38,8 +39,9 @@ type span struct{ from, to, rank int64 }
 
 // Ranks of suspect segments. An ordinary segment's rank is its start offset, which is always lower.
 const (
-	rankMaybeDropped  = math.MaxInt64 - 1 // the receiver drops it only if it recorded the timestamp of an earlier, dropped packet
-	rankLikelyDropped = math.MaxInt64     // the receiver has probably dropped it
+	// the receiver drops it only if it recorded the timestamp of an earlier, dropped packet
+	rankMaybeDropped  = math.MaxInt64 - 1
+	rankLikelyDropped = math.MaxInt64 // the receiver has probably dropped it
 )
 
 // maxSuspectSpans bounds the undelivered suspect spans of one direction. The sender needs a separate packet to create
@@ -289,7 +291,8 @@ func (w *window) insertOutOfOrder(off, rank int64, payload []byte, c *Config, bu
 	add := func(from, to int64) {
 		if from < to && haveMemory {
 			grew = true
-			kept, haveMemory = w.appendCopy(kept, segment{off: from, rank: rank, data: payload[from-off : to-off]}, buffers)
+			kept, haveMemory = w.appendCopy(kept, segment{off: from, rank: rank, data: payload[from-off : to-off]},
+				buffers)
 		}
 	}
 	for ; next < len(w.outOfOrderSegments) && w.outOfOrderSegments[next].off < end; next++ {

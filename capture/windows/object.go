@@ -210,7 +210,8 @@ func readWinlogbeat(e *event.Event, v *fastjson.Value) {
 		}
 	}
 	e.Str(event.Message, firstText(v.Get("message")))
-	v.GetObject().Visit(func(key []byte, m *fastjson.Value) { // a Winlogbeat module may have moved values to fields of the Elastic Common Schema
+	// a Winlogbeat module may have moved values to fields of the Elastic Common Schema
+	v.GetObject().Visit(func(key []byte, m *fastjson.Value) {
 		name := string(key)
 		skipped := []string{"winlog", "event", "@metadata", "agent", "ecs", "log"}
 		if m.Type() == fastjson.TypeObject && !slices.Contains(skipped, name) {

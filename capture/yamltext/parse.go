@@ -42,7 +42,8 @@ func errorAt(t *token.Token, format string, args ...any) *Error {
 // Parse returns the syntax tree of a text, without its comments.
 func Parse(text []byte, options ...parser.Option) (*ast.File, *Error) {
 	if countTokenStarts(text) > tokenStartsMax {
-		return nil, errorAt(nil, "too much YAML: more than %d lines and punctuation marks; split the file", tokenStartsMax)
+		return nil, errorAt(nil, "too much YAML: more than %d lines and punctuation marks; split the file",
+			tokenStartsMax)
 	}
 	tokens := lexer.Tokenize(string(text))
 	if limitErr := checkLimits(tokens); limitErr != nil {

@@ -64,7 +64,13 @@ type session struct {
 
 // session returns the state for one exchange with peer, under the current topology.
 func (l *Log) session(conn *wire.Conn, peer identity.Site) *session {
-	s := &session{Log: l, conn: conn, peer: peer, peerIsParent: topology.Outranks(peer, l.Site), topology: l.Tree.Document()}
+	s := &session{
+		Log:          l,
+		conn:         conn,
+		peer:         peer,
+		peerIsParent: topology.Outranks(peer, l.Site),
+		topology:     l.Tree.Document(),
+	}
 	child := peer
 	if s.peerIsParent {
 		child = l.Site

@@ -294,7 +294,8 @@ func deleteAct(b *bbolt.Bucket, seq uint64) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(addToCounter(b, prefixQuotaUsage+quotaKeyOf(s), -len(v)), b.Delete(logKey(seq)), b.Delete(actKey(s)),
+	return errors.Join(addToCounter(b, prefixQuotaUsage+quotaKeyOf(s), -len(v)), b.Delete(logKey(seq)),
+		b.Delete(actKey(s)),
 		b.Delete(expiryKey(s, seq)))
 }
 

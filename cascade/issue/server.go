@@ -172,7 +172,9 @@ func (ss *serverSession) handshake() error {
 			return err
 		}
 		return ss.conn.Write(&wire.IssueDown{
-			Body: &wire.IssueDown_Welcome{Welcome: &wire.IssueWelcome{Version: protocolVersion, Mark: committedPosition}},
+			Body: &wire.IssueDown_Welcome{
+				Welcome: &wire.IssueWelcome{Version: protocolVersion, Mark: committedPosition},
+			},
 		})
 	}
 }
@@ -369,7 +371,9 @@ func (ss *serverSession) handleReport(ctx context.Context, r *wire.StateReport) 
 }
 
 func (ss *serverSession) acknowledge(logPosition uint64) error {
-	return ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_StateAck{StateAck: &wire.StateAck{Through: logPosition}}})
+	return ss.conn.Write(&wire.IssueDown{
+		Body: &wire.IssueDown_StateAck{StateAck: &wire.StateAck{Through: logPosition}},
+	})
 }
 
 func (ss *serverSession) commit(ctx context.Context, c *wire.CommandStates) error {

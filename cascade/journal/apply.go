@@ -38,13 +38,14 @@ const (
 	// that limit.
 	KindGrant uint16 = 218
 	// The following kinds manage a run and its segment file.
-	KindClose   uint16 = 220 // closes a run
-	KindSealed  uint16 = 221 // records the segment that a run was written to
-	KindHeld    uint16 = 222 // records which nodes store a copy of a segment
-	KindDrop    uint16 = 223 // drops a run's entries from the replicated state
-	KindExpire  uint16 = 224 // ends a run's retention
-	KindShed    uint16 = 225 // discards a run
-	KindHold    uint16 = 226 // places or releases an operator's hold, which keeps a run from expiring or being discarded
+	KindClose  uint16 = 220 // closes a run
+	KindSealed uint16 = 221 // records the segment that a run was written to
+	KindHeld   uint16 = 222 // records which nodes store a copy of a segment
+	KindDrop   uint16 = 223 // drops a run's entries from the replicated state
+	KindExpire uint16 = 224 // ends a run's retention
+	KindShed   uint16 = 225 // discards a run
+	// places or releases an operator's hold, which keeps a run from expiring or being discarded
+	KindHold    uint16 = 226
 	KindTrim    uint16 = 227 // announces a trimmed segment, in which gaps replace the records that one site delivered
 	KindTrimmed uint16 = 228 // replaces a run's segment with the trimmed one
 

@@ -70,7 +70,9 @@ func (e Ends) Records() (n uint64) {
 //
 // Take returns the resulting ends, which are the protocol's only acknowledgement. It does not modify e.
 func (e Ends) Take(l Link, expectedEndsHash Hash) (Ends, bool) {
-	extended := slices.IndexFunc(e, func(branch Link) bool { return branch.Last+1 == l.First && branch.After == l.Before })
+	extended := slices.IndexFunc(e, func(branch Link) bool {
+		return branch.Last+1 == l.First && branch.After == l.Before
+	})
 	switch {
 	case l.First == 0 || l.Last < l.First:
 		return e, false
@@ -133,7 +135,9 @@ func (e Ends) Overlaps(l Link) bool {
 // mergeWithNext merges the branch at index i with the branch that begins where it ends, if there is one, and sorts the
 // branches.
 func (e Ends) mergeWithNext(i int) Ends {
-	next := slices.IndexFunc(e, func(branch Link) bool { return branch.First == e[i].Last+1 && branch.Before == e[i].After })
+	next := slices.IndexFunc(e, func(branch Link) bool {
+		return branch.First == e[i].Last+1 && branch.Before == e[i].After
+	})
 	if next >= 0 {
 		e[i].Last, e[i].After = e[next].Last, e[next].After
 		e = slices.Delete(e, next, next+1)

@@ -37,7 +37,8 @@ type Entry struct {
 	Outline         // the batch's unencrypted metadata; for a gap, only Records is set
 	Gap      *Gap   // nil for a batch
 	sealed   []byte
-	plain    []byte // unencrypted records, set instead of sealed for a rowPlain row or an entry read from an archive segment
+	// unencrypted records, set instead of sealed for a rowPlain row or an entry read from an archive segment
+	plain []byte
 }
 
 // Gap is a placeholder for discarded records. It keeps the chain unbroken, and lets reconciliation show which site
@@ -99,7 +100,8 @@ const (
 	// The first byte of a row is its kind.
 	rowBatch = 1
 	rowGap   = 2
-	rowPlain = 3 // an unencrypted batch that the ledger created without access to a key; its secrets are already encrypted
+	// an unencrypted batch that the ledger created without access to a key; its secrets are already encrypted
+	rowPlain = 3
 
 	reasonBytesMax  = 200
 	sealOverheadMax = 512 // bytes that encryption may add

@@ -273,7 +273,12 @@ func subtractRanges(remaining Link, covered Ends) (uncovered []Link) {
 			return append(uncovered, remaining)
 		default:
 			if coveredRange.First > remaining.First {
-				uncovered = append(uncovered, Link{First: remaining.First, Before: remaining.Before, Last: coveredRange.First - 1, After: coveredRange.Before})
+				uncovered = append(uncovered, Link{
+					First:  remaining.First,
+					Before: remaining.Before,
+					Last:   coveredRange.First - 1,
+					After:  coveredRange.Before,
+				})
 			}
 			if coveredRange.Last >= remaining.Last {
 				return uncovered

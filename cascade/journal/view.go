@@ -311,7 +311,8 @@ func Place(b *bbolt.Bucket, stream Stream, seq uint64, head Hash) (position uint
 		c := b.Bucket(bucketData).Bucket(k).Cursor()
 		// Each run has an index of its entries by stream and last sequence number. An index key ends with the entry's
 		// position, and its value is the head after the entry.
-		for indexKey, headAfterEntry := c.Seek(key); bytes.HasPrefix(indexKey, key); indexKey, headAfterEntry = c.Next() {
+		for indexKey, headAfterEntry := c.Seek(key); bytes.HasPrefix(indexKey,
+			key); indexKey, headAfterEntry = c.Next() {
 			if Hash(headAfterEntry) == head {
 				return binary.BigEndian.Uint64(indexKey[len(key):]), false, nil
 			}
@@ -339,7 +340,9 @@ func Following(b *bbolt.Bucket, stream Stream, seq uint64, head Hash) (*Entry, e
 	data := b.Bucket(bucketData)
 	streamPrefix := appendStream([]byte{prefixHead}, stream)
 	runs := data.Cursor()
-	for runID, _ := runs.Seek([]byte{byte(stream.Class)}); len(runID) > 0 && runID[0] == byte(stream.Class); runID, _ = runs.Next() {
+	for runID, _ := runs.Seek([]byte{
+		byte(stream.Class),
+	}); len(runID) > 0 && runID[0] == byte(stream.Class); runID, _ = runs.Next() {
 		entries := data.Bucket(runID)
 		c := entries.Cursor()
 		for k, _ := c.Seek(headKey(stream, seq+1)); bytes.HasPrefix(k, streamPrefix); k, _ = c.Next() {
@@ -398,7 +401,9 @@ func HeadConflicts(b *bbolt.Bucket, stream Stream, seq uint64, head Hash) (bool,
 	data := b.Bucket(bucketData)
 	key := headKey(stream, seq)
 	runs := data.Cursor()
-	for runID, _ := runs.Seek([]byte{byte(stream.Class)}); len(runID) > 0 && runID[0] == byte(stream.Class); runID, _ = runs.Next() {
+	for runID, _ := runs.Seek([]byte{
+		byte(stream.Class),
+	}); len(runID) > 0 && runID[0] == byte(stream.Class); runID, _ = runs.Next() {
 		entries := data.Bucket(runID)
 		k, headAfterEntry := entries.Cursor().Seek(key)
 		if !bytes.HasPrefix(k, key) {

@@ -150,7 +150,11 @@ func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, answer *Answer, sta
 		}
 	}
 	if anyInexact {
-		if refined := requery(&wire.Figure{Field: q.Figure.Field, Top: q.Figure.Top, Only: candidates}); refined != nil {
+		if refined := requery(&wire.Figure{
+			Field: q.Figure.Field,
+			Top:   q.Figure.Top,
+			Only:  candidates,
+		}); refined != nil {
 			// A query with Only yields no bound for the other values, so keep the earlier bound.
 			refined.Figures.Rest = answer.Figures.Rest
 			answer.Figures = refined.Figures

@@ -88,7 +88,9 @@ func writePages(conn *wire.Conn, q *wire.Query, result *partialResult, failure e
 			completeness = wire.Refused
 		}
 		status := wire.StatusOf(failure)
-		sites = []*wire.SiteAnswer{{Site: site, Completeness: completeness, Code: status.GetCode(), Text: status.GetText()}}
+		sites = []*wire.SiteAnswer{
+			{Site: site, Completeness: completeness, Code: status.GetCode(), Text: status.GetText()},
+		}
 	}
 	sites = truncateSites(sites)
 	// Send at least one page, even if there are no rows.

@@ -149,8 +149,12 @@ type partialResult struct {
 
 func newPartialResult(q *wire.Query) *partialResult {
 	return &partialResult{
-		maxRows: int(q.GetLimit()), maxBytes: q.GetBudgetBytes(), complete: make(chan struct{}),
-		missingCompleteness: wire.Offline, missingCode: wire.CodeUnavailable, missingText: "not in the answer of the site above it",
+		maxRows:             int(q.GetLimit()),
+		maxBytes:            q.GetBudgetBytes(),
+		complete:            make(chan struct{}),
+		missingCompleteness: wire.Offline,
+		missingCode:         wire.CodeUnavailable,
+		missingText:         "not in the answer of the site above it",
 	}
 }
 

@@ -133,7 +133,8 @@ func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, member *wire.M
 		// Ignore a stored member that is older than m, because this node's replica may not have applied the claim yet.
 		if current != nil && lastChangedAt(current) >= lastChangedAt(member) {
 			if !bytes.Equal(current.Key, member.Key) {
-				return wire.Refuse(wire.CodeNameTaken, "another key has meanwhile asked for %s %s", member.Site, member.Node)
+				return wire.Refuse(wire.CodeNameTaken, "another key has meanwhile asked for %s %s", member.Site,
+					member.Node)
 			}
 			member = current
 		}

@@ -93,7 +93,8 @@ func CheckRenewer(l *ledger.Handle, peer identity.Peer) error {
 	case !isOrWasChild || len(peer.Chain) < 2:
 		return wire.Refuse(wire.CodeForbidden, "%s is not an approved child of this site", peer.Site)
 	}
-	if key := fingerprint(peer.Chain[1].PublicKey()); !bytes.Equal(key, member.Key) && !bytes.Equal(key, member.Previous) {
+	if key := fingerprint(peer.Chain[1].PublicKey()); !bytes.Equal(key, member.Key) &&
+		!bytes.Equal(key, member.Previous) {
 		return wire.Refuse(wire.CodeForbidden, "%s comes with %w", peer, ErrOtherKey)
 	}
 	return nil

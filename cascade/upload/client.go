@@ -30,7 +30,8 @@ import (
 // A head is the hash of a chain up to some record. journal.Ends lists the ranges of a chain that a site holds.
 type ClientConfig struct {
 	Origin identity.Site // this site
-	Urgent bool          // upload only the urgent classes; set for a link that bypasses the parent and goes to a higher site
+	// upload only the urgent classes; set for a link that bypasses the parent and goes to a higher site
+	Urgent bool
 	Ledger *ledger.Handle
 	Sealer journal.Sealer   // decrypts records that this site encrypted
 	Signer journal.Signer   // signs the heads of this site's own streams
@@ -61,10 +62,11 @@ type ClientStats struct {
 	Batches   uint64 // sent
 	Records   uint64 // sent
 	Delivered uint64 // records in batches that the parent's replies showed as committed
-	Rewinds   uint64 // times the parent reported other ranges than expected, because another sender was first or a batch was refused
-	Failures  uint64 // sessions that ended with an error
-	Refused   uint64 // times the parent refused a stream; it is retried after a minute
-	Unread    uint64 // times an archived run could not be read; it is retried after a minute
+	// times the parent reported other ranges than expected, because another sender was first or a batch was refused
+	Rewinds  uint64
+	Failures uint64 // sessions that ended with an error
+	Refused  uint64 // times the parent refused a stream; it is retried after a minute
+	Unread   uint64 // times an archived run could not be read; it is retried after a minute
 	// Lives counts the new epochs that were started because another copy of this site was found writing under its name.
 	Lives uint64
 }
@@ -72,9 +74,10 @@ type ClientStats struct {
 // Client uploads this site's journal, both its own and relayed streams, to the parent. It uses one session per class
 // and should run on the site's leader.
 type Client struct {
-	cfg        ClientConfig
-	acks       *ackBatcher
-	busy       []atomic.Bool // whether a class has batches to send or in flight; indexed by Class.Rank, its place in priority order
+	cfg  ClientConfig
+	acks *ackBatcher
+	// whether a class has batches to send or in flight; indexed by Class.Rank, its place in priority order
+	busy       []atomic.Bool
 	rejections rejections
 	stats      struct {
 		sessions, batches, records, delivered, rewinds, failures, refused, unread, epochForks atomic.Uint64

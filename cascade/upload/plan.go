@@ -31,7 +31,9 @@ type sendPlan struct {
 // If cur has no pending entries, the entries argument becomes its pending entries. The caller read them without holding
 // s.mu, starting at requestedPosition, which was then the position of cur. firstReadPosition is later than
 // requestedPosition if unreadable records had to be skipped, and is otherwise the same.
-func (s *session) planFromCursor(cur *cursor, requestedPosition, firstReadPosition uint64, entries []*journal.Entry) (p sendPlan) {
+func (s *session) planFromCursor(
+	cur *cursor, requestedPosition, firstReadPosition uint64, entries []*journal.Entry,
+) (p sendPlan) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(cur.pending) == 0 {

@@ -196,7 +196,8 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 		// The batch was delivered if one of the parent's branches contains it, and that branch's last head (After) is
 		// also in this site's chain. Otherwise the batch's position is marked for a retry.
 		containsBatch := func(branch journal.Link) bool {
-			return branch.First <= batch.link.First && batch.link.Last <= branch.Last && stream.sharedHeads[branch.After]
+			return branch.First <= batch.link.First && batch.link.Last <= branch.Last &&
+				stream.sharedHeads[branch.After]
 		}
 		if hasReportedEnds && slices.ContainsFunc(reportedEnds, containsBatch) {
 			stream.delivered = stream.delivered.With(batch.link)

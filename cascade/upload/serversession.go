@@ -98,7 +98,8 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 		case *wire.UploadUp_Batch:
 			lastBatchNumber++
 			if body.Batch.GetNumber() != lastBatchNumber {
-				return wire.Refuse(wire.CodeMalformed, "batch.number: %d, want %d", body.Batch.GetNumber(), lastBatchNumber)
+				return wire.Refuse(wire.CodeMalformed, "batch.number: %d, want %d", body.Batch.GetNumber(),
+					lastBatchNumber)
 			}
 			in = ss.prepareBatch(body.Batch)
 			if err := ss.budget.uncommitted.Acquire(ctx, in.bytes); err != nil {

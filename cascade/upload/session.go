@@ -64,9 +64,11 @@ type session struct {
 	windowFull            bool                  // the backlog exceeds the window
 	lastBatchNumber       uint64
 	retryWaitStart        time.Time // when the wait to retry a refused stream or a skipped run began; used only by send
-	headsDue              time.Time // when to next send signed heads for the delivered records; zero if none are pending
-	replyWaitStart        time.Time // start of the reply timeout: the last reply, or a request sent while none was pending
-	backlogCursor         cursor    // ascends from the last position known to be delivered
+	// when to next send signed heads for the delivered records; zero if none are pending
+	headsDue time.Time
+	// start of the reply timeout: the last reply, or a request sent while none was pending
+	replyWaitStart time.Time
+	backlogCursor  cursor // ascends from the last position known to be delivered
 	// newestCursor sends the newest records ahead of a large backlog. It starts near the journal's end, and
 	// backlogCursor.end is set to that starting position. While backlogCursor.end is 0, newestCursor is unused.
 	newestCursor cursor

@@ -82,7 +82,9 @@ func (p *process) stop() {
 }
 
 // waitUntil polls until happened returns true. It fails if the process exits first.
-func (p *process) waitUntil(ctx context.Context, description string, interval time.Duration, happened func() bool) error {
+func (p *process) waitUntil(
+	ctx context.Context, description string, interval time.Duration, happened func() bool,
+) error {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	for !happened() {

@@ -37,10 +37,11 @@ type cost struct {
 // The contestants are a whole node (withNode), a node with the built-in detection enabled (withBuiltin), the standalone
 // command `fengsui detect` (withDetect), that command with SM3 file hashing (withSM3), and Suricata.
 func (b *bench) replay(ctx context.Context) error {
-	contestants := slices.DeleteFunc([]string{withNode, withBuiltin, withDetect, withSM3, withSuricata}, func(contestant string) bool {
-		notInstalled := contestant == withSuricata && b.suricata == nil
-		return !b.isSelected(contestant) || notInstalled
-	})
+	contestants := slices.DeleteFunc([]string{withNode, withBuiltin, withDetect, withSM3, withSuricata},
+		func(contestant string) bool {
+			notInstalled := contestant == withSuricata && b.suricata == nil
+			return !b.isSelected(contestant) || notInstalled
+		})
 	costs := map[string][]cost{}
 	for _, contestant := range contestants {
 		costs[contestant] = make([]cost, b.rounds)

@@ -45,7 +45,8 @@ func newSender(path string, maxFrames int) (*sender, error) {
 			return nil, fmt.Errorf("%s is cut off in the packet at byte %d", path, at)
 		}
 		size := int(le.Uint32(data[at+8:]))
-		if size >= ethernetBytes+8 && size <= ethernetBytes+mtuMax { // Skip frames that are too short or too long to be sent on a link.
+		// Skip frames that are too short or too long to be sent on a link.
+		if size >= ethernetBytes+8 && size <= ethernetBytes+mtuMax {
 			s.frames = append(s.frames, data[at+packetHeaderBytes:][:size])
 			s.mtu = max(s.mtu, size-ethernetBytes)
 		}
@@ -106,7 +107,8 @@ func (s *sender) send(ctx context.Context, link string, packets int, rate float6
 			}
 		}
 		frame = append(frame[:0], s.frames[i%len(s.frames)]...)
-		readdress(frame, s.pass*0x0101) // Multiplying by 0x0101 adds the pass number to each of the last two address bytes.
+		// Multiplying by 0x0101 adds the pass number to each of the last two address bytes.
+		readdress(frame, s.pass*0x0101)
 		if _, err := unix.Write(fd, frame); err != nil {
 			return sendRate{}, fmt.Errorf("send packet %d of %d bytes on %s: %w", i, len(frame), link, err)
 		}

@@ -67,7 +67,9 @@ func Make(c Content, key *gmcrypto.PrivateKey) ([]byte, error) {
 //
 // The manifest and its signature are wrapped in a skippable zstd frame, which begins with magic and the length of its
 // content. The result is therefore still a valid zstd file.
-func prependManifest(key *gmcrypto.PrivateKey, label gmcrypto.Label, archive []byte, manifestValue any) ([]byte, error) {
+func prependManifest(
+	key *gmcrypto.PrivateKey, label gmcrypto.Label, archive []byte, manifestValue any,
+) ([]byte, error) {
 	manifest, err := json.Marshal(manifestValue)
 	if err != nil {
 		return nil, fmt.Errorf("write the manifest: %w", err)

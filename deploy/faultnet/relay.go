@@ -13,10 +13,11 @@ import (
 
 // Limits of a relay.
 const (
-	packetBytesMax   = 64 << 10 // the maximum UDP payload
-	socketBytes      = 4 << 20  // kernel buffers, large enough not to drop bursts
-	conversationsMax = 256      // limit on the senders to one target; packets of further senders are dropped and counted
-	waitingMax       = 1 << 15  // packets held back at once by delays; more are dropped and counted
+	packetBytesMax = 64 << 10 // the maximum UDP payload
+	socketBytes    = 4 << 20  // kernel buffers, large enough not to drop bursts
+	// limit on the senders to one target; packets of further senders are dropped and counted
+	conversationsMax = 256
+	waitingMax       = 1 << 15 // packets held back at once by delays; more are dropped and counted
 )
 
 // Config of a Relay.
@@ -229,7 +230,12 @@ func (r *Relay) conversationFor(f *front, from netip.AddrPort) (*conversation, e
 	enlargeBuffers(upstream)
 	// Give each direction of each conversation its own random stream.
 	streamNumber := (f.index*conversationsMax + uint64(len(f.conversations))) * 2
-	c := &conversation{peer: from, upstream: upstream, up: newShaper(r.seed, streamNumber), down: newShaper(r.seed, streamNumber+1)}
+	c := &conversation{
+		peer:     from,
+		upstream: upstream,
+		up:       newShaper(r.seed, streamNumber),
+		down:     newShaper(r.seed, streamNumber+1),
+	}
 	f.conversations[from] = c
 	r.wg.Go(func() { r.relayReplies(f, c) })
 	return c, nil

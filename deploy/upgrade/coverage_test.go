@@ -89,7 +89,12 @@ func TestCoverageIsComparedDuringTrial(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				d, before, began := Dir(t.TempDir()), fullCoverage(), time.Now()
-				trial := Trial{RequestID: 1, HealthyFor: 30 * time.Second, HealthyDeadline: time.Minute, Coverage: &before}
+				trial := Trial{
+					RequestID:       1,
+					HealthyFor:      30 * time.Second,
+					HealthyDeadline: time.Minute,
+					Coverage:        &before,
+				}
 				check(t, d.Begin(trial))
 				read := func() (Coverage, error) {
 					if time.Since(began) >= trial.HealthyFor { // the program finds itself healthy in every case

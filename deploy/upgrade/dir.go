@@ -38,14 +38,16 @@ type Release struct {
 type Trial struct {
 	Release
 	// RequestID is the ID of the upgrade request that began this trial.
-	RequestID       int64          `json:"order"`
-	HealthyFor      time.Duration  `json:"settle"` // time for which the release must stay healthy
-	HealthyDeadline time.Duration  `json:"within"` // time limit for staying healthy for HealthyFor, counted from the release's start
+	RequestID  int64         `json:"order"`
+	HealthyFor time.Duration `json:"settle"` // time for which the release must stay healthy
+	// time limit for staying healthy for HealthyFor, counted from the release's start
+	HealthyDeadline time.Duration  `json:"within"`
 	HealthBefore    map[string]int `json:"before"` // severity of each health check under the previous program
 	// Starts counts how often the release has been started. A release that is interrupted too often fails its trial.
 	Starts int `json:"starts"`
 
-	Coverage *Coverage `json:"coverage,omitempty"` // the data sources and detection rules that the previous program ran; nil if unknown
+	// the data sources and detection rules that the previous program ran; nil if unknown
+	Coverage *Coverage `json:"coverage,omitempty"`
 }
 
 // State is the content of the state file. Its format must stay compatible, because the installed program reads it, and

@@ -160,7 +160,8 @@ func (d Dir) selectRelease(installed string) (State, error) {
 		return s, nil
 	}
 	if s.Trial != nil && s.Trial.Starts >= maxTrialStarts {
-		if err := d.Fail(fmt.Sprintf("was interrupted %d times before it had proved itself", maxTrialStarts)); err != nil {
+		if err := d.Fail(fmt.Sprintf("was interrupted %d times before it had proved itself",
+			maxTrialStarts)); err != nil {
 			return s, err
 		}
 	}

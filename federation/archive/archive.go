@@ -59,8 +59,9 @@ type Sealer interface {
 type Config struct {
 	Dir    string
 	Sealer Sealer
-	Source Source               // provides pieces that are missing locally; may be nil
-	Rest   func() time.Duration // returns how long to pause after building each block, to limit the load; nil means no pause
+	Source Source // provides pieces that are missing locally; may be nil
+	// returns how long to pause after building each block, to limit the load; nil means no pause
+	Rest func() time.Duration
 }
 
 // Archive is the directory of a node's segments. A segment is an immutable, encrypted file that holds a range of the

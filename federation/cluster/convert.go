@@ -185,7 +185,8 @@ func (f raftFSM) Restore(source io.ReadCloser) error {
 		if _, err := os.Stat(filepath.Join(path, convertedFile)); err != nil {
 			continue
 		}
-		if err := durable.Move(path, path+".tmp"); err != nil { // rename first, because the next start removes any ".tmp" that a crash leaves
+		// rename first, because the next start removes any ".tmp" that a crash leaves
+		if err := durable.Move(path, path+".tmp"); err != nil {
 			return err
 		}
 		if err := os.RemoveAll(path + ".tmp"); err != nil {

@@ -54,7 +54,8 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, conn net.Conn, logge
 		return fmt.Errorf("listing the snapshots in %s: %w", dir, err)
 	}
 	if len(localSnapshots) > 0 && localSnapshots[0].Index > header.Index {
-		return fmt.Errorf("its snapshot ends at entry %d, this node has one up to %d: the other is behind", header.Index,
+		return fmt.Errorf("its snapshot ends at entry %d, this node has one up to %d: the other is behind",
+			header.Index,
 			localSnapshots[0].Index)
 	}
 	_, trans := raft.NewInmemTransport("") // used only to encode addresses
@@ -154,7 +155,12 @@ func encodeSnapshotHead(m *raft.SnapshotMeta) []byte {
 
 func decodeSnapshotHead(b []byte) (*raft.SnapshotMeta, error) {
 	reader := payloadReader{b: b}
-	m := &raft.SnapshotMeta{Index: reader.u64(), Term: reader.u64(), ConfigurationIndex: reader.u64(), Size: int64(reader.u64())}
+	m := &raft.SnapshotMeta{
+		Index:              reader.u64(),
+		Term:               reader.u64(),
+		ConfigurationIndex: reader.u64(),
+		Size:               int64(reader.u64()),
+	}
 	list, err := decodeServers(reader.take(len(b) - reader.off))
 	if err := errors.Join(reader.finish(), err); err != nil {
 		return nil, err

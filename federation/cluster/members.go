@@ -62,7 +62,8 @@ func (c *Cluster) LeaderServers(ctx context.Context) (list []Server, err error) 
 		}
 		reply, err := c.callLeader(ctx, leader, opServers, nil)
 		if err != nil {
-			return fmt.Errorf("%w: %w", ErrNoLeader, err) // ErrNoLeader makes retryWithLeader repeat this harmless request
+			// ErrNoLeader makes retryWithLeader repeat this harmless request
+			return fmt.Errorf("%w: %w", ErrNoLeader, err)
 		}
 		list, err = decodeServers(reply)
 		return err

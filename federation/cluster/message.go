@@ -56,8 +56,8 @@ const (
 	opServers   operation = 5
 	// opProgress asks for the index of the last log entry that the node has applied.
 	opProgress operation = 6
-	// opStateDigest asks for the digest of the replicated state at the last mark. A mark is a log entry at which all replicas
-	// compute a digest, so that their states can be compared.
+	// opStateDigest asks for the digest of the replicated state at the last mark. A mark is a log entry at which all
+	// replicas compute a digest, so that their states can be compared.
 	opStateDigest operation = 7
 	opSnapshot    operation = 8
 )

@@ -37,7 +37,8 @@ func Refound(cfg Config, commands ...ledger.Command) (err error) {
 	if err := errors.Join(s.refound(&cfg, commands), s.close()); err != nil {
 		return fmt.Errorf("re-creating the site: %w", err)
 	}
-	// lostLogMarkerFile marks a node that has lost its log and must not vote. That no longer applies to the new cluster.
+	// lostLogMarkerFile marks a node that has lost its log and must not vote. That no longer applies to the new
+	// cluster.
 	return durable.Remove(filepath.Join(cfg.Dir, lostLogMarkerFile))
 }
 

@@ -55,7 +55,8 @@ func openFiles(cfg *Config, log *logAdapter) (_ *storage, err error) {
 			err = errors.Join(err, release())
 		}
 	}()
-	if _, err := updateReserve(cfg); err != nil { // release the reserve file if the disk is nearly full, because opening the log needs space
+	// release the reserve file if the disk is nearly full, because opening the log needs space
+	if _, err := updateReserve(cfg); err != nil {
 		cfg.Logger.Warn("the free disk space is unknown", "error", err)
 	}
 	if err := removeUnfinishedSnapshots(filepath.Join(cfg.Dir, "snapshots")); err != nil {

@@ -87,9 +87,10 @@ type commandPos struct {
 // attemptOutcome records how a command failed in an earlier attempt at the same transaction. The zero value means that
 // the command has not failed.
 type attemptOutcome struct {
-	refusal   *ledger.Refusal // if set, this is the command's final result and it is not run again; if nil, the command is run again
-	panicText string          // text of the command's last panic
-	skipAudit bool            // writing the audit record failed; apply the command without one
+	// if set, this is the command's final result and it is not run again; if nil, the command is run again
+	refusal   *ledger.Refusal
+	panicText string // text of the command's last panic
+	skipAudit bool   // writing the audit record failed; apply the command without one
 }
 
 // undoError means that a failed command has already written to the transaction. bbolt has no savepoints, so the whole

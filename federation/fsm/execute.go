@@ -82,7 +82,9 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 		followUp.ID = followUpID(e.root.ID, e.followUps)
 		var refusal *ledger.Refusal
 		err := e.reg.check(&followUp)
-		if err != nil { // The follow-up is invalid. That is a bug in the table, but it is the same on all replicas, so it is treated as a refusal and does not stop the site.
+		// The follow-up is invalid. That is a bug in the table, but it is the same on all replicas, so it is treated as
+		// a refusal and does not stop the site.
+		if err != nil {
 			refusal = &ledger.Refusal{Code: ledger.CodeUnknownKind, Text: err.Error()}
 			err = nil
 		} else {

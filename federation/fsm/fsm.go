@@ -90,7 +90,14 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, errors.Join(err, s.close()))
 	}
-	f := &FSM{path: path, reg: reg, failed: make(chan struct{}), current: s, applied: applied, marks: make(chan *Mark, 1)}
+	f := &FSM{
+		path:    path,
+		reg:     reg,
+		failed:  make(chan struct{}),
+		current: s,
+		applied: applied,
+		marks:   make(chan *Mark, 1),
+	}
 	f.watch.init()
 	f.recordAside(asideReason)
 	f.countIgnoredCheckpoint(s)

@@ -183,7 +183,8 @@ func (u *unpacker) applyItem(it item) error {
 		var b *bbolt.Bucket
 		var err error
 		if len(u.buckets) == 0 {
-			b, err = u.tx.CreateBucketIfNotExists(it.key) // openStore has already created the bucket of each registered table
+			// openStore has already created the bucket of each registered table
+			b, err = u.tx.CreateBucketIfNotExists(it.key)
 		} else {
 			b, err = u.buckets[len(u.buckets)-1].CreateBucket(it.key)
 		}

@@ -92,8 +92,9 @@ func (f *FSM) Watch(table, topic string) <-chan struct{} {
 // watchers holds the channels to close on a change, guarded by FSM.mu. Watchers of the same table and topic share a
 // channel.
 type watchers struct {
-	advanced chan struct{}            // closed and replaced whenever the applied index advances
-	changes  map[change]chan struct{} // one channel for each watched table or topic; see channelFor for the limit on topics
+	advanced chan struct{} // closed and replaced whenever the applied index advances
+	// one channel for each watched table or topic; see channelFor for the limit on topics
+	changes map[change]chan struct{}
 }
 
 func (w *watchers) init() {

@@ -54,7 +54,8 @@ type conn struct {
 	invitationVerified atomic.Bool // a self-signed peer has proved that it holds an invitation
 	failed             atomic.Bool // QUIC reported the connection closed, possibly before its context ended
 
-	promote chan struct{} // signalled when the peer asks to use this connection, which was kept as a spare (see peerConns.spare)
+	// signalled when the peer asks to use this connection, which was kept as a spare (see peerConns.spare)
+	promote chan struct{}
 
 	mu              sync.Mutex
 	controlMu       sync.Mutex // serialises control writes; taken without holding mu

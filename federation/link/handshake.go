@@ -92,7 +92,8 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 		err = &handshakeError{reason: reasonTimeout, code: codeTimeout, err: context.Cause(ctx)}
 		t.registry.remove(c)
 	}
-	if errors.Is(context.Cause(ctx), errTooManyHandshakes) && err != nil { // the limiter counted this failure when it evicted the handshake
+	// the limiter counted this failure when it evicted the handshake
+	if errors.Is(context.Cause(ctx), errTooManyHandshakes) && err != nil {
 		t.log.Debug("incoming link evicted: too many pending handshakes", "err", err)
 		return
 	}

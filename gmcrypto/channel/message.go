@@ -225,7 +225,8 @@ func readMessage(r io.Reader, want byte) ([]byte, error) {
 		maxBodyBytes = bodyBytesMax
 	}
 	if n < minBodyBytes || n > maxBodyBytes {
-		return nil, fmt.Errorf("%w: type %d with %d bytes, want %d to %d", ErrMalformed, kind, n, minBodyBytes, maxBodyBytes)
+		return nil, fmt.Errorf("%w: type %d with %d bytes, want %d to %d", ErrMalformed, kind, n, minBodyBytes,
+			maxBodyBytes)
 	}
 	m := make([]byte, frameHeaderSize+n)
 	copy(m, header[:])

@@ -100,7 +100,8 @@ func (g gmssl) server() (*Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	return encryption, signing.verify(slices.Concat(g.clientRandom, g.serverRandom, lengthPrefixed(3, encryption.x.Raw)),
+	return encryption, signing.verify(slices.Concat(g.clientRandom, g.serverRandom,
+		lengthPrefixed(3, encryption.x.Raw)),
 		signature)
 }
 
@@ -152,7 +153,8 @@ func (g gmssl) run() error {
 	g.send(typeClientKeyExchange, lengthPrefixed(2, must(encryption.key.Encrypt(secret))))
 	if asked { // over the messages, not their digest
 		g.send(typeCertificateVerify,
-			lengthPrefixed(2, must(own.Key.CertificateSigner().Sign(rand.Reader, g.rawTranscript, sm2.DefaultSM2SignerOpts))))
+			lengthPrefixed(2,
+				must(own.Key.CertificateSigner().Sign(rand.Reader, g.rawTranscript, sm2.DefaultSM2SignerOpts))))
 	}
 	client, server, err := g.deriveKeys(secret)
 	if err != nil {

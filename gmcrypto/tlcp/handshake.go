@@ -50,9 +50,10 @@ const (
 // an out-of-order message could confuse.
 type handshake struct {
 	*Conn
-	unread                     []byte    // buffered message bytes; messages need not align with records
-	transcript                 hash.Hash // hash of all handshake messages so far
-	rawTranscript              []byte    // the same messages unhashed, because some clients sign these instead of their hash
+	unread     []byte    // buffered message bytes; messages need not align with records
+	transcript hash.Hash // hash of all handshake messages so far
+	// the same messages unhashed, because some clients sign these instead of their hash
+	rawTranscript              []byte
 	clientRandom, serverRandom []byte
 	masterSecret               []byte
 }

@@ -150,7 +150,8 @@ func (h *handshake) sendServerFlight(hello *clientHello, own *Identity, cfg Serv
 		// Answer with an empty renegotiation_info extension. vector(n, content) prefixes content with its length in n
 		// bytes. From the outside in, the three vectors are the list of extensions, this extension's data, and its
 		// empty value.
-		extensions = lengthPrefixed(2, slices.Concat(uint16Bytes(extensionRenegotiation), lengthPrefixed(2, lengthPrefixed(1, nil))))
+		extensions = lengthPrefixed(2,
+			slices.Concat(uint16Bytes(extensionRenegotiation), lengthPrefixed(2, lengthPrefixed(1, nil))))
 	}
 	// The ServerHello has no session ID.
 	emptySessionID := lengthPrefixed(1, nil)

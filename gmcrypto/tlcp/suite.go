@@ -110,7 +110,8 @@ type gcm struct {
 }
 
 func (g *gcm) seal(dst []byte, seq uint64, kind recordType, plain []byte) []byte {
-	dst = binary.BigEndian.AppendUint64(dst, seq) // the explicit nonce is the sequence number, which unlike a random value cannot repeat
+	// the explicit nonce is the sequence number, which unlike a random value cannot repeat
+	dst = binary.BigEndian.AppendUint64(dst, seq)
 	return g.aead.Seal(dst, slices.Concat(g.salt, dst[len(dst)-explicitSize:]), plain,
 		additionalData(seq, kind, len(plain)))
 }

@@ -74,11 +74,12 @@ type LoadStatus struct {
 	MemoryLimit       float64 `json:"memory_limit,omitempty"` // 0: none
 	UploadedBytes     uint64  `json:"upward_bytes"`           // bytes of records sent to the parent
 	UploadWaitSeconds float64 `json:"upward_waited_seconds"`  // time that those records waited to be sent
-	ShedPayloadBytes  uint64  `json:"shed_payload_bytes"`     // payload bytes that were not inspected because they lay beyond the inspection depth
-	ShedFlows         uint64  `json:"shed_flows"`             // flows dropped from inspection
-	ShedFlowBytes     uint64  `json:"shed_flow_bytes"`        // bytes of those flows
-	TrafficMemory     int64   `json:"traffic_memory_bytes"`   // memory held for the traffic under inspection
-	TrafficMemoryMax  int64   `json:"traffic_memory_bytes_max"`
+	// payload bytes that were not inspected because they lay beyond the inspection depth
+	ShedPayloadBytes uint64 `json:"shed_payload_bytes"`
+	ShedFlows        uint64 `json:"shed_flows"`           // flows dropped from inspection
+	ShedFlowBytes    uint64 `json:"shed_flow_bytes"`      // bytes of those flows
+	TrafficMemory    int64  `json:"traffic_memory_bytes"` // memory held for the traffic under inspection
+	TrafficMemoryMax int64  `json:"traffic_memory_bytes_max"`
 	// times a flow had to release memory because the limit was reached
 	Evictions    uint64 `json:"traffic_memory_given_way"`
 	EvictedBytes uint64 `json:"traffic_memory_given_bytes"` // bytes released that way
@@ -206,8 +207,9 @@ type HealthCheck struct {
 
 // InviteRequest asks for a one-time enrolment token.
 type InviteRequest struct {
-	Purpose string `json:"purpose" enum:"site,node"` // "site" invites a child site, and "node" an additional node of this site
-	Site    string `json:"site,omitempty"`           // for a site: the site code that the child will have
+	// "site" invites a child site, and "node" an additional node of this site
+	Purpose string `json:"purpose" enum:"site,node"`
+	Site    string `json:"site,omitempty"` // for a site: the site code that the child will have
 	// Name is the display name of an invited site, or the name of an invited node. If it is empty, a node chooses its
 	// own name.
 	Name    string        `json:"name,omitempty"`
@@ -294,7 +296,8 @@ type Policy struct {
 	Digest  string         `json:"digest"`           // SM3 of the body, hex
 	Body    []byte         `json:"body,omitempty"`   // only in RoutePolicy
 	States  map[string]int `json:"states,omitempty"` // nodes by state, over the subtree
-	Sites   map[string]int `json:"sites,omitempty"`  // only in lists of policies: the number of target sites in each PolicySite state
+	// only in lists of policies: the number of target sites in each PolicySite state
+	Sites map[string]int `json:"sites,omitempty"`
 
 	Terms     PolicyTerms `json:"terms"`
 	Withdrawn bool        `json:"withdrawn,omitempty"`

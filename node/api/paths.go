@@ -124,7 +124,8 @@ const (
 	JSONValuesMax          = 250_000
 	detailBytesMax         = 2000 // the detail text of an error response, which may quote the request
 	idempotencyKeyBytesMax = 128
-	cachedResponseTTL      = 10 * time.Minute // how long a response is kept for a write that is repeated with its Idempotency-Key
+	// how long a response is kept for a write that is repeated with its Idempotency-Key
+	cachedResponseTTL      = 10 * time.Minute
 	cachedResponseBytesMax = 16 << 20
 	DefaultPageSize        = 100
 	alertIDPageMax         = 50_000

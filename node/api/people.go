@@ -143,24 +143,26 @@ type SetupOverviewSite struct {
 // Me describes the calling user and the current session. Number identifies the account, and Unit is the user's
 // organisation. The session ends at Until. Rules holds the site's rules for passwords and logins.
 type Me struct {
-	Number            uint32       `json:"number"`
-	Name              string       `json:"name"`
-	FullName          string       `json:"full,omitempty"`
-	Unit              string       `json:"unit,omitempty"`
-	Roles             []user.Role  `json:"roles"`
-	Rights            []user.Right `json:"rights"`
-	Todo              []string     `json:"todo"`   // setup steps that the user must complete first: "password", "factor" (a second factor)
-	Locked            bool         `json:"locked"` // the session is locked until a second factor is given
-	IdleMinutes       int          `json:"idle_minutes"`
-	Until             time.Time    `json:"until"`
-	Factors           []Factor     `json:"factors"`
-	RecoveryCodesLeft int          `json:"recovery_codes"` // unused recovery codes
-	LastLogin         time.Time    `json:"last_login"`
-	LastLoginFrom     string       `json:"last_from,omitempty"`
-	Site              string       `json:"site"`
-	Source            string       `json:"source,omitempty"` // who authenticates the account: ldap, oidc, or above (a site above); "" for a local password
-	ByLink            bool         `json:"by_link"`          // logged in by a LoginLink, so no old password is needed
-	Rules             user.Rules   `json:"rules"`
+	Number   uint32       `json:"number"`
+	Name     string       `json:"name"`
+	FullName string       `json:"full,omitempty"`
+	Unit     string       `json:"unit,omitempty"`
+	Roles    []user.Role  `json:"roles"`
+	Rights   []user.Right `json:"rights"`
+	// setup steps that the user must complete first: "password", "factor" (a second factor)
+	Todo              []string  `json:"todo"`
+	Locked            bool      `json:"locked"` // the session is locked until a second factor is given
+	IdleMinutes       int       `json:"idle_minutes"`
+	Until             time.Time `json:"until"`
+	Factors           []Factor  `json:"factors"`
+	RecoveryCodesLeft int       `json:"recovery_codes"` // unused recovery codes
+	LastLogin         time.Time `json:"last_login"`
+	LastLoginFrom     string    `json:"last_from,omitempty"`
+	Site              string    `json:"site"`
+	// who authenticates the account: ldap, oidc, or above (a site above); "" for a local password
+	Source string     `json:"source,omitempty"`
+	ByLink bool       `json:"by_link"` // logged in by a LoginLink, so no old password is needed
+	Rules  user.Rules `json:"rules"`
 }
 
 // Factor is a second authentication factor.
@@ -234,19 +236,20 @@ type Token struct {
 // User is an account as administrators see it. Number identifies the account, and Revision identifies its current
 // version. Until is the time at which the account expires, or zero for never.
 type User struct {
-	Number              uint32      `json:"number"`
-	Revision            uint32      `json:"revision"`
-	Name                string      `json:"name"`
-	FullName            string      `json:"full,omitempty"`
-	Unit                string      `json:"unit,omitempty"`
-	Phone               string      `json:"phone,omitempty"`
-	Roles               []user.Role `json:"roles"`
-	DirectRoles         []user.Role `json:"own_roles"` // roles assigned directly, not through a group
-	Groups              []string    `json:"groups"`
-	Source              string      `json:"source,omitempty"` // who authenticates the account: ldap, oidc, or above (a site above); "" for a local password
-	LockedForInactivity bool        `json:"unused"`           // locked because it has not been used for too long
-	Created             time.Time   `json:"made"`
-	Until               time.Time   `json:"until,omitzero"`
+	Number      uint32      `json:"number"`
+	Revision    uint32      `json:"revision"`
+	Name        string      `json:"name"`
+	FullName    string      `json:"full,omitempty"`
+	Unit        string      `json:"unit,omitempty"`
+	Phone       string      `json:"phone,omitempty"`
+	Roles       []user.Role `json:"roles"`
+	DirectRoles []user.Role `json:"own_roles"` // roles assigned directly, not through a group
+	Groups      []string    `json:"groups"`
+	// who authenticates the account: ldap, oidc, or above (a site above); "" for a local password
+	Source              string    `json:"source,omitempty"`
+	LockedForInactivity bool      `json:"unused"` // locked because it has not been used for too long
+	Created             time.Time `json:"made"`
+	Until               time.Time `json:"until,omitzero"`
 	// DisabledReason is the reason why the account is disabled, or "" if it is enabled.
 	DisabledReason string `json:"stopped,omitempty"`
 	// LockedUntil is the time at which the account's lock ends.

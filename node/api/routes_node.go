@@ -52,16 +52,17 @@ func nodeRoutes(r *Router) {
 // InputStatus reports the state and counters of one log input, such as a syslog listener. Lines, Shed, Cut, Unparsed
 // and Malformed count log lines.
 type InputStatus struct {
-	Name        string         `json:"name"`
-	Type        string         `json:"type"`
-	State       string         `json:"state"` // waiting, running, failed (retried soon), done
-	Listens     []string       `json:"listens,omitempty"`
-	Error       string         `json:"error,omitempty"`
-	Lines       uint64         `json:"lines"`
-	Bytes       uint64         `json:"bytes"`
-	Shed        uint64         `json:"shed"`      // dropped for lack of capacity
-	Cut         uint64         `json:"cut"`       // truncated because they were longer than 64 KiB
-	Unparsed    uint64         `json:"unread"`    // not recognized by any mapping pack (the parsing rules for one log format)
+	Name    string   `json:"name"`
+	Type    string   `json:"type"`
+	State   string   `json:"state"` // waiting, running, failed (retried soon), done
+	Listens []string `json:"listens,omitempty"`
+	Error   string   `json:"error,omitempty"`
+	Lines   uint64   `json:"lines"`
+	Bytes   uint64   `json:"bytes"`
+	Shed    uint64   `json:"shed"` // dropped for lack of capacity
+	Cut     uint64   `json:"cut"`  // truncated because they were longer than 64 KiB
+	// not recognized by any mapping pack (the parsing rules for one log format)
+	Unparsed    uint64         `json:"unread"`
 	Malformed   uint64         `json:"malformed"` // not valid as a log
 	SenderCount int            `json:"senders_count"`
 	Senders     []SenderStatus `json:"senders"` // the busiest senders, at most 100

@@ -175,7 +175,8 @@ func (s *setup) parse(args []string) error {
 		s.dataDir = command.DefaultDataDir
 	}
 	if home := s.env.Getenv("HOME"); s.dataDir == "" && home != "" {
-		s.dataDir = filepath.Join(cmp.Or(s.env.Getenv("XDG_DATA_HOME"), filepath.Join(home, ".local", "share")), "fengsui")
+		s.dataDir = filepath.Join(cmp.Or(s.env.Getenv("XDG_DATA_HOME"), filepath.Join(home, ".local", "share")),
+			"fengsui")
 	}
 	var err error
 	s.dataDir, err = filepath.Abs(cmp.Or(s.dataDir, "fengsui-data"))
@@ -247,7 +248,8 @@ func (s *setup) checkRunning(st api.Status) error {
 		if s.invitationDefaults["site"] == st.Site {
 			advice = fmt.Sprintf("to join a parent with it, stop the node (process %d) and run this again", st.PID)
 		}
-		return fmt.Errorf("%s holds %s/%s, which was not made by this invitation: %s", s.dataDir, st.Site, st.Node, advice)
+		return fmt.Errorf("%s holds %s/%s, which was not made by this invitation: %s", s.dataDir, st.Site, st.Node,
+			advice)
 	}
 	if s.foreground {
 		return fmt.Errorf("%s/%s runs already, as process %d: stop it first, or leave out --foreground", st.Site,
@@ -367,7 +369,12 @@ func (s *setup) defaultName() string {
 func (s *setup) initNode(ctx context.Context) error {
 	var out bytes.Buffer
 	joiningMarkerPath := filepath.Join(s.dataDir, joiningName)
-	e := command.Env{Stdin: strings.NewReader(s.invitationToken), Stdout: &out, Stderr: io.Discard, Environ: s.env.Environ}
+	e := command.Env{
+		Stdin:   strings.NewReader(s.invitationToken),
+		Stdout:  &out,
+		Stderr:  io.Discard,
+		Environ: s.env.Environ,
+	}
 	args := []string{
 		"--json",
 		"--data",

@@ -49,7 +49,8 @@ func (s *setup) fillDefaults() (err error) {
 		}
 	}
 	// Other nodes cannot connect to a wildcard address, so advertise this machine's own address instead.
-	if listen, err := netip.ParseAddrPort(v["listen"]); err == nil && listen.Addr().IsUnspecified() && v["advertise"] == "" {
+	if listen, err := netip.ParseAddrPort(v["listen"]); err == nil && listen.Addr().IsUnspecified() &&
+		v["advertise"] == "" {
 		v["advertise"] = netip.AddrPortFrom(ownAddress(), listen.Port()).String()
 	}
 	// A probe is a node that only monitors traffic, so it gets no web console.
@@ -110,7 +111,8 @@ func (s *setup) consoleURL(st api.Status) string {
 		return st.Console
 	}
 	host := ownAddress().String()
-	if names := config.Peek(filepath.Join(s.dataDir, config.FileName), config.Overrides{}).Console.Names; len(names) > 0 {
+	if names := config.Peek(filepath.Join(s.dataDir, config.FileName),
+		config.Overrides{}).Console.Names; len(names) > 0 {
 		host = names[0]
 	}
 	u.Host = net.JoinHostPort(host, u.Port())

@@ -31,7 +31,12 @@ func nodeKeys() []key[Config] {
 			field: func(c *Config) any { return &c.Site },
 			check: checkSite,
 		},
-		{path: "name", doc: "display name of the site", field: func(c *Config) any { return &c.Name }, check: checkName},
+		{
+			path:  "name",
+			doc:   "display name of the site",
+			field: func(c *Config) any { return &c.Name },
+			check: checkName,
+		},
 		{
 			path:  "node",
 			doc:   "name of this node inside its site",

@@ -38,7 +38,12 @@ func shareKeys() []key[Share] {
 			field: func(s *Share) any { return &s.Type },
 			check: oneOf("syslog", "webhook", "kafka"),
 		},
-		{path: "name", doc: "what the target is called", field: func(s *Share) any { return &s.Name }, check: checkName},
+		{
+			path:  "name",
+			doc:   "what the target is called",
+			field: func(s *Share) any { return &s.Name },
+			check: checkName,
+		},
 		{
 			path:  "to",
 			doc:   "host:port of syslog, or the URL of a webhook",
@@ -64,7 +69,12 @@ func shareKeys() []key[Share] {
 			field: func(s *Share) any { return &s.Filter },
 			check: checkNotEmpty,
 		},
-		{path: "format", doc: "json or cef", field: func(s *Share) any { return &s.Format }, check: oneOf("json", "cef")},
+		{
+			path:  "format",
+			doc:   "json or cef",
+			field: func(s *Share) any { return &s.Format },
+			check: oneOf("json", "cef"),
+		},
 		{
 			path:  "hide",
 			doc:   "fields that do not leave the site",

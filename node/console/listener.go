@@ -71,7 +71,8 @@ func (l *listener) admit(raw net.Conn) *admittedConn {
 		_ = raw.Close()
 	}
 	allowsAnyAddress := len(allowedNetworks) == 0
-	if !allowsAnyAddress && !slices.ContainsFunc(allowedNetworks, func(p netip.Prefix) bool { return p.Contains(from) }) {
+	if !allowsAnyAddress &&
+		!slices.ContainsFunc(allowedNetworks, func(p netip.Prefix) bool { return p.Contains(from) }) {
 		refuse("address")
 		return nil
 	}
@@ -143,7 +144,8 @@ func (l *listener) handshake(ctx context.Context, raw *admittedConn) (_ net.Conn
 	// crypto/tls sets the error's Conn if the client's first bytes do not look like TLS. Assume that they are plain
 	// HTTP.
 	if other, ok := errors.AsType[tls.RecordHeaderError](err); ok && other.Conn != nil {
-		_, _ = io.WriteString(raw, plainHTTPResponse) // a write error is ignored, because the handshake error is more useful
+		// a write error is ignored, because the handshake error is more useful
+		_, _ = io.WriteString(raw, plainHTTPResponse)
 	}
 	return c, err
 }

@@ -184,7 +184,8 @@ func (h *Host) FinishProposal(ctx context.Context, err error) error {
 func (h *Host) Parent() *wire.Parent {
 	// The parent is the site at which this site enrolled, unless the topology document has moved it.
 	enrolledAt := h.Enrolment()
-	if assignedParent := h.Lineage.Document().Place(h.Site).Parent.String(); assignedParent != "" && assignedParent != enrolledAt.GetSite() {
+	if assignedParent := h.Lineage.Document().Place(h.Site).Parent.String(); assignedParent != "" &&
+		assignedParent != enrolledAt.GetSite() {
 		return &wire.Parent{Site: assignedParent}
 	}
 	return enrolledAt

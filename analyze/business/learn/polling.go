@@ -76,12 +76,13 @@ type shape struct {
 
 // client is one account at one address.
 type client struct {
-	times                           []time.Time // request times in the current window
-	windows, regularWindows         int
-	period                          time.Duration
-	targets                         [2]string // the last two distinct targets (path and query), the latest first
-	acts                            int
-	targetChanges, targetReversions int // how often the target changed, and how often it changed back to the previous target
+	times                   []time.Time // request times in the current window
+	windows, regularWindows int
+	period                  time.Duration
+	targets                 [2]string // the last two distinct targets (path and query), the latest first
+	acts                    int
+	// how often the target changed, and how often it changed back to the previous target
+	targetChanges, targetReversions int
 }
 
 // pollDetector finds polling among acts. An act is one request, application action or database statement.
@@ -251,7 +252,8 @@ func (s *shape) variesOnlyInCacheBusters() bool {
 			return false
 		}
 		for p := range strings.SplitSeq(query, "&") {
-			if c.targetChanges > 1 && recordKey.MatchString(p) && !slices.Contains(strings.Split(earlierQuery, "&"), p) {
+			if c.targetChanges > 1 && recordKey.MatchString(p) &&
+				!slices.Contains(strings.Split(earlierQuery, "&"), p) {
 				return false
 			}
 		}

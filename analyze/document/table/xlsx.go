@@ -206,7 +206,8 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 			}
 			cells[i] = normalizeCell(strings.ReplaceAll(cell, "\r\n", "\n"))
 		}
-		hasOwnCells := slices.ContainsFunc(cells, isNonEmpty) // a row without them would only repeat merged cells from above
+		// a row without them would only repeat merged cells from above
+		hasOwnCells := slices.ContainsFunc(cells, isNonEmpty)
 		cells, openMerges = fillMerged(cells, rowNumber, append(openMerges, sheetInfo.merged[rowNumber]...))
 		if !hasOwnCells {
 			continue

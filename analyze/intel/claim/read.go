@@ -135,9 +135,10 @@ func Withheld(c *threat.Collection) (all []Claim) {
 
 type reader struct {
 	*threat.Collection
-	losses    *document.Losses
-	related   map[string][]threat.Object // by object id: the objects that describe that object; direct relationships come before reports
-	typeCache map[[3]string]string       // cache for Classify, since a feed repeats the same texts
+	losses *document.Losses
+	// by object id: the objects that describe that object; direct relationships come before reports
+	related   map[string][]threat.Object
+	typeCache map[[3]string]string // cache for Classify, since a feed repeats the same texts
 }
 
 // split splits a pattern at its ORs into plain values and remaining subpatterns. A plain value needs only one lookup,
@@ -243,7 +244,8 @@ func (r *reader) profile(o threat.Object) Profile {
 		p.Confidence = n
 	}
 	if o[threat.Severity] != nil {
-		p.Severity, _ = threat.ParseSeverity(o.Text(threat.Severity)) // an invalid severity yields 0 (not given), so the claims of other sources determine the severity
+		// an invalid severity yields 0 (not given), so the claims of other sources determine the severity
+		p.Severity, _ = threat.ParseSeverity(o.Text(threat.Severity))
 	}
 	for i, label := range o.Texts("labels") {
 		if i == tagsMax {

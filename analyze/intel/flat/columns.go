@@ -176,7 +176,8 @@ func (s *columnSelection) selectByKind() {
 	header := s.header
 	hasRange := hasHeading(header, startColumns) && hasHeading(header, endColumns+"|"+maskColumns)
 	hasAttacker := hasRange || slices.ContainsFunc(header, namesAttackerHost)
-	hasSourceAndDestination := hasHeading(header, "src_ip|ip-src") && hasHeading(header, "dst_ip|ip-dst") // either may be the victim
+	// either may be the victim
+	hasSourceAndDestination := hasHeading(header, "src_ip|ip-src") && hasHeading(header, "dst_ip|ip-dst")
 	var mailColumns []valueColumn
 	for _, heading := range header {
 		switch l := headingLabel(heading); {

@@ -183,7 +183,8 @@ func (l *listReader) readLine(line, rest string) {
 	}
 	text, fields, comment := splitLine(l.stripNumber(line, rest))
 	defaultLabel := l.section
-	if !isDigest(defaultLabel.kind) { // only digests take their kind from the heading, since different digests can look alike
+	// only digests take their kind from the heading, since different digests can look alike
+	if !isDigest(defaultLabel.kind) {
 		defaultLabel.kind = ""
 	}
 	// In a hosts file, the first word is an address and the rest are names.

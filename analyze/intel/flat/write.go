@@ -28,7 +28,8 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 		return err
 	}
 	for _, o := range c.Objects {
-		if slices.Contains(o.Texts("indicator_types"), "benign") { // a row has no column for this, so the value would be read back as hostile
+		// a row has no column for this, so the value would be read back as hostile
+		if slices.Contains(o.Texts("indicator_types"), "benign") {
 			continue
 		}
 		values, _ := o.Observables()

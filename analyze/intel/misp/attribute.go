@@ -110,7 +110,8 @@ func attributeOf(o threat.Object) (mispType, category, value string) {
 	}
 	// If the object is equivalent to a single observable that MISP supports, use that. MISP writes host:port as
 	// host|port.
-	if observables, exact := o.Observables(); exact && len(observables) == 1 && mispTypeByKind[observables[0].Kind].kind != "" {
+	if observables, exact := o.Observables(); exact && len(observables) == 1 &&
+		mispTypeByKind[observables[0].Kind].kind != "" {
 		t, x := mispTypeByKind[observables[0].Kind], observables[0]
 		if strings.HasSuffix(t.kind, "|port") {
 			x.Value = x.Host() + "|" + x.Value[strings.LastIndexByte(x.Value, ':')+1:]

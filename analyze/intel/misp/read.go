@@ -85,7 +85,8 @@ func (r *reader) read(n *node) {
 		org["identity_class"] = "organization"
 		stixReport["created_by_ref"] = org.ID()
 		org.SetTime("modified", stixReport.Time("modified"))
-		defer r.addIfAbsent(org) // Add the organization last. The event may contain a complete object for it, which then takes precedence.
+		// Add the organization last. The event may contain a complete object for it, which then takes precedence.
+		defer r.addIfAbsent(org)
 	}
 	r.event, r.tlp = stixReport, r.collection.TLP(stixReport)
 	for _, a := range n.All("Attribute") {
@@ -112,10 +113,13 @@ func (r *reader) read(n *node) {
 		note.Append("object_refs", stixReport.ID())
 		r.add(note)
 	}
-	if stixReport["object_refs"] == nil { // STIX requires a report to refer to at least one object. Use its author, or else the report itself.
+	// STIX requires a report to refer to at least one object. Use its author, or else the report itself.
+	if stixReport["object_refs"] == nil {
 		stixReport.Append("object_refs", cmp.Or(stixReport.Text("created_by_ref"), stixReport.ID()))
 	}
-	if stixReport["name"] != nil || n.Has("uuid") { // The response to a search may consist of attributes without an enclosing event. It has neither a name nor a UUID, and gets no report.
+	// The response to a search may consist of attributes without an enclosing event. It has neither a name nor a UUID,
+	// and gets no report.
+	if stixReport["name"] != nil || n.Has("uuid") {
 		// Make sure that the property exists. It becomes "" if the event has no name.
 		stixReport["name"] = stixReport.Text("name")
 		r.collection.Add(stixReport, r.losses)
@@ -357,7 +361,8 @@ func (r *reader) readGalaxies(parent *node) (ids []string) {
 				kind = known
 			}
 		}
-		o := threat.New(kind, galaxy+"="+name) // The ID is derived from the names, because older versions of MISP give all clusters of a galaxy the same UUID.
+		// The ID is derived from the names, because older versions of MISP give all clusters of a galaxy the same UUID.
+		o := threat.New(kind, galaxy+"="+name)
 		o["name"] = name
 		o[mispPropertyPrefix+"galaxy"] = galaxy
 		o.Set("description", n.Text("description"))

@@ -96,7 +96,9 @@ func (m *Matcher) Fits(o Observed) (fits Fits) {
 
 // Step adds an observation to a trail, and reports whether the pattern is satisfied.
 func (m *Matcher) Step(t *Trail, at time.Time, fits Fits) bool {
-	t.seen = slices.DeleteFunc(t.seen, func(s observationRecord) bool { return at.Sub(s.at).Seconds() > m.windowSeconds })
+	t.seen = slices.DeleteFunc(t.seen, func(s observationRecord) bool {
+		return at.Sub(s.at).Seconds() > m.windowSeconds
+	})
 	if len(t.seen) == maxTrailLength {
 		t.evictOne()
 	}
@@ -231,7 +233,8 @@ func (c *compiler) compileQualified(q Qualified) binder {
 	operand := c.compileObservations(q.Of)
 	// operandBits has the bits of the brackets that compiling the operand has just added.
 	operandBits := Fits(1)<<len(c.brackets) - Fits(1)<<firstBracket
-	number, _ := strconv.ParseFloat(q.Args[0].Text, 64) // the count of REPEATS or the seconds of WITHIN; unused for START
+	// the count of REPEATS or the seconds of WITHIN; unused for START
+	number, _ := strconv.ParseFloat(q.Args[0].Text, 64)
 	switch q.Op {
 	case "REPEATS":
 		if number < 1 || number > maxTrailLength {
@@ -248,7 +251,9 @@ func (c *compiler) compileQualified(q Qualified) binder {
 			// filter needs to check only the end of the window.
 			for ; unused != 0; unused &= unused - 1 {
 				from := t.seen[bits.TrailingZeros64(unused)].at
-				inWindow := t.filter(unused, func(s observationRecord) bool { return s.at.Sub(from).Seconds() <= number })
+				inWindow := t.filter(unused, func(s observationRecord) bool {
+					return s.at.Sub(from).Seconds() <= number
+				})
 				if operand(t, inWindow, then) {
 					return true
 				}
@@ -261,7 +266,9 @@ func (c *compiler) compileQualified(q Qualified) binder {
 	stop, errStop := parseTime(q.Args[1].Text)
 	c.err = cmp.Or(c.err, errStart, errStop)
 	return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
-		inInterval := t.filter(unused, func(s observationRecord) bool { return !s.at.Before(start) && s.at.Before(stop) })
+		inInterval := t.filter(unused, func(s observationRecord) bool {
+			return !s.at.Before(start) && s.at.Before(stop)
+		})
 		return operand(t, inInterval, then)
 	}
 }

@@ -11,19 +11,20 @@ import (
 
 // Rule is one YAML document: a detection, a correlation of other rules, or a filter for other rules.
 type Rule struct {
-	File       string
-	Line       int // where its document begins
-	ID, Name   string
-	Title      string
-	TitleZH    string // from the custom attribute title_zh
-	Status     string
-	Level      string // informational, low, medium, high, critical, or ""
-	Tags       []string
-	Fields     []string // fields that the rule's author wants to be shown in an alert
-	Source     Source
-	Condition  *Expr        // a detection's condition, or the condition that a filter adds
-	Window     *Correlation // how matches are correlated; set for a correlation, and for a detection that uses the legacy syntax "| count() …"
-	Filters    []string     // for a filter, the rules it narrows, by id or name; "any" for all
+	File      string
+	Line      int // where its document begins
+	ID, Name  string
+	Title     string
+	TitleZH   string // from the custom attribute title_zh
+	Status    string
+	Level     string // informational, low, medium, high, critical, or ""
+	Tags      []string
+	Fields    []string // fields that the rule's author wants to be shown in an alert
+	Source    Source
+	Condition *Expr // a detection's condition, or the condition that a filter adds
+	// how matches are correlated; set for a correlation, and for a detection that uses the legacy syntax "| count() …"
+	Window     *Correlation
+	Filters    []string // for a filter, the rules it narrows, by id or name; "any" for all
 	IsFilter   bool
 	Correlates bool // the document is a correlation and has no condition of its own
 }
@@ -77,9 +78,11 @@ type Bound struct {
 
 // Correlation combines the matches of rules within a time window.
 type Correlation struct {
-	Type       CorrelationType
-	Rules      []string                     // by id or name; empty for the legacy "| count()", which counts the rule's own matches
-	Aliases    map[string]map[string]string // Aliases[name][rule] is the field of that rule for which a name in GroupBy or Fields stands
+	Type CorrelationType
+	// by id or name; empty for the legacy "| count()", which counts the rule's own matches
+	Rules []string
+	// Aliases[name][rule] is the field of that rule for which a name in GroupBy or Fields stands
+	Aliases    map[string]map[string]string
 	GroupBy    []string
 	Fields     []string // the fields whose values are counted or summed
 	Percentile float64

@@ -25,7 +25,12 @@ func enipPDU(v *View) *enipproto.PDU {
 //
 // Like all keywords in this file, it applies in both directions (Dirs), once the message is completely parsed (Need).
 // The engine calls Get with i = 0, 1, … until Get reports that there is no further value.
-func enipNumber(names string, limit uint64, namedValues map[string]uint64, get func(p *enipproto.PDU) (uint64, bool)) Number {
+func enipNumber(
+	names string,
+	limit uint64,
+	namedValues map[string]uint64,
+	get func(p *enipproto.PDU) (uint64, bool),
+) Number {
 	return Number{
 		Names: strings.Fields(names),
 		Dirs:  Both,

@@ -220,9 +220,13 @@ func http() Protocol {
 			Need:  Need{0, httpproto.InHeaders},
 			Get:   httpResponseLine,
 		},
-		httpMessage("http.protocol", Both, httpproto.InHeaders, func(m *httpproto.Message) []byte { return m.Protocol }),
+		httpMessage("http.protocol", Both, httpproto.InHeaders, func(m *httpproto.Message) []byte {
+			return m.Protocol
+		}),
 		httpMessage("http.header", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.NormHeaders }),
-		httpMessage("http.header.raw", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.RawHeaders }),
+		httpMessage("http.header.raw", Both, httpproto.InBody, func(m *httpproto.Message) []byte {
+			return m.RawHeaders
+		}),
 		httpMessage("http.header_names", Both, httpproto.InBody, func(m *httpproto.Message) []byte {
 			return m.HeaderNames
 		}),

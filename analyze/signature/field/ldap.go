@@ -103,7 +103,9 @@ func ldapBuffers() []Buffer {
 		{
 			Names: []string{"ldap.responses.attributes"}, Dirs: ToClient, Need: After(ldapproto.Done), Multi: true,
 			Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
-				r, index := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int { return len(r.Attributes) })
+				r, index := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int {
+					return len(r.Attributes)
+				})
 				if r == nil {
 					return nil, false
 				}
@@ -162,7 +164,8 @@ func ldap() Protocol {
 				Need:  After(ldapproto.Done),
 				Max:   1<<32 - 1,
 				Words: ldapproto.Results,
-				Get: func(v *View, i int) (uint64, bool) { // i counts only the responses that have a result, so each response has one item or none
+				// i counts only the responses that have a result, so each response has one item or none
+				Get: func(v *View, i int) (uint64, bool) {
 					r, _ := ldapLocate(ldapResponses(v), i, func(r *ldapproto.Response) int {
 						if r.HasResult {
 							return 1

@@ -45,7 +45,9 @@ func ntp() Protocol {
 		Numbers: []Number{
 			number("ntp.version", nil, func(t *ntpproto.Transaction) (uint8, bool) { return t.Version, true }),
 			number("ntp.mode", modes, func(t *ntpproto.Transaction) (uint8, bool) { return t.Mode, true }),
-			number("ntp.stratum", nil, func(t *ntpproto.Transaction) (uint8, bool) { return t.Stratum, t.IsTimeMessage() }),
+			number("ntp.stratum", nil, func(t *ntpproto.Transaction) (uint8, bool) {
+				return t.Stratum, t.IsTimeMessage()
+			}),
 		},
 		Events: ntpproto.Anomalies,
 	}

@@ -127,12 +127,16 @@ func tls() Protocol {
 			tlsBuffer("tls.random", Both, tlsproto.HelloDone, tlsRandom(0, 32)),
 			tlsBuffer("tls.random_time", Both, tlsproto.HelloDone, tlsRandom(0, 4)),
 			tlsBuffer("tls.random_bytes", Both, tlsproto.HelloDone, tlsRandom(4, 32)),
-			tlsHelloText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA3Hash }, "ja3.hash", "ja3_hash"),
-			tlsHelloText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA3 }, "ja3.string", "ja3_string"),
+			tlsHelloText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA3Hash }, "ja3.hash",
+				"ja3_hash"),
+			tlsHelloText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA3 }, "ja3.string",
+				"ja3_string"),
 			tlsHelloText(ToClient, func(t *tlsproto.Transaction) string { return t.Server.JA3SHash }, "ja3s.hash"),
 			tlsHelloText(ToClient, func(t *tlsproto.Transaction) string { return t.Server.JA3S }, "ja3s.string"),
-			tlsHelloText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA4 }, "ja4.hash", "ja4_hash"),
-			tlsCertText(func(c *tlsproto.Certificate) string { return c.Subject }, "tls.cert_subject", "tls_cert_subject"),
+			tlsHelloText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA4 }, "ja4.hash",
+				"ja4_hash"),
+			tlsCertText(func(c *tlsproto.Certificate) string { return c.Subject }, "tls.cert_subject",
+				"tls_cert_subject"),
 			tlsCertText(func(c *tlsproto.Certificate) string { return c.Issuer }, "tls.cert_issuer", "tls_cert_issuer"),
 			tlsCertText(func(c *tlsproto.Certificate) string { return c.Serial }, "tls.cert_serial", "tls_cert_serial"),
 			tlsCertText(func(c *tlsproto.Certificate) string { return c.Fingerprint }, "tls.cert_fingerprint",
@@ -338,7 +342,8 @@ func tlsCertContains(name string, get func(c *tlsproto.Certificate) string) Test
 			if text == "" {
 				return nil, fmt.Errorf("text is empty")
 			}
-			if name == "tls.fingerprint" { // the stored fingerprint is lower case, but browsers and openssl print capitals
+			// the stored fingerprint is lower case, but browsers and openssl print capitals
+			if name == "tls.fingerprint" {
 				text = strings.ToLower(text)
 			}
 			return func(v *View) bool {

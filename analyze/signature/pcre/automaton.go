@@ -56,7 +56,12 @@ type automaton struct {
 }
 
 func newAutomaton(p *program) *automaton {
-	return &automaton{prog: p, stride: p.classCount + 1, byKey: map[string]int32{}, seenInRound: make([]uint32, len(p.code))}
+	return &automaton{
+		prog:        p,
+		stride:      p.classCount + 1,
+		byKey:       map[string]int32{},
+		seenInRound: make([]uint32, len(p.code)),
+	}
 }
 
 // verdict is the result of running an automaton.

@@ -237,7 +237,13 @@ func (c *compiler) repeat(n *node, next int32) int32 {
 		maxCount = spanMax
 	}
 	if s := c.asSet(sub); s != nil {
-		c.spans = append(c.spans, span{set: s, min: int32(minCount), max: int32(maxCount), form: n.form, stop: stopOf(s)})
+		c.spans = append(c.spans, span{
+			set:  s,
+			min:  int32(minCount),
+			max:  int32(maxCount),
+			form: n.form,
+			stop: stopOf(s),
+		})
 		return c.addLinear(command{op: doSpan, n: int32(len(c.spans) - 1)}, next)
 	}
 	// A possessive repeat is a greedy repeat inside an atomic group.

@@ -53,7 +53,8 @@ func (p *parser) group() (*node, error) {
 	case p.consume("("):
 		return p.conditional()
 	// (?R), (?P>name), (?&name) and (?1) are recursion, and (?C) is a callout.
-	case p.hasPrefix("R"), p.hasPrefix("P>"), p.hasPrefix("&"), p.hasPrefix("C"), p.hasMore() && p.text[p.pos] >= '0' && p.text[p.pos] <= '9':
+	case p.hasPrefix("R"), p.hasPrefix("P>"), p.hasPrefix("&"), p.hasPrefix("C"),
+		p.hasMore() && p.text[p.pos] >= '0' && p.text[p.pos] <= '9':
 		return nil, p.fail("recursion and callouts are not supported")
 	}
 	return p.flagGroup()

@@ -106,8 +106,9 @@ func (p *program) build(n *node, next uint16) uint16 {
 		p.exact = false
 		return next
 	case kindEndOrFinalLF:
-		// kindEndOrFinalLF matches at the end of the subject, or before a final line feed. If more of the expression follows,
-		// approximate it as the end of any line. Otherwise it is exactly an optional line feed and then the end.
+		// kindEndOrFinalLF matches at the end of the subject, or before a final line feed. If more of the expression
+		// follows, approximate it as the end of any line. Otherwise it is exactly an optional line feed and then the
+		// end.
 		const matchInstruction = 0 // newProgram adds opMatch first
 		if next != matchInstruction {
 			p.exact = false

@@ -17,7 +17,8 @@ import (
 // scans every pointer.
 type pass struct {
 	windowSize, stride int
-	minBytes           int // bytes that must remain at a position to examine it: windowSize, or one fewer if wildcardLast is set
+	// bytes that must remain at a position to examine it: windowSize, or one fewer if wildcardLast is set
+	minBytes int
 	// wildcardFirst is set if some window begins one byte before its pattern. wildcardLast is set if some window ends
 	// one byte after its pattern. Such an extra byte is a wildcard, which matches anything.
 	wildcardFirst, wildcardLast bool

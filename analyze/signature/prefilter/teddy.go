@@ -106,7 +106,9 @@ func newTeddy(patterns []pattern) *teddy {
 	var buckets [teddyBuckets]nibbles
 	var admitted [teddyBuckets]float64
 	total := 0.0
-	for _, n := range byLength(needles) { // Place the shortest needles first. A needle shorter than a window admits any byte past its end, so it needs a bucket of its own.
+	// Place the shortest needles first. A needle shorter than a window admits any byte past its end, so it needs a
+	// bucket of its own.
+	for _, n := range byLength(needles) {
 		lower := needles[n].lower
 		windowOffset := rarestWindow(lower)
 		t.windows[n] = newWindow(n, lower, windowOffset)
@@ -163,7 +165,9 @@ func (t *teddy) scan(data []byte, anchor, alreadyScanned int, h *Hits) {
 // scanBlocks examines the given number of blocks of view. view holds the bytes of data from viewOffset on, and may be a
 // padded copy. found has a bit for each needle that has been found and need not be compared again. scanBlocks returns
 // found with the new matches added.
-func (t *teddy) scanBlocks(view []byte, viewOffset, blocks int, data []byte, anchor, alreadyScanned int, found uint64, h *Hits) uint64 {
+func (t *teddy) scanBlocks(
+	view []byte, viewOffset, blocks int, data []byte, anchor, alreadyScanned int, found uint64, h *Hits,
+) uint64 {
 	var bucketsAt [blockSize]byte
 	for block := 0; block < blocks; block++ {
 		skipped, admitted := vector.Teddy(view[block*blockSize:], blocks-block, &t.masks, &bucketsAt)
@@ -187,7 +191,8 @@ func (t *teddy) scanBlocks(view []byte, viewOffset, blocks int, data []byte, anc
 				}
 				// The witness is four further bytes of the needle, outside its window. Checking it first avoids most
 				// full comparisons.
-				if w := &t.windows[needleIndex]; !w.checkBytesMissing(data, position) && t.matchNeedle(w, data, position, anchor, alreadyScanned, h) {
+				if w := &t.windows[needleIndex]; !w.checkBytesMissing(data, position) &&
+					t.matchNeedle(w, data, position, anchor, alreadyScanned, h) {
 					found |= 1 << needleIndex
 				}
 			}

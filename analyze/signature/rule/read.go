@@ -55,7 +55,8 @@ func (r *reader) next() bool {
 			line = strings.TrimRight(line, " \t\r\f\v")
 			isComment := joined.Len() == 0 && strings.HasPrefix(strings.TrimLeft(line, " \t"), "#")
 			// A trailing backslash has no effect in a comment, at the end of the text, or in an overlong rule.
-			isContinued := !isComment && strings.HasSuffix(line, `\`) && r.remaining != "" && joined.Len() < ruleBytesMax
+			isContinued := !isComment && strings.HasSuffix(line, `\`) && r.remaining != "" &&
+				joined.Len() < ruleBytesMax
 			if !isContinued {
 				joined.WriteString(line)
 				break
@@ -218,7 +219,12 @@ func optionEnd(s string, at int) int {
 func (r *reader) parseOption(at, semicolon int) (Option, *Problem) {
 	raw := r.logicalLine[at:semicolon]
 	name, value, hasValue := strings.Cut(raw, ":")
-	option := Option{Name: strings.ToLower(strings.TrimSpace(name)), HasValue: hasValue, Pos: r.pos(at), ValuePos: r.pos(at)}
+	option := Option{
+		Name:     strings.ToLower(strings.TrimSpace(name)),
+		HasValue: hasValue,
+		Pos:      r.pos(at),
+		ValuePos: r.pos(at),
+	}
 	if option.Name == "" {
 		return option, r.problemAt(at, "", "option without a name")
 	}

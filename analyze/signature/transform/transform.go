@@ -300,7 +300,8 @@ func decodableBase64Prefix(data []byte, mode inspect.Base64Mode) []byte {
 scan:
 	for i, c := range data {
 		switch {
-		case c >= 'A' && c <= 'Z', c >= 'a' && c <= 'z', c >= '0' && c <= '9', c == '+', c == '/', c == '=' && charCount > 0:
+		case c >= 'A' && c <= 'Z', c >= 'a' && c <= 'z', c >= '0' && c <= '9', c == '+', c == '/',
+			c == '=' && charCount > 0:
 			charCount++
 			if charCount%4 == 0 {
 				groupsEnd = i + 1

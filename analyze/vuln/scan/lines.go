@@ -25,7 +25,11 @@ var lineFormats = []struct {
 	{"masscan", regexp.MustCompile(`^Timestamp: (\d+)\s+` + grepableHostPattern), readGrepableLine},
 	{"masscan", regexp.MustCompile(`^Discovered open port (\d+)/(\w+) on (\S+)`), readDiscoveredLine},
 	{"nmap", regexp.MustCompile(`^()` + grepableHostPattern), readGrepableLine},
-	{"nuclei", regexp.MustCompile(`^(?:\[([\d :-]+)\] )?\[(\S.*?)\] \[([\w-]+)\] \[(\w+)\] (\S+) ?(.*)`), readNucleiLine},
+	{
+		"nuclei",
+		regexp.MustCompile(`^(?:\[([\d :-]+)\] )?\[(\S.*?)\] \[([\w-]+)\] \[(\w+)\] (\S+) ?(.*)`),
+		readNucleiLine,
+	},
 	{"nikto", regexp.MustCompile(`^"([^"]*)","([^"]*)","(\d+)","([^"]*)","([A-Z]*)","(.*?)","(.*)"$`), readNiktoLine},
 }
 

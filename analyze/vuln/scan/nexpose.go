@@ -81,7 +81,11 @@ func nexposeXML(r *reader, top *node) {
 		// A scan in any other state marks the report as failed.
 		r.checkFinished(state, "finished")
 	}
-	scanFields := r.fill(vuln.Finding{}, top, layout{lastSeen: "*/scans/scan/endTime", timeFormats: nexposeTimeFormats, utc: true})
+	scanFields := r.fill(vuln.Finding{}, top, layout{
+		lastSeen:    "*/scans/scan/endTime",
+		timeFormats: nexposeTimeFormats,
+		utc:         true,
+	})
 	for _, n := range top.All("*/nodes/node") {
 		host := r.fill(scanFields, n, layout{host: "address|names/name", mac: "hardware-address"})
 		host.Host.OS = strings.Join(n.First("fingerprints/os").Texts("product|version"), " ")
@@ -129,7 +133,11 @@ func nexposeSimple(r *reader, top *node) {
 			addNexposeResult(r, r.fill(location, n, layout{checkID: "id", ids: "id"}), n.Text("resultCode"))
 		}
 	}
-	scanFields := r.fill(vuln.Finding{}, top, layout{lastSeen: "*/generated", timeFormats: nexposeTimeFormats, utc: true})
+	scanFields := r.fill(vuln.Finding{}, top, layout{
+		lastSeen:    "*/generated",
+		timeFormats: nexposeTimeFormats,
+		utc:         true,
+	})
 	for _, device := range top.All("*/devices/device") {
 		host := r.fill(scanFields, device, layout{host: "address", os: "fingerprint/description"})
 		r.addHost(host.Host)

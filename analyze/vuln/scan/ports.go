@@ -109,7 +109,8 @@ func nmapScript(r *reader, base vuln.Finding, script *node) {
 func addScriptOutput(r *reader, finding vuln.Finding, output string) {
 	finding.Evidence = output
 	finding.Severity = vuln.Info
-	if finding.Check == "vulners" || finding.Check == "vulscan" || strings.Contains(finding.Evidence, "State: VULNERABLE") {
+	if finding.Check == "vulners" || finding.Check == "vulscan" ||
+		strings.Contains(finding.Evidence, "State: VULNERABLE") {
 		finding.IDs = parsePublicIDs(finding.Evidence)
 		finding.Severity = vuln.Unrated
 		finding.Status = vuln.Potential
@@ -134,6 +135,7 @@ func masscanJSON(r *reader, record *node) {
 		ports = []*node{record}
 	}
 	for _, p := range ports {
-		r.addPort(r.fill(host, p, masscanPortLayout), cmp.Or(p.Text("status|data/status"), "open")) // a record of a banner has no status, but implies an open port
+		// a record of a banner has no status, but implies an open port
+		r.addPort(r.fill(host, p, masscanPortLayout), cmp.Or(p.Text("status|data/status"), "open"))
 	}
 }

@@ -58,7 +58,8 @@ func testsslResult(r *reader, location vuln.Finding, n *node) {
 		r.markFailed(f.Title)
 		f.Severity = vuln.Info
 	}
-	if f.Severity == vuln.Info && len(f.IDs) > 0 { // an informational result lists the CVE IDs that were tested for and not found
+	// an informational result lists the CVE IDs that were tested for and not found
+	if f.Severity == vuln.Info && len(f.IDs) > 0 {
 		f.Status = vuln.Passed
 	}
 	r.add(f)

@@ -181,7 +181,11 @@ func readWPScan(r *reader, top *node) {
 		r.add(f)
 	}
 	for _, n := range top.All("version|main_theme|main_theme/parents|plugins/*|themes/*|themes/*/parents|timthumbs/*") {
-		component := r.fill(siteDefaults, n, layout{component: "slug", version: "number|version/number", url: "location"})
+		component := r.fill(siteDefaults, n, layout{
+			component: "slug",
+			version:   "number|version/number",
+			url:       "location",
+		})
 		if n.Name == "version" {
 			component.Component = "WordPress"
 		}
@@ -194,7 +198,8 @@ func readWPScan(r *reader, top *node) {
 	}
 	for _, list := range wpscanLists {
 		for _, n := range top.All(list.path) {
-			r.add(withLocation(vuln.Finding{Title: list.title, Severity: list.severity, Component: n.Name}, siteDefaults))
+			r.add(withLocation(vuln.Finding{Title: list.title, Severity: list.severity, Component: n.Name},
+				siteDefaults))
 		}
 	}
 }

@@ -293,5 +293,6 @@ func isWebShell(lowerScript string) bool {
 		return true
 	}
 	const shortScriptBytes = 200
-	return len(lowerScript) < shortScriptBytes && indexAny(lowerScript, webShellSinks) >= 0 && strings.Count(lowerScript, "$") > 2
+	return len(lowerScript) < shortScriptBytes && indexAny(lowerScript, webShellSinks) >= 0 &&
+		strings.Count(lowerScript, "$") > 2
 }

@@ -141,7 +141,8 @@ func (c *Checker) findTemplateExpression() Hit {
 			}
 			searchedTo = i + len(expression)
 			// Between <% and %>, a pair of backquotes runs a shell command.
-			if indexAny(expression, runtimeAccessMarkers) >= 0 || (d.open == "<%" && strings.Count(expression, "`") == 2) {
+			if indexAny(expression, runtimeAccessMarkers) >= 0 ||
+				(d.open == "<%" && strings.Count(expression, "`") == 2) {
 				// Scanners often inject md5(constant), and look for its digest in the response. expectedMD5 computes
 				// that digest.
 				return Hit{Form: formRuntimeAccess, At: i, Expect: expectedMD5(c.Text, s)}

@@ -500,7 +500,8 @@ func (s *shellCall) looksLikeCommandArgs(braces bool) bool {
 		return true
 	// These are "ps aux", "ip addr", and "reg query" with a registry key such as HKLM.
 	case s.name == "ps" || s.name == "ip" || s.name == "reg":
-		return word == "aux" || (word == "addr" && noWordFollows) || (word == "query" && strings.HasPrefix(afterWord, "hk"))
+		return word == "aux" || (word == "addr" && noWordFollows) ||
+			(word == "query" && strings.HasPrefix(afterWord, "hk"))
 	case strings.HasPrefix(s.name, "powershell"):
 		return word == "iex" || strings.Contains(word, "-") || strings.Contains(word, "(")
 	}

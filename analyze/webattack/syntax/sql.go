@@ -17,8 +17,10 @@ var (
 	formCondition    = Form{"an added SQL condition", "附加的 SQL 条件"}
 	formOrder        = Form{"a probe for the number of columns", "探测列数的子句"}
 	formCutOff       = Form{"a quote and a comment that cuts off the statement", "用引号和注释截断语句"}
-	formStatement    = Form{"a whole SQL statement about the database server or its passwords", "查询数据库服务器信息或口令的完整 SQL 语句"}
-	formLoneQuote    = Form{"an unmatched quote", "未闭合的引号"}
+	formStatement    = Form{
+		"a whole SQL statement about the database server or its passwords", "查询数据库服务器信息或口令的完整 SQL 语句",
+	}
+	formLoneQuote = Form{"an unmatched quote", "未闭合的引号"}
 )
 
 // checkSQL looks for SQL injection. It parses the value in each context where an application may have inserted it:
@@ -123,7 +125,8 @@ func (c *Checker) classifyUnquoted(p *sqlParser, firstKind byte, firstText strin
 	switch {
 	case h.found():
 		// A user may search for a lone function call, or for a phrase that begins with "union".
-		h.Doubtful = isNameIn(c.Name, freeTextParams) && firstKind == tokenWord && (isSingleOperand || firstText == "union")
+		h.Doubtful = isNameIn(c.Name, freeTextParams) && firstKind == tokenWord &&
+			(isSingleOperand || firstText == "union")
 	case features.hasAny(featureSubquery) && (numericContext || firstKind == '(' || (hasCall && hasCompare)):
 		h.Form = formSubquery
 	// Server information counts after a numeric start, inside a comparison, or as a system variable next to a call.
@@ -131,7 +134,8 @@ func (c *Checker) classifyUnquoted(p *sqlParser, firstKind byte, firstText strin
 		hasServerInfo && hasCompare && (hasCall || hasLogic),
 		hasServerInfo && hasCall && strings.Contains(c.lower, "@@"):
 		h.Form = formCondition
-	case strings.HasPrefix(c.lower, "1=1 and"): // This is not an attack: clients of map servers begin their filters this way.
+	case strings.HasPrefix(c.lower, "1=1 and"):
+		// This is not an attack: clients of map servers begin their filters this way.
 	// A logical operator counts together with a comparison, a call, a truncating comment or a Boolean constant.
 	case numericContext && hasLogic &&
 		(hasCompare || hasCall || c.endsInTruncatingComment(p) || containsAny(c.lower, " true", " false")):
@@ -145,7 +149,11 @@ func (c *Checker) classifyUnquoted(p *sqlParser, firstKind byte, firstText strin
 // checkQuotedSQL parses the text after the quote at the given index, as if that quote closed the application's string.
 func (c *Checker) checkQuotedSQL(quoteAt int) Hit {
 	// The closed string is the first operand. It is a constant, and so the text is more than bare words.
-	p := sqlParser{sqlLexer: sqlLexer{s: c.lower, pos: quoteAt + 1}, lastWasConstant: true, features: featureBeyondWords}
+	p := sqlParser{
+		sqlLexer:        sqlLexer{s: c.lower, pos: quoteAt + 1},
+		lastWasConstant: true,
+		features:        featureBeyondWords,
+	}
 	p.next()
 	// Handle an operand that follows the quote without an operator. That happens when a plus sign between them was
 	// URL-decoded to a space. Such an operand counts only if it has a subquery or an abusable function, which is one

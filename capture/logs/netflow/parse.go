@@ -74,7 +74,11 @@ func (c exporterClock) timeAt(uptime uint32) time.Time {
 
 // withBootTime returns the clock of a device that started at boot.
 func (c exporterClock) withBootTime(boot time.Time) exporterClock {
-	return exporterClock{exportTime: c.exportTime, uptime: uint32(c.exportTime.Sub(boot).Milliseconds()), hasUptime: true}
+	return exporterClock{
+		exportTime: c.exportTime,
+		uptime:     uint32(c.exportTime.Sub(boot).Milliseconds()),
+		hasUptime:  true,
+	}
 }
 
 // unixMillis converts an exporter's count of milliseconds since 1970 to a time. It drops the top two bits, so that the

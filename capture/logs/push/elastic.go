@@ -25,7 +25,8 @@ func serveClientProbe(w http.ResponseWriter, r *http.Request) bool {
 	response := ""
 	switch urlPath := path.Clean("/" + r.URL.Path); {
 	// Acknowledge setup requests, and a PUT to /INDEX, which creates an index.
-	case isSetupPath(urlPath), r.Method == http.MethodPut && strings.Count(urlPath, "/") == 1 && isIndexName(urlPath[1:]):
+	case isSetupPath(urlPath),
+		r.Method == http.MethodPut && strings.Count(urlPath, "/") == 1 && isIndexName(urlPath[1:]):
 		response = `{"acknowledged":true}`
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
 		return false

@@ -140,7 +140,9 @@ func labelsFromJSON(v *fastjson.Value) (out labelSet) {
 
 // forEachProtoField calls f for each field of a protobuf message. f receives the field number and two values, of which
 // at most one is set: the bytes of a length-delimited field, and the number of a varint field.
-func forEachProtoField(b []byte, f func(fieldNumber protowire.Number, bytesValue []byte, varintValue uint64) error) error {
+func forEachProtoField(
+	b []byte, f func(fieldNumber protowire.Number, bytesValue []byte, varintValue uint64) error,
+) error {
 	for len(b) > 0 {
 		fieldNumber, wireType, size := protowire.ConsumeTag(b)
 		if size < 0 {

@@ -88,7 +88,10 @@ func (re *request) writeAndCommit() error {
 	var stagedEvent event.Event
 	for i := range re.staged.events.Len() {
 		re.staged.events.Event(i, &stagedEvent)
-		if err := out.Event(re.sender, func(e *event.Event) error { *e = *stagedEvent.Clone(); return nil }); err != nil {
+		if err := out.Event(re.sender, func(e *event.Event) error {
+			*e = *stagedEvent.Clone()
+			return nil
+		}); err != nil {
 			return err
 		}
 	}
@@ -138,7 +141,8 @@ func (f *retryFilter) begin(attempt *storeAttempt) (isRetry bool, err error) {
 		return !earlier.storedAt.IsZero() && time.Since(earlier.storedAt) > retryEntryTTL
 	})
 	for i, earlier := range f.attempts {
-		sameRequest := earlier.bodyHash == attempt.bodyHash && earlier.size == attempt.size && earlier.from == attempt.from
+		sameRequest := earlier.bodyHash == attempt.bodyHash && earlier.size == attempt.size &&
+			earlier.from == attempt.from
 		if !sameRequest {
 			continue
 		}

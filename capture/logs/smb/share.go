@@ -75,7 +75,8 @@ func (c *Config) mount(ctx context.Context, conn net.Conn, password string) (*sm
 // List implements tail.Place. It stats each file, because the size in the directory entry is stale while Windows writes
 // the file.
 func (s *share) List() (out []tail.Entry, err error) {
-	if _, err := s.files.Stat(""); err != nil { // check the connection first, because Glob treats a broken one as an empty directory
+	// check the connection first, because Glob treats a broken one as an empty directory
+	if _, err := s.files.Stat(""); err != nil {
 		return nil, fmt.Errorf("list files: %w", err)
 	}
 	for _, pattern := range s.paths {

@@ -16,8 +16,9 @@ import (
 
 // Traps is an input that receives traps.
 type Traps struct {
-	Listen  string
-	Secrets string // path of a file with communities and SNMPv3 users; if empty, any community is accepted, and no SNMPv3
+	Listen string
+	// path of a file with communities and SNMPv3 users; if empty, any community is accepted, and no SNMPv3
+	Secrets string
 }
 
 // NewTraps returns the default configuration.

@@ -83,7 +83,8 @@ func (f *followedFile) content(part *filePart) io.ReaderAt {
 		return f.file
 	}
 	if part.unpacked == nil {
-		part.unpacked = io.NewSectionReader(&memberReader{file: f.file, size: f.Size, index: part.memberIndex}, 0, part.size)
+		part.unpacked = io.NewSectionReader(&memberReader{file: f.file, size: f.Size, index: part.memberIndex}, 0,
+			part.size)
 	}
 	return part.unpacked
 }

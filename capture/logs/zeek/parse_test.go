@@ -70,7 +70,10 @@ func FuzzRead(f *testing.F) {
 	f.Add([]byte(`{"ts":1,"a":[1,2],"id_orig_h":"x"}`))
 	f.Add([]byte("#separator \\x\n#fields\ta\nb"))
 	f.Fuzz(func(_ *testing.T, text []byte) {
-		r := &reader{columnsByFile: map[string]*columns{}, readHeader: func(string) ([]byte, error) { return text, nil }}
+		r := &reader{
+			columnsByFile: map[string]*columns{},
+			readHeader:    func(string) ([]byte, error) { return text, nil },
+		}
 		for line := range strings.SplitSeq(string(text), "\n") {
 			var e event.Event
 			e.Reset("zeek", time.Time{})

@@ -28,7 +28,8 @@ func ignoredSegmentScripts() []script {
 	altered := func(s seg, change func(s *seg)) seg { change(&s); return s }
 	return []script{
 		afterFirstHalf("stamp-ack-ahead", true, seg{offset: 9, timestampDelta: future, ackDelta: 1000}, rest),
-		afterFirstHalf("stamp-ack-ahead-data", true, seg{offset: 9, data: "x", timestampDelta: future, ackDelta: 1000}, rest),
+		afterFirstHalf("stamp-ack-ahead-data", true, seg{offset: 9, data: "x", timestampDelta: future, ackDelta: 1000},
+			rest),
 		afterFirstHalf("stamp-ack-behind", true, seg{offset: 9, timestampDelta: future, ackDelta: -200_000}, rest),
 		afterFirstHalf("stamp-ack-behind-decoy", true, seg{offset: 9, timestampDelta: future, ackDelta: -200_000},
 			seg{offset: 9, data: Harmless[9:]}, altered(rest, func(s *seg) { s.timestampDelta = future })),
@@ -38,6 +39,7 @@ func ignoredSegmentScripts() []script {
 		afterFirstHalf("urgent-ttl", false, altered(urgent, func(s *seg) { s.ttl = 2 }), rest),
 		afterFirstHalf("urgent-checksum-ip", false, altered(urgent, func(s *seg) { s.badIPChecksum = true }), rest),
 		afterFirstHalf("fin-ack-ahead", false, seg{offset: 9, flags: packet.FIN | packet.ACK, ackDelta: 1000}, rest),
-		afterFirstHalf("fin-ack-behind", false, seg{offset: 9, flags: packet.FIN | packet.ACK, ackDelta: -200_000}, rest),
+		afterFirstHalf("fin-ack-behind", false, seg{offset: 9, flags: packet.FIN | packet.ACK, ackDelta: -200_000},
+			rest),
 	}
 }

@@ -112,7 +112,8 @@ func (sb *sessionBuilder) ipPacket(dir packet.Direction, s seg) []byte {
 	if sb.useTimestamps && !s.noTS {
 		sb.tcpTimestamp++
 		// Add two NOPs and a timestamp option, whose echo field is zero.
-		t.Options = append([]byte{1, 1, 8, 10}, binary.BigEndian.AppendUint32(nil, sb.tcpTimestamp+uint32(s.timestampDelta))...)
+		t.Options = append([]byte{1, 1, 8, 10},
+			binary.BigEndian.AppendUint32(nil, sb.tcpTimestamp+uint32(s.timestampDelta))...)
 		t.Options = append(binary.BigEndian.AppendUint32(t.Options, 0), s.opts...)
 	}
 	b := t.Segment(src.Addr(), dst.Addr(), []byte(s.data))

@@ -285,7 +285,10 @@ func portReuseScripts() []script {
 	}{
 		{"fin", func(sb *sessionBuilder) { sb.close() }},
 		{"half", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: sb.nextOffset[0], flags: fin | ack}) }},
-		{"half-server", func(sb *sessionBuilder) { sb.send(toClient, seg{offset: sb.nextOffset[1], flags: fin | ack}) }},
+		{
+			"half-server",
+			func(sb *sessionBuilder) { sb.send(toClient, seg{offset: sb.nextOffset[1], flags: fin | ack}) },
+		},
 		{"none", func(*sessionBuilder) {}},
 		{"rst", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: sb.nextOffset[0], flags: rst}) }},
 		{"rst-server", func(sb *sessionBuilder) { sb.send(toClient, seg{offset: sb.nextOffset[1], flags: rst | ack}) }},
@@ -309,15 +312,16 @@ func portReuseScripts() []script {
 			}})
 		}
 		for _, seconds := range []time.Duration{30, 120, 700, 4000} {
-			list = append(list, script{fmt.Sprintf("reuse-%s-after-%ds", ending.name, seconds), func(sb *sessionBuilder) {
-				sb.handshake()
-				sb.sendRequest(Harmless)
-				sb.sendResponse()
-				ending.run(sb)
-				sb.wait(seconds * time.Second)
-				sb.reconnect(900_000)
-				sb.exchange(Attack)
-			}})
+			list = append(list,
+				script{fmt.Sprintf("reuse-%s-after-%ds", ending.name, seconds), func(sb *sessionBuilder) {
+					sb.handshake()
+					sb.sendRequest(Harmless)
+					sb.sendResponse()
+					ending.run(sb)
+					sb.wait(seconds * time.Second)
+					sb.reconnect(900_000)
+					sb.exchange(Attack)
+				}})
 		}
 	}
 	// In this case the server has forgotten the first connection.

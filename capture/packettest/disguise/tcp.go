@@ -33,7 +33,8 @@ func segmentationScripts() []script {
 	var list []script
 	for _, order := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
 		list = append(list,
-			segmentScript(fmt.Sprintf("order-%d%d%d", order[0], order[1], order[2]), thirds[order[0]], thirds[order[1]], thirds[order[2]]))
+			segmentScript(fmt.Sprintf("order-%d%d%d", order[0], order[1], order[2]), thirds[order[0]],
+				thirds[order[1]], thirds[order[2]]))
 	}
 	for _, n := range []int{1, 2, 3, 7} {
 		list = append(list, requestScript(fmt.Sprintf("tiny-%d", n), func(sb *sessionBuilder) {
@@ -252,7 +253,8 @@ func urgentDataScripts() []script {
 		segmentScript("urgent-second-segment", attackPart(0, 9), urgentSegment(9, "X"+Attack[9:], 1)),
 		segmentScript("urgent-end-of-first", urgentSegment(0, Attack[:9]+"X", 10), seg{offset: 10, data: Attack[9:]}),
 		segmentScript("urgent-pointer-ahead", urgentSegment(0, Attack[:9], 10), seg{offset: 9, data: "X" + Attack[9:]}),
-		segmentScript("urgent-pointer-ahead-flag-again", urgentSegment(0, Attack[:9], 10), urgentSegment(9, "X"+Attack[9:], 1)),
+		segmentScript("urgent-pointer-ahead-flag-again", urgentSegment(0, Attack[:9], 10),
+			urgentSegment(9, "X"+Attack[9:], 1)),
 		segmentScript("urgent-two", urgentSegment(0, Attack[:9]+"X", 10), urgentSegment(10, Attack[9:12]+"Y", 4),
 			seg{offset: 14, data: Attack[12:]}),
 		segmentScript("urgent-out-of-order", seg{offset: 10, data: Attack[9:]}, urgentSegment(0, Attack[:9]+"X", 10)),
@@ -269,7 +271,8 @@ func urgentDataScripts() []script {
 	}
 	return append(list, // below, a byte of the attack is marked urgent, and then a second urgent pointer arrives
 		segmentScript("urgent-two-at-once", urgentSegment(0, Attack[:20], 10), urgentSegment(20, "X"+Attack[20:], 1)),
-		segmentScript("urgent-two-behind-hole", urgentSegment(8, Attack[8:20], 2), urgentSegment(20, "X"+Attack[20:], 1), attackPart(0, 8)))
+		segmentScript("urgent-two-behind-hole", urgentSegment(8, Attack[8:20], 2),
+			urgentSegment(20, "X"+Attack[20:], 1), attackPart(0, 8)))
 }
 
 // combinedScripts returns cases that use two techniques at once.

@@ -35,7 +35,11 @@ func newGenerator(seed uint64) *generator {
 	var key [32]byte
 	binary.LittleEndian.PutUint64(key[:], seed)
 	r := rand.New(rand.NewPCG(seed, 0))
-	return &generator{random: r, byteSource: rand.NewChaCha8(key), sitePopularity: rand.NewZipf(r, 1.1, 5, websiteCount-1)}
+	return &generator{
+		random:         r,
+		byteSource:     rand.NewChaCha8(key),
+		sitePopularity: rand.NewZipf(r, 1.1, 5, websiteCount-1),
+	}
 }
 
 // session returns the frames of the next session, in order.

@@ -46,7 +46,8 @@ func (l *lexer) skipBlank() {
 		switch c := rest[0]; {
 		case c <= ' ':
 			l.pos++
-			// "#" begins a comment only before white space. Otherwise it may begin a name, such as #temp in Transact-SQL.
+			// "#" begins a comment only before white space. Otherwise it may begin a name, such as #temp in
+			// Transact-SQL.
 		case bytes.HasPrefix(rest, []byte("--")), c == '#' && (len(rest) == 1 || rest[1] <= ' '):
 			n := bytes.IndexByte(rest, '\n')
 			if n < 0 {
@@ -54,7 +55,8 @@ func (l *lexer) skipBlank() {
 			}
 			l.pos += n
 		case bytes.HasPrefix(rest, []byte("/*")):
-			if len(rest) > 2 && rest[2] == '!' { // MySQL executes /*! */, so skip only the marker and its version number
+			// MySQL executes /*! */, so skip only the marker and its version number
+			if len(rest) > 2 && rest[2] == '!' {
 				l.pos += 3
 				for l.pos < len(l.text) && l.text[l.pos] >= '0' && l.text[l.pos] <= '9' {
 					l.pos++

@@ -66,7 +66,12 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 		call.HasObject = call.Object != UUID{}
 		version := order.Uint32(b[60:])
 		call.Interfaces = []Interface{
-			{UUID: readUUID(b[24:], littleEndian), Major: uint16(version), Minor: uint16(version >> 16), Result: Accepted},
+			{
+				UUID:   readUUID(b[24:], littleEndian),
+				Major:  uint16(version),
+				Minor:  uint16(version >> 16),
+				Result: Accepted,
+			},
 		}
 		// The call begins with a response, so its request was not captured. Mark the request side as ended.
 		if dir == flow.ToClient {

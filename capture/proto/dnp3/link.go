@@ -51,7 +51,8 @@ func frameSize(b []byte) int {
 
 // hasValidHeaderCRC reports whether the checksum of a frame's header is correct.
 func hasValidHeaderCRC(b []byte) bool {
-	return len(b) >= linkHeaderBytes && checksum(b[:linkHeaderBytes-2]) == binary.LittleEndian.Uint16(b[linkHeaderBytes-2:])
+	return len(b) >= linkHeaderBytes &&
+		checksum(b[:linkHeaderBytes-2]) == binary.LittleEndian.Uint16(b[linkHeaderBytes-2:])
 }
 
 // appendUserData appends the user data of a complete frame to to, without its checksums. valid is false if any checksum

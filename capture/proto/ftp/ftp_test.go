@@ -139,7 +139,8 @@ func TestDataParser(t *testing.T) {
 	d.Feed(flow.ToServer, []byte(strings.Repeat("x", 5000)))
 	d.Gap(flow.ToServer, 10)
 	d.End()
-	if x := d.Live.List[0].(*DataTransaction); len(x.Listing) != maxListingBytes || x.Bytes != 5010 || x.Files(0) != nil {
+	if x := d.Live.List[0].(*DataTransaction); len(x.Listing) != maxListingBytes || x.Bytes != 5010 ||
+		x.Files(0) != nil {
 		t.Errorf("%d bytes of listing, %d in all", len(x.Listing), x.Bytes)
 	}
 	d = prototest.New(NewData(&Transfer{Command: "STOR"}))

@@ -71,7 +71,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 // parseCommand begins a transaction from a line of the client.
 func (p *Parser) parseCommand(c *proto.Context, l line.Line) {
-	b := bytes.TrimLeft(l.Text, "\xff\xf4\xf2 ") // strip the Telnet interrupt sequence that precedes ABOR (RFC 959 4.1.3)
+	// strip the Telnet interrupt sequence that precedes ABOR (RFC 959 4.1.3)
+	b := bytes.TrimLeft(l.Text, "\xff\xf4\xf2 ")
 	if len(b) == 0 {
 		return
 	}

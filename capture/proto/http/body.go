@@ -22,8 +22,9 @@ type body struct {
 	numDecoders int
 	sinks       [codingsMax]coding.Sink // where the output of each decoder goes
 	file        *file.File              // set if the whole body is extracted as a file
-	form        *form                   // parser of a multipart request body, which extracts the uploaded files; may be nil
-	undecodable bool                    // the body is encoded and has a gap, so the rest of it is discarded
+	// parser of a multipart request body, which extracts the uploaded files; may be nil
+	form        *form
+	undecodable bool // the body is encoded and has a gap, so the rest of it is discarded
 
 	account        *budget.Account
 	accountedBytes int // decoder memory currently charged to account

@@ -27,13 +27,14 @@ const (
 // form parses a multipart body incrementally (RFC 7578). Parts with a file name become files. Like servers, it accepts
 // multipart types other than form-data too.
 type form struct {
-	body          *body
-	boundary      []byte // with the leading "--"
-	stage         formStage
-	carry         []byte // bytes that may belong to an incomplete boundary or header
-	file          *file.File
-	awaitingData  bool // the part has a file name but no byte yet
-	pastPartStart bool // bytes of this part or of the preamble have been consumed, so a boundary must now follow a line end
+	body         *body
+	boundary     []byte // with the leading "--"
+	stage        formStage
+	carry        []byte // bytes that may belong to an incomplete boundary or header
+	file         *file.File
+	awaitingData bool // the part has a file name but no byte yet
+	// bytes of this part or of the preamble have been consumed, so a boundary must now follow a line end
+	pastPartStart bool
 }
 
 const multipart = "multipart/"

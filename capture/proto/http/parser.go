@@ -11,18 +11,20 @@ import (
 type stage uint8
 
 const (
-	atStart              stage = iota // before a start line
-	atHeaders                         // before the end of the header block
-	inSizedBody                       // in a body of known length
-	inBodyUntilClose                  // in a body that ends with the connection
-	atChunk                           // before a chunk-size line
-	atData                            // in a chunk
-	atDataEnd                         // before the line end that follows a chunk
-	atTrailer                         // before the end of the trailer
-	atLost                            // after a gap, searching for a start line
-	afterBareRequestLine              // after a request line without a protocol; the next bytes decide whether headers follow
-	afterMessage                      // directly after a message; either the next message follows, or more body than was declared
-	atHeadlessBody                    // in a body without a header, until something resembling a response arrives
+	atStart          stage = iota // before a start line
+	atHeaders                     // before the end of the header block
+	inSizedBody                   // in a body of known length
+	inBodyUntilClose              // in a body that ends with the connection
+	atChunk                       // before a chunk-size line
+	atData                        // in a chunk
+	atDataEnd                     // before the line end that follows a chunk
+	atTrailer                     // before the end of the trailer
+	atLost                        // after a gap, searching for a start line
+	// after a request line without a protocol; the next bytes decide whether headers follow
+	afterBareRequestLine
+	// directly after a message; either the next message follows, or more body than was declared
+	afterMessage
+	atHeadlessBody // in a body without a header, until something resembling a response arrives
 )
 
 // directionState is the parser's state for one direction.

@@ -7,9 +7,9 @@ import (
 	"fengsui/capture/proto"
 )
 
-// readTrailing handles bytes that directly follow a message (the stage afterMessage). It also handles a body that arrived
-// without any header. Unless the bytes start a new message, they are treated as more body than was declared, as clients
-// and lenient servers do.
+// readTrailing handles bytes that directly follow a message (the stage afterMessage). It also handles a body that
+// arrived without any header. Unless the bytes start a new message, they are treated as more body than was declared, as
+// clients and lenient servers do.
 func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	side := &p.sides[dir]
 	if side.stage == afterMessage {

@@ -79,7 +79,8 @@ func decodePath(dst, b []byte, anomaly func(string)) []byte {
 			}
 			continue
 		}
-		if i+5 < len(b) && (b[i+1] == 'u' || b[i+1] == 'U') { // IIS accepts %uXXXX, and maps the character to one byte (see foldPathChars)
+		// IIS accepts %uXXXX, and maps the character to one byte (see foldPathChars)
+		if i+5 < len(b) && (b[i+1] == 'u' || b[i+1] == 'U') {
 			hi, ok1 := hexByte(b, i+2)
 			lo, ok2 := hexByte(b, i+4)
 			if ok1 && ok2 {

@@ -162,7 +162,8 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 		p.readHeadersFrame(c, dir, s, kind, flags, b)
 		return
 	case FramePriority:
-		h.highestStreamID = previousHighestID // undo any increase by p.stream: PRIORITY may name a stream that opens later, or never
+		// undo any increase by p.stream: PRIORITY may name a stream that opens later, or never
+		h.highestStreamID = previousHighestID
 		if len(b) == 5 {
 			f.Priorities = appendBounded(f.Priorities, b[4]) // the weight
 		} else {

@@ -119,7 +119,8 @@ func (t *Transaction) checkTransform(a Attribute) {
 			t.Anomaly("weak_crypto_prf")
 		}
 	case "alg_auth":
-		if a.Value >= 1 && a.Value <= 7 && a.Value != 5 { // 1–4, 6 and 7 are based on MD5, SHA-1, DES or KPDK; 5 is AES-XCBC, which is not weak
+		// 1–4, 6 and 7 are based on MD5, SHA-1, DES or KPDK; 5 is AES-XCBC, which is not weak
+		if a.Value >= 1 && a.Value <= 7 && a.Value != 5 {
 			t.Anomaly("weak_crypto_auth")
 		}
 	case "alg_dh":

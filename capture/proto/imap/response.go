@@ -84,7 +84,8 @@ func (p *Parser) expectLiteral(t *Transaction, beforeLiteral []byte, literalLen 
 // "BODY[HEADER]" or "RFC822". b is the text up to the item's literal.
 func isMail(b []byte) bool {
 	b = bytes.TrimRight(b, " ")
-	if i := bytes.LastIndexByte(b, '<'); i > 0 && len(b) > 0 && b[len(b)-1] == '>' { // a partial fetch; only one from offset 0 counts
+	// a partial fetch; only one from offset 0 counts
+	if i := bytes.LastIndexByte(b, '<'); i > 0 && len(b) > 0 && b[len(b)-1] == '>' {
 		if string(b[i:]) != "<0>" {
 			return false
 		}

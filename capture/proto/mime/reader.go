@@ -23,9 +23,10 @@ type Options struct {
 type readerState uint8
 
 const (
-	inHeader     readerState = iota // before the blank line of a header
-	inBody                          // in the content of a part
-	outsideParts                    // in a multipart, before the first delimiter or after the last; this text is ignored
+	inHeader readerState = iota // before the blank line of a header
+	inBody                      // in the content of a part
+	// in a multipart, before the first delimiter or after the last; this text is ignored
+	outsideParts
 )
 
 // coding is a content transfer encoding.
@@ -325,7 +326,8 @@ func (r *Reader) readContent(b, lineEnding []byte, startsLine bool) {
 			r.opts.Anomaly("mime_invalid_qp")
 		}
 		r.heldLineEnding = r.heldLineEnding[:0]
-		if len(lineEnding) > 0 && bytes.HasSuffix(decoded, lineEnding) { // hold the ending back; a soft line break has left none in the output
+		// hold the ending back; a soft line break has left none in the output
+		if len(lineEnding) > 0 && bytes.HasSuffix(decoded, lineEnding) {
 			r.heldLineEnding = append(r.heldLineEnding, lineEnding...)
 			decoded = decoded[:len(decoded)-len(lineEnding)]
 		}

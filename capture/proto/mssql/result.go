@@ -168,7 +168,8 @@ func (re *result) parseColumns(r *wire.Reader) (list []column, ok bool) {
 		if !known {
 			return nil, false
 		}
-		if c.encoding == textPointer { // a text or image column is followed by its table's name, which has several parts from TDS 7.2 on
+		// a text or image column is followed by its table's name, which has several parts from TDS 7.2 on
+		if c.encoding == textPointer {
 			parts := 1
 			if re.tds72 {
 				parts = int(r.U8())
@@ -211,7 +212,8 @@ func (re *result) parseSizedToken(tok uint8, b []byte) {
 		re.loginAccepted = true
 		// The first byte of the version has the major and minor version in its two halves, so 0x72 is 7.2.
 		re.tds72 = tdsVersion[0] >= 0x72 && tdsVersion[0] < 0x80
-		re.server = string(trimNULs(productName)) + " " + strconv.Itoa(int(productVersion[0])) + "." + strconv.Itoa(int(productVersion[1])) +
+		re.server = string(trimNULs(productName)) + " " + strconv.Itoa(int(productVersion[0])) +
+			"." + strconv.Itoa(int(productVersion[1])) +
 			"." + strconv.Itoa(int(binary.BigEndian.Uint16(productVersion[2:])))
 	case tokEnvironment:
 		if r.U8() == envChangeDatabase {

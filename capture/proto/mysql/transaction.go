@@ -61,8 +61,8 @@ func commandName(c uint8) string {
 	return "COMMAND_" + strconv.Itoa(int(c))
 }
 
-// keepRowText keeps a formatted result row in t.Lines for rules to match, up to rowsMax bytes in total. Each row is charged
-// 16 bytes of overhead besides its length.
+// keepRowText keeps a formatted result row in t.Lines for rules to match, up to rowsMax bytes in total. Each row is
+// charged 16 bytes of overhead besides its length.
 func (t *Transaction) keepRowText(b []byte) {
 	if t.lineBytes+len(b) <= rowsMax {
 		t.Lines = append(t.Lines, b)

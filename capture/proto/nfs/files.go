@@ -124,7 +124,9 @@ func (p *Parser) closeTransfer(handle []byte, dir flow.Direction) {
 // writeFileData writes one piece of a file at fileOffset. The piece has dataLen bytes, and begins at index dataStart of
 // the message in r. writeFileData returns false if the piece extends beyond the buffered bytes; the rest is then
 // streamed as it arrives.
-func (p *Parser) writeFileData(dir flow.Direction, xfer *transfer, r *reader, fileOffset uint64, dataStart, dataLen int) bool {
+func (p *Parser) writeFileData(
+	dir flow.Direction, xfer *transfer, r *reader, fileOffset uint64, dataStart, dataLen int,
+) bool {
 	xfer.assembler.Begin(fileOffset, dataLen)
 	buffered := min(dataLen, len(r.b)-dataStart)
 	xfer.write(r.b[dataStart : dataStart+buffered])

@@ -28,8 +28,8 @@ func markRPCFrames(c *proto.Context, reply bool, b []byte, recordMarkBytes, size
 	}
 }
 
-// markNFSFrames marks the frames of the arguments or results at r's position. size is the length of the whole message if r
-// holds only its beginning.
+// markNFSFrames marks the frames of the arguments or results at r's position. size is the length of the whole message
+// if r holds only its beginning.
 func markNFSFrames(c *proto.Context, reply bool, version uint32, r *reader, size int) {
 	b := r.b[r.pos:]
 	frameSize := max(size, len(r.b)) - r.pos

@@ -17,7 +17,8 @@ const (
 	QueueBytes = 4 << 20
 	FlowBytes  = 16 << 20
 
-	offsetMax = 1 << 40 // Begin ignores a larger offset and appends the piece. Such an offset is invalid or means "end of file".
+	// Begin ignores a larger offset and appends the piece. Such an offset is invalid or means "end of file".
+	offsetMax = 1 << 40
 )
 
 // Note describes an anomaly of a piece.

@@ -59,7 +59,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	// The TPKT length must be plausible, the X.224 length byte must cover the rest of the packet, and the PDU type must
 	// suit the direction.
-	if packetLen < tpktBytes+x224FixedBytes || packetLen > connectPDUMax || int(b[4]) != packetLen-tpktBytes-1 || b[5]&0xf0 != wantCode {
+	if packetLen < tpktBytes+x224FixedBytes || packetLen > connectPDUMax || int(b[4]) != packetLen-tpktBytes-1 ||
+		b[5]&0xf0 != wantCode {
 		return proto.No
 	}
 	return proto.Yes

@@ -12,7 +12,8 @@ import (
 type directionState struct {
 	tx            *Transaction // the message whose body is being read
 	bodyRemaining int64        // body bytes still expected
-	scanned       int          // how many of the unconsumed bytes were already searched for the empty line that ends the headers
+	// how many of the unconsumed bytes were already searched for the empty line that ends the headers
+	scanned int
 	// outOfSync is set after a gap or an invalid message. Input is then skipped up to the next start line.
 	outOfSync bool
 }

@@ -245,7 +245,8 @@ func (p *Parser) beginRead(c *proto.Context, r *request, n int, status uint32) *
 		transfer.tx.Anomaly("read_response_too_large")
 	}
 	if transfer.file.IsEmpty() {
-		transfer.tx.progress[flow.ToServer] = Done // all reads share one transaction, whose first request completes this side
+		// all reads share one transaction, whose first request completes this side
+		transfer.tx.progress[flow.ToServer] = Done
 	}
 	transfer.beginPiece(r.offset, n)
 	return transfer

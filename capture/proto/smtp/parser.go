@@ -118,7 +118,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return consumed, proto.Continue
 }
 
-// ensureUnfinishedTx returns the transaction to which a command belongs. It begins a new one if the last mail is complete.
+// ensureUnfinishedTx returns the transaction to which a command belongs. It begins a new one if the last mail is
+// complete.
 func (p *Parser) ensureUnfinishedTx() *Transaction {
 	if p.tx == nil || p.mailComplete {
 		if p.tx != nil {

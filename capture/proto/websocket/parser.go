@@ -14,11 +14,12 @@ const payloadMax = 64 << 10
 
 // directionState is the parser's state for one direction.
 type directionState struct {
-	skip              uint64 // payload bytes still to skip
-	fragments         []byte // payload of a fragmented message so far
-	inFragments       bool   // a fragmented message is in progress
-	compressed        bool
-	messageTruncated  bool             // part of the current message was dropped, so later messages cannot build on its compression context
+	skip        uint64 // payload bytes still to skip
+	fragments   []byte // payload of a fragmented message so far
+	inFragments bool   // a fragmented message is in progress
+	compressed  bool
+	// part of the current message was dropped, so later messages cannot build on its compression context
+	messageTruncated  bool
 	inflate           *coding.Inflater // created for the first compressed message
 	noContextTakeover bool             // each message is compressed independently
 	contextLost       bool             // messages cannot be decompressed until the compression context is reset

@@ -59,9 +59,12 @@ func aad(id []byte) []byte { return append([]byte("deferred question "), id...) 
 
 // Ask returns the results that are available at once, and keeps the query open for the missing sites. It modifies q to
 // match the query that was sent. owner identifies the user who asks.
-func (s *Service) Ask(ctx context.Context, q *wire.Query, owner uint32, keepOpenFor time.Duration) (out Query, err error) {
+func (s *Service) Ask(
+	ctx context.Context, q *wire.Query, owner uint32, keepOpenFor time.Duration,
+) (out Query, err error) {
 	if keepOpenFor <= 0 || keepOpenFor > WaitMax {
-		return out, wire.Refuse(wire.CodeMalformed, "a question is deferred for up to %s, not for %s", WaitMax, keepOpenFor)
+		return out, wire.Refuse(wire.CodeMalformed, "a question is deferred for up to %s, not for %s", WaitMax,
+			keepOpenFor)
 	}
 	now := time.Now().UTC()
 	// End the time range now, so that sites that answer later search the same range.

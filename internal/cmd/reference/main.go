@@ -84,7 +84,8 @@ func commandsPage(ctx context.Context, l language) string {
 			anchor := strings.ReplaceAll(group.Sections[0].Title, " ", "-")
 			fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", group.Title, anchor, group.Summary)
 			for _, command := range group.Sections {
-				fmt.Fprintf(&body, "\n### %s\n%s", command.Title, fencedBlock("text", command.Summary+"\n\n"+command.Text))
+				fmt.Fprintf(&body, "\n### %s\n%s", command.Title,
+					fencedBlock("text", command.Summary+"\n\n"+command.Text))
 			}
 		}
 	}

@@ -82,7 +82,8 @@ func (s *source) findCommand(c cli.Description) ast.Node {
 					first = fieldValue(literal, "Name")
 				}
 				firstArgName := s.constString(first)
-				namesVerbOfGroup := firstArgName == verb && verb != "" && strings.HasPrefix(callee(n.Fun).String(), group)
+				namesVerbOfGroup := firstArgName == verb && verb != "" &&
+					strings.HasPrefix(callee(n.Fun).String(), group)
 				if firstArgName == c.Name || namesVerbOfGroup {
 					constructor = n
 				}

@@ -81,7 +81,8 @@ func apiFacts(text []byte) (facts, error) {
 // mapValueSchema returns the schema of a map's values.
 func (s *schema) mapValueSchema() *schema {
 	var v *schema
-	if json.Unmarshal(s.AdditionalProperties, &v) != nil { // additionalProperties is absent or a boolean, and not a schema
+	// additionalProperties is absent or a boolean, and not a schema
+	if json.Unmarshal(s.AdditionalProperties, &v) != nil {
 		return nil
 	}
 	return v

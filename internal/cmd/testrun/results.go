@@ -110,7 +110,8 @@ func (r *results) recordOutcome(t testID, action string, seconds float64) {
 			}
 		}
 	}
-	if before := r.outcomes[t]; before == nil || before.action != "fail" { // if a test runs several times, any failure is kept
+	// if a test runs several times, any failure is kept
+	if before := r.outcomes[t]; before == nil || before.action != "fail" {
 		r.outcomes[t] = o
 	}
 }

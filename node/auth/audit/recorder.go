@@ -107,7 +107,8 @@ func (r *Recorder) WithUserActor(ctx context.Context, s *user.Session) context.C
 		}
 	}
 	label := strings.TrimSpace(s.Account.Name + " " + s.Account.FullName)
-	for _, role := range s.Account.SiteRoles() { // roles that the site has defined have no bit, so they are named in the label
+	// roles that the site has defined have no bit, so they are named in the label
+	for _, role := range s.Account.SiteRoles() {
 		label += " [" + string(role) + "]"
 	}
 	if s.TokenName != "" {

@@ -182,7 +182,8 @@ func (s store) siteKeys(site identity.Site, sealer *gmcrypto.Sealer) ([]*gmcrypt
 	}
 	var pems []string
 	if err := json.Unmarshal(b, &pems); err != nil || len(pems) == 0 {
-		return nil, fmt.Errorf("read %s: it holds no keys", s.path(siteKeyFile)) // do not include the JSON error, which could quote the keys
+		// do not include the JSON error, which could quote the keys
+		return nil, fmt.Errorf("read %s: it holds no keys", s.path(siteKeyFile))
 	}
 	var keys []*gmcrypto.PrivateKey
 	for _, pem := range pems {

@@ -137,7 +137,8 @@ func (c *Credentials) switchTo(
 		validity := identity.Overlap // as long as a replaced root stays trusted
 		// An error is ignored. Issuing fails if the old CA has expired, and then no agent would accept the certificate
 		// anyway.
-		legacyCert, err := identity.IssueNode(oldKey, oldChain[0], c.Member.Node, c.NodeKey.Public(), validFrom, validity)
+		legacyCert, err := identity.IssueNode(oldKey, oldChain[0], c.Member.Node, c.NodeKey.Public(), validFrom,
+			validity)
 		if err == nil {
 			joined.Chain = string(identity.MarshalPEM(append([]*identity.Certificate{legacyCert}, oldChain...)))
 		}
@@ -148,7 +149,11 @@ func (c *Credentials) switchTo(
 	}
 	member := c.Member
 	member.Joined, member.Invite = &joined, inviteID(token)
-	member.Parent = &ParentSite{Site: enrolled.Site, Addrs: enrolled.Addresses, RootFingerprint: root.Fingerprint().String()}
+	member.Parent = &ParentSite{
+		Site:            enrolled.Site,
+		Addrs:           enrolled.Addresses,
+		RootFingerprint: root.Fingerprint().String(),
+	}
 	if len(enrolled.Addresses) == 0 {
 		member.Parent.Addrs = token.GetAddresses()
 	}

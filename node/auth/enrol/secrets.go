@@ -94,7 +94,8 @@ func openSecrets(node *gmcrypto.PrivateKey, sealed []byte, site identity.Site) (
 		// the JSON error could quote the secrets
 		return Secrets{}, errors.New("the site's secrets have an unknown form")
 	}
-	if decoded.Format != memberFormat || decoded.Site != site || len(decoded.DataKeys) == 0 || len(decoded.DataKeys) > gmcrypto.SealKeysMax {
+	if decoded.Format != memberFormat || decoded.Site != site || len(decoded.DataKeys) == 0 ||
+		len(decoded.DataKeys) > gmcrypto.SealKeysMax {
 		return Secrets{}, fmt.Errorf("the secrets received are not those of site %s", site)
 	}
 	s := Secrets{Site: decoded.Site, Name: decoded.Name, DataKeys: decoded.DataKeys, NodeKeys: decoded.NodeKeys}

@@ -153,7 +153,8 @@ func (svc *Service) syncDirectoryUser(ctx context.Context, source string, person
 			"source", source, "name", person.Name, "groups", person.Groups)
 		return nil, failNoMatchingGroup
 	}
-	return svc.syncExternalAccount(ctx, Profile{Name: person.Name, FullName: person.FullName, Unit: person.Unit}, person.Subject,
+	return svc.syncExternalAccount(ctx, Profile{Name: person.Name, FullName: person.FullName, Unit: person.Unit},
+		person.Subject,
 		accountCommand{Source: source, Groups: groupNames})
 }
 

@@ -128,7 +128,8 @@ func TestPeopleComeFromLDAP(t *testing.T) {
 	s.log, s.cfg.Audit = slog.New(slog.NewTextHandler(&log, nil)), &audit
 	if _, err := s.login("guest", good, office); !is[*DeniedError](err) ||
 		!strings.Contains(log.String(), `name=guest groups="[cn=guests,dc=cn]"`) ||
-		!slices.Equal(audit.lines, []string{"user of the directory, named in the node's log: " + string(failNoMatchingGroup)}) {
+		!slices.Equal(audit.lines,
+			[]string{"user of the directory, named in the node's log: " + string(failNoMatchingGroup)}) {
 		t.Errorf("a right password in no group: %v; audit %q; log %s", err, audit.lines, &log)
 	}
 	s.must(ln.Close())

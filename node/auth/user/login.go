@@ -286,7 +286,8 @@ func (svc *Service) NewLoginLink(number uint32) (string, error) {
 	if !a.MustChangePassword || len(a.Factors) > 0 {
 		return "", errors.New("the account has been used: reset it first")
 	}
-	return svc.challenges.add(pendingChallenge{purpose: forLink, user: a.Number, sessionEpoch: a.SessionEpoch}, time.Now())
+	return svc.challenges.add(pendingChallenge{purpose: forLink, user: a.Number, sessionEpoch: a.SessionEpoch},
+		time.Now())
 }
 
 // LoginWithLink logs in with the secret from [Service.NewLoginLink].

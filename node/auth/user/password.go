@@ -36,7 +36,8 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, oldPassword, ne
 	// link. attemptAuthentication runs the check as one throttled authentication attempt.
 	if !a.MustChangePassword || !s.ByLink() {
 		from, _ := netip.ParseAddr(s.From) // without an address, failures count only against the account
-		if _, err := svc.attemptAuthentication(ctx, a, from, StepPassword, svc.passwordCheck(s.Account.Name, oldPassword)); err != nil {
+		if _, err := svc.attemptAuthentication(ctx, a, from, StepPassword,
+			svc.passwordCheck(s.Account.Name, oldPassword)); err != nil {
 			return "", err
 		}
 	}

@@ -73,11 +73,12 @@ var keyLastNumber = []byte{'l'}
 
 // storedAccount is an account as stored in the ledger. Personal details and credentials are encrypted or hashed.
 type storedAccount struct {
-	Number         uint32 `json:"number"`
-	Revision       uint32 `json:"revision"` // incremented on each write, for optimistic locking
-	SessionEpoch   uint32 `json:"epoch"`    // A session or token is valid only while it holds the same value, so incrementing this counter invalidates them.
-	NameIndex      []byte `json:"index"`    // blind index (keyed hash) of the name, for lookup
-	Profile        []byte `json:"profile"`  // encrypted
+	Number   uint32 `json:"number"`
+	Revision uint32 `json:"revision"` // incremented on each write, for optimistic locking
+	// A session or token is valid only while it holds the same value, so incrementing this counter invalidates them.
+	SessionEpoch   uint32 `json:"epoch"`
+	NameIndex      []byte `json:"index"`   // blind index (keyed hash) of the name, for lookup
+	Profile        []byte `json:"profile"` // encrypted
 	Roles          []Role `json:"roles"`
 	CreatedAt      int64  `json:"made"`
 	ExpiresAt      int64  `json:"until,omitempty"`   // when the account expires
@@ -179,9 +180,10 @@ type (
 		Keep             []byte   `json:"keep,omitempty"`
 		RecoveryCodes    [][]byte `json:"recovery,omitempty"`
 		UsedRecoveryCode []byte   `json:"spent,omitempty"` // a recovery code that was used
-		UsedFactorID     string   `json:"used,omitempty"`  // ID of a factor that was used; Step is the time step or counter value of that use
-		Step             int64    `json:"step,omitempty"`
-		SigningKey       []byte   `json:"key,omitempty"` // encrypted signing key
+		// ID of a factor that was used; Step is the time step or counter value of that use
+		UsedFactorID string `json:"used,omitempty"`
+		Step         int64  `json:"step,omitempty"`
+		SigningKey   []byte `json:"key,omitempty"` // encrypted signing key
 	}
 	sessionCommand struct {
 		Digest []byte         `json:"digest"`

@@ -58,7 +58,11 @@ func TestTable(t *testing.T) {
 			"user 1: account made, roles system",
 		},
 		{
-			command(KindAccount, accountCommand{NameIndex: index("zhang"), Profile: []byte("p"), Roles: []Role{RoleDuty}}),
+			command(KindAccount, accountCommand{
+				NameIndex: index("zhang"),
+				Profile:   []byte("p"),
+				Roles:     []Role{RoleDuty},
+			}),
 			codeNameTaken,
 			"",
 		},

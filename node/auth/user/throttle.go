@@ -10,10 +10,12 @@ import (
 // loginThrottle counts failed logins by account and by source address. It is local to this node. Account locks, which
 // every node must know, are stored in the ledger, the site's replicated state.
 type loginThrottle struct {
-	mu                sync.Mutex
-	byAccount         map[uint32]*failureCount // by account number; for an unknown name, by the first bytes of its keyed hash
-	bySource          map[netip.Prefix]*failureCount
-	attemptInProgress map[uint32]chan struct{} // by account; the channel is closed when the attempt in progress has been counted
+	mu sync.Mutex
+	// by account number; for an unknown name, by the first bytes of its keyed hash
+	byAccount map[uint32]*failureCount
+	bySource  map[netip.Prefix]*failureCount
+	// by account; the channel is closed when the attempt in progress has been counted
+	attemptInProgress map[uint32]chan struct{}
 }
 
 // acquire serializes the login attempts on one account. Concurrent guesses would otherwise all pass the throttle before

@@ -157,7 +157,11 @@ func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from n
 	}
 	// Create or update the visitor's account, and then check that it is not inactive, locked or otherwise barred. An
 	// empty denialReason means that the login may proceed.
-	account, denialReason := svc.syncExternalAccount(ctx, Profile{Name: visitorName(p), FullName: p.FullName, Unit: p.Unit},
+	account, denialReason := svc.syncExternalAccount(ctx, Profile{
+		Name:     visitorName(p),
+		FullName: p.FullName,
+		Unit:     p.Unit,
+	},
 		visitorName(p), cmd)
 	if denialReason == "" {
 		denialReason = svc.checkBarred(account, now)

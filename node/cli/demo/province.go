@@ -18,9 +18,10 @@ import (
 
 const (
 	queryDeadline = 5 * time.Second
-	idleDuration  = 10 * time.Second         // the time of five heartbeats
-	smallReserve  = "limits.free_disk=16MiB" // a smaller reserve of free disk, because the default reserves of 144 sites would take 18 GB of one disk
-	killOneIn     = 12                       // the demo kills one county in this many: ten of 122
+	idleDuration  = 10 * time.Second // the time of five heartbeats
+	// a smaller reserve of free disk, because the default reserves of 144 sites would take 18 GB of one disk
+	smallReserve = "limits.free_disk=16MiB"
+	killOneIn    = 12 // the demo kills one county in this many: ten of 122
 )
 
 // provinceScenario is the scenario for --shape. It runs as many sites as a real province has, each as a process with

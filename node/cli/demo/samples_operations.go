@@ -54,7 +54,8 @@ func (s *sampleLoader) loadProvinceNetwork(ctx context.Context) error {
 			api.BodyOf(dispatchmod.TableImport{Content: []byte(simulatedSite.Inventory())}))),
 		cloudmod.SaveTenant.Do(ctx, c, api.BodyOf(tenant)),
 		collectormod.InputEndpoints.Add.Do(ctx, c, api.BodyOf(syslogInput)),
-		errorOnly(vulnmgmtmod.ImportVulnerabilities.Call(ctx, c, api.BodyOf(vulnmgmt.Upload{Content: simulatedSite.Scan()}))),
+		errorOnly(vulnmgmtmod.ImportVulnerabilities.Call(ctx, c,
+			api.BodyOf(vulnmgmt.Upload{Content: simulatedSite.Scan()}))),
 		// dayRuleSetName names the rule set that detects the simulated attacks.
 		s.provinceNode.awaitPolicy(ctx, dayRuleSetName),
 	); err != nil {

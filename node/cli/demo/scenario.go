@@ -162,7 +162,8 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 		// The watcher collects the alerts that the tails deliver.
 		if err := s.watcher.wait(ctx, tier, len(countyIDs)); err != nil {
 			n, _ := s.watcher.count(tier)
-			return ledgerComparison{}, fmt.Errorf("wait for the county's %d records at %s, %d are there: %w", len(countyIDs),
+			return ledgerComparison{}, fmt.Errorf("wait for the county's %d records at %s, %d are there: %w",
+				len(countyIDs),
 				[]string{county, city, province}[tier], n, err)
 		}
 	}

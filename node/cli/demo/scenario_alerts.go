@@ -215,6 +215,7 @@ func (s *scenario) restoreLink(ctx context.Context) error {
 // printLedgersEqual prints that the three ledgers hold the same records.
 func (s *scenario) printLedgersEqual(ledgers ledgerComparison) {
 	s.out.row("three ledgers",
-		fmt.Sprintf("county %d = city %d = province %d, record by record", ledgers.county, ledgers.city, ledgers.province),
+		fmt.Sprintf("county %d = city %d = province %d, record by record", ledgers.county, ledgers.city,
+			ledgers.province),
 		"lost 0")
 }

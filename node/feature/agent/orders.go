@@ -40,7 +40,8 @@ func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed
 		return fmt.Errorf("it is not trusted: %w", err)
 	}
 	if order.Action == protocol.DoRelease {
-		if order.Decided.Before(e.isolation.current().Decided) { // the release was decided before the current isolation, so it comes from a node that lags behind its site
+		// the release was decided before the current isolation, so it comes from a node that lags behind its site
+		if order.Decided.Before(e.isolation.current().Decided) {
 			return nil
 		}
 		e.Logger.Info("the site is releasing the host from isolation")
@@ -83,7 +84,8 @@ func (e *enrolledAgent) executeOrder(ctx context.Context, order *protocol.Order)
 	if errors.Is(err, errRetryLater) {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(e.path(downloadsDir)) }() // if this removal fails, the next download removes the directory
+	// if this removal fails, the next download removes the directory
+	defer func() { _ = os.RemoveAll(e.path(downloadsDir)) }()
 	if err != nil {
 		return err
 	}

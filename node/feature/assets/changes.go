@@ -85,7 +85,8 @@ func (svc *Service) reportChanges(updates []machineUpdate, learning bool) error 
 			alertsAsShadow := assetChange.What == StatusShadow && !noDirectory && !stillLearning
 			alertsAsRegistered := registration != nil && changeKinds[assetChange.What].level != 0
 			if alertsAsShadow || alertsAsRegistered {
-				svc.changeAlerts.raiseWithinLimit(alertOf(update.After.Addr(), assetChange, registration), svc.cfg.Raise)
+				svc.changeAlerts.raiseWithinLimit(alertOf(update.After.Addr(), assetChange, registration),
+					svc.cfg.Raise)
 			}
 		}
 	}
@@ -130,7 +131,12 @@ func (u *machineUpdate) changesToReport(registered bool) (changes []asset.Change
 	hadServices := u.Before != nil && len(u.Before.Services) > 0
 	if !registered && len(u.After.Services) > 0 && !hadServices {
 		first := u.After.Services[0]
-		changes = append(changes, asset.Change{At: u.After.Last, What: StatusShadow, Port: first.Name(), To: first.Software()})
+		changes = append(changes, asset.Change{
+			At:   u.After.Last,
+			What: StatusShadow,
+			Port: first.Name(),
+			To:   first.Software(),
+		})
 	}
 	return changes
 }

@@ -256,7 +256,8 @@ func (svc *Service) Search(ctx context.Context, f Filter, includeThreats bool) (
 // Both are read-only.
 var (
 	selections = [...]string{
-		"all", "exposed", "targeted", "unclaimed", StatusShadow, StatusUnseen, "important", "cii", "overdue", "unapproved",
+		"all", "exposed", "targeted", "unclaimed", StatusShadow,
+		StatusUnseen, "important", "cii", "overdue", "unapproved",
 	}
 	groupings = [...]string{"type", "place", "system", "zone", "tag"}
 )

@@ -257,7 +257,8 @@ func (svc *Service) storeMachines(writes map[netip.Addr]*asset.Machine) error {
 			own[a.String()], replicated[a.String()] = m, m.Anonymous()
 		}
 	}
-	return errors.Join(svc.ownMachines.PutAll(own), svc.replicated.PutAll(replicated), svc.ownMachines.Delete(deleted...),
+	return errors.Join(svc.ownMachines.PutAll(own), svc.replicated.PutAll(replicated),
+		svc.ownMachines.Delete(deleted...),
 		svc.replicated.Delete(deleted...))
 }
 

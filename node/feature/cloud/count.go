@@ -16,9 +16,10 @@ import (
 )
 
 const (
-	zonePairsMax         = 5_000  // per node and hour
-	alertBucketsMax      = 20_000 // for the alerts of one day
-	addressesMax         = 32     // distinct source addresses, and likewise target addresses, that are counted per bucket
+	zonePairsMax    = 5_000  // per node and hour
+	alertBucketsMax = 20_000 // for the alerts of one day
+	// distinct source addresses, and likewise target addresses, that are counted per bucket
+	addressesMax         = 32
 	latestAlertsMax      = 10
 	trafficFlushInterval = time.Minute
 	secondsPerHour       = 3600

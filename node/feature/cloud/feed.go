@@ -92,7 +92,8 @@ func (f feed[T]) poll(ctx context.Context, syncer *tenantSyncer) error {
 		for _, item := range items {
 			// Forget the items that cannot be listed again: they are newer than the unread part, and older than the
 			// overlap with the next window.
-			if at := f.timeOf(item); at.After(unreadEnd.Add(time.Second)) && at.Before(windowEnd.Add(-f.lag-time.Second)) {
+			if at := f.timeOf(item); at.After(unreadEnd.Add(time.Second)) &&
+				at.Before(windowEnd.Add(-f.lag-time.Second)) {
 				delete(seen, f.hash(item))
 			}
 		}

@@ -413,7 +413,9 @@ func (b *postureBuilder) addAlerts(ctx context.Context) error {
 		if hour < 0 {
 			continue
 		}
-		selected := b.countPair(k.origin, k.zonePair, func(stats *Stats) { addAlertCounts(&stats.Alerts, bucket.levels) })
+		selected := b.countPair(k.origin, k.zonePair, func(stats *Stats) {
+			addAlertCounts(&stats.Alerts, bucket.levels)
+		})
 		if !selected {
 			continue
 		}

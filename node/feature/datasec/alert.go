@@ -182,7 +182,8 @@ func (c *Catalog) checkGradeCeiling(s *Source) error {
 		a.Grade = alert.High
 	}
 	c.raise(a, s.ID, highestGrade, bilingual{
-		fmt.Sprintf("%s may hold grade %d; assets above that: %d, up to grade %d", s.ID, s.MaxGrade, count, highestGrade),
+		fmt.Sprintf("%s may hold grade %d; assets above that: %d, up to grade %d", s.ID, s.MaxGrade, count,
+			highestGrade),
 		fmt.Sprintf("%s 最高允许存放 %d 级数据，有 %d 项超出，最高 %d 级", s.ID, s.MaxGrade, count, highestGrade),
 	})
 	return nil

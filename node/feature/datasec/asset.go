@@ -101,7 +101,12 @@ func (c *Catalog) currentView() (*gradedView, error) {
 		return nil, err
 	}
 	c.mu.Lock()
-	inputs := viewInputs{sources: sourcesChange, corrections: correctionsChange, assets: c.assetChanges, scheme: c.Scheme()}
+	inputs := viewInputs{
+		sources:     sourcesChange,
+		corrections: correctionsChange,
+		assets:      c.assetChanges,
+		scheme:      c.Scheme(),
+	}
 	c.mu.Unlock()
 	if v := c.latestView.Load(); v != nil && v.inputs == inputs {
 		return v, nil
@@ -126,7 +131,8 @@ func (c *Catalog) currentView() (*gradedView, error) {
 			name := strings.ToLower(a.Name)
 			_, nameWithoutSchema, _ := strings.Cut(name, ".")
 			// Index the table under its name with the schema and under its name alone.
-			v.tables[name], v.tables[nameWithoutSchema] = append(v.tables[name], a), append(v.tables[nameWithoutSchema], a)
+			v.tables[name], v.tables[nameWithoutSchema] = append(v.tables[name], a),
+				append(v.tables[nameWithoutSchema], a)
 		}
 	}
 	c.latestView.Store(v)

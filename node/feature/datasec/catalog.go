@@ -78,9 +78,12 @@ type Catalog struct {
 // New opens the catalogue.
 func New(cfg Config) (*Catalog, error) {
 	c := &Catalog{
-		cfg: cfg, permits: scanpermit.New(cfg.Docs), summariesStale: make(chan struct{}, 1), assetsByID: map[string]*Asset{},
-		sources:     docstore.Open[*Source](cfg.Docs, "data sources", sourcesMax),
-		corrections: docstore.Open[*Correction](cfg.Docs, "data corrections", correctionsMax),
+		cfg:            cfg,
+		permits:        scanpermit.New(cfg.Docs),
+		summariesStale: make(chan struct{}, 1),
+		assetsByID:     map[string]*Asset{},
+		sources:        docstore.Open[*Source](cfg.Docs, "data sources", sourcesMax),
+		corrections:    docstore.Open[*Correction](cfg.Docs, "data corrections", correctionsMax),
 		assets: lwwstore.NewCollection[Asset](cfg.Observations, lwwstore.Options{
 			Name:             "data-assets",
 			MaxKeysPerOrigin: assetsMax,

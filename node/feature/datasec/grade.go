@@ -58,7 +58,8 @@ func (c *Catalog) Correct(ctx context.Context, correction Correction) error {
 			correction.Head = old.Head
 		}
 		return c.cfg.Docs.Commit(ctx, correction.auditObject(),
-			fmt.Sprintf("corrected: class %q, grade %d", correction.Class, correction.Grade), c.corrections.Put(&correction))
+			fmt.Sprintf("corrected: class %q, grade %d", correction.Class, correction.Grade),
+			c.corrections.Put(&correction))
 	})
 }
 

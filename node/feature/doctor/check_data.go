@@ -32,7 +32,8 @@ func checkAlgorithms(f *facts) finding {
 		}
 		testCounts = append(testCounts, fmt.Sprintf("%s ×%d", r.Algorithm, r.Cases))
 	}
-	return result.metIf(true, "%s 在本机（%s）与 tjfoc/gmsm 一致", "%s agree with tjfoc/gmsm here (%s)", strings.Join(testCounts, ", "),
+	return result.metIf(true, "%s 在本机（%s）与 tjfoc/gmsm 一致", "%s agree with tjfoc/gmsm here (%s)",
+		strings.Join(testCounts, ", "),
 		runtime.GOARCH)
 }
 
@@ -111,11 +112,13 @@ func checkRetention(f *facts) finding {
 	// negative if that is unknown.
 	quotaTooSmall := history.Days >= 0 && history.Days < config.HistoryDaysMin
 	if history.Shed > 0 || quotaTooSmall {
-		return result.notMet("空间不足以保存 6 个月，已提前丢弃 %d 条", "there is no room for six months; %d records were dropped early",
+		return result.notMet("空间不足以保存 6 个月，已提前丢弃 %d 条",
+			"there is no room for six months; %d records were dropped early",
 			history.Shed).
 			withAdvice("扩容并调高 history.quota", "enlarge the volume and raise history.quota")
 	}
-	return result.metIf(true, "设为至少 %d 天，记录库未提前丢弃记录", "set to %d days or more; the ledger has dropped nothing early", days)
+	return result.metIf(true, "设为至少 %d 天，记录库未提前丢弃记录", "set to %d days or more; the ledger has dropped nothing early",
+		days)
 }
 
 func checkOffsiteCopy(f *facts) finding {

@@ -48,7 +48,9 @@ func moduleOf(id string) string {
 // the module when nothing is wrong.
 func (f *facts) withModuleProblems(module string, result finding) finding {
 	result.ID = "module-" + module
-	if unhealthy, found := f.failingHealthChecks(result, func(name string) bool { return moduleOf(name) == module }); found {
+	if unhealthy, found := f.failingHealthChecks(result, func(name string) bool {
+		return moduleOf(name) == module
+	}); found {
 		return unhealthy
 	}
 	for _, s := range f.Status.BlindSpots {
@@ -90,7 +92,8 @@ func analysisModule(f *facts) finding {
 func displayModule(f *facts) finding {
 	result, hasConsole := f.consoleFinding("", "展示与应用", "Display and application")
 	if hasConsole {
-		result = result.metIf(true, "控制台开放于 %s", "the console listens on %s", cmp.Or(f.Status.Console, f.config.Console.Listen))
+		result = result.metIf(true, "控制台开放于 %s", "the console listens on %s",
+			cmp.Or(f.Status.Console, f.config.Console.Listen))
 	}
 	return f.withModuleProblems("display", result)
 }
@@ -103,7 +106,8 @@ func intelModule(f *facts) finding {
 			withAdvice("在控制台“情报 → 来源”中查看原因", "see why under Intel → Sources in the console")
 	}
 	indicators := f.Status.Detection.Indicators
-	return result.metIf(indicators+f.IntelSources > 0, "%d 个情报源，%d 条指标生效", "sources: %d; indicators in force: %d", f.IntelSources, indicators).
+	return result.metIf(indicators+f.IntelSources > 0, "%d 个情报源，%d 条指标生效", "sources: %d; indicators in force: %d",
+		f.IntelSources, indicators).
 		withAdvice("添加情报源，或导入指标（fengsui intel import）", "add a source, or import indicators (fengsui intel import)")
 }
 
@@ -146,7 +150,8 @@ func checkProbeAreas(f *facts) finding {
 		"each of %d areas has a probe that captures", len(ownAreas))
 	if len(uncoveredZH) > 0 {
 		// The Chinese text uses the first argument, and the English text the second.
-		result = result.notMet("未发现正在采集的探针：%[1]s", "no probe is known to capture in: %[2]s", strings.Join(uncoveredZH, "、"),
+		result = result.notMet("未发现正在采集的探针：%[1]s", "no probe is known to capture in: %[2]s",
+			strings.Join(uncoveredZH, "、"),
 			strings.Join(uncoveredEN, ", "))
 		// If no area is known to lack a probe, report the state as unknown rather than as not met.
 		if !slices.ContainsFunc(ownAreas, func(a coverage.AreaCoverage) bool { return a.State == api.Missing }) {

@@ -31,7 +31,8 @@ func checkDisk(f *facts) finding {
 	c := newFinding("disk", "磁盘空间", "Disk space")
 	usedPercent := percent(f.used, f.used+f.free)
 	if f.used+f.free == 0 {
-		return c.unknown("无法读取 %s 所在的卷", "the volume of %s cannot be read", f.dataDir).withAdvice("用 df 查看", "look with df")
+		return c.unknown("无法读取 %s 所在的卷", "the volume of %s cannot be read", f.dataDir).withAdvice("用 df 查看",
+			"look with df")
 	}
 	return c.metIf(usedPercent < diskPercentMax && f.free >= diskFreeMin, "已用 %.0f%%，剩余 %.1f GB",
 		"%.0f%% used, %.1f GB free",

@@ -188,5 +188,6 @@ func checkAuditReceipt(f *facts) finding {
 		return result.notMet("上级尚未签收", "the parent has signed for none of it").withAdvice("恢复上联链路",
 			"restore the link to the parent")
 	}
-	return result.metIf(true, "%s 用 SM2 签收到第 %d 条", "%s has signed with SM2 up to line %d", latestReceipt.By, latestReceipt.Through)
+	return result.metIf(true, "%s 用 SM2 签收到第 %d 条", "%s has signed with SM2 up to line %d", latestReceipt.By,
+		latestReceipt.Through)
 }

@@ -52,8 +52,9 @@ type (
 		Packed []byte `json:"packed"`
 	}
 	end struct {
-		Alerts         map[uint32]uint64 `json:"alerts"`         // number of alerts that the parent holds, by epoch
-		DroppedRecords int               `json:"gaps,omitempty"` // number of requested records that the parent has discarded
+		Alerts map[uint32]uint64 `json:"alerts"` // number of alerts that the parent holds, by epoch
+		// number of requested records that the parent has discarded
+		DroppedRecords int `json:"gaps,omitempty"`
 	}
 )
 

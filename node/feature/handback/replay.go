@@ -107,7 +107,8 @@ func (r *replayer) replayEntry(ctx context.Context, entry audit.Line, signed boo
 		r.trackAccountChange(entry, signed)
 		return nil
 	// Package register keeps the table of enrolled sites and nodes. An object without "/" is a site rather than a node.
-	case entry.Kind == register.KindDecide && strings.HasPrefix(entry.Action, "revoked") && !strings.Contains(entry.Object, "/"):
+	case entry.Kind == register.KindDecide && strings.HasPrefix(entry.Action, "revoked") &&
+		!strings.Contains(entry.Object, "/"):
 		revoke = r.RevokeSite
 		objectKind = "site"
 		name = entry.Object

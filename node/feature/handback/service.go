@@ -239,7 +239,8 @@ func (s *Service) TakeOver(ctx context.Context, move func(ctx context.Context, f
 			updated.LostNode = ""
 			err = move(ctx, restore.LostNode, restore.Node)
 			if err == nil {
-				err = s.Docs.Commit(ctx, "site", restore.Node+" has taken the place of "+restore.LostNode, s.Restores.Put(&updated))
+				err = s.Docs.Commit(ctx, "site", restore.Node+" has taken the place of "+restore.LostNode,
+					s.Restores.Put(&updated))
 			}
 		}
 	}

@@ -107,13 +107,14 @@ func (svc *Service) fillReport(r *Report) error {
 	sources := map[string]Source{}
 	r.Days = make([]int, reportDays)
 	for i := range r.Days {
-		if err := svc.dailySummaries.Each(svc.cfg.Site, dateOf(r.From.AddDate(0, 0, i)), func(it lwwstore.Item[Source]) bool {
-			s := sources[it.Value.Address]
-			s.merge(it.Value)
-			sources[s.Address] = s
-			r.Days[i] += it.Value.Connections
-			return true
-		}); err != nil {
+		if err := svc.dailySummaries.Each(svc.cfg.Site, dateOf(r.From.AddDate(0, 0, i)),
+			func(it lwwstore.Item[Source]) bool {
+				s := sources[it.Value.Address]
+				s.merge(it.Value)
+				sources[s.Address] = s
+				r.Days[i] += it.Value.Connections
+				return true
+			}); err != nil {
 			return err
 		}
 		r.Connections += r.Days[i]

@@ -49,7 +49,8 @@ type Config struct {
 // Service manages a site's honeypots on one of its nodes.
 type Service struct {
 	ConnectionCount atomic.Uint64
-	DroppedCount    atomic.Uint64 // connections that were not served, or whose transcript or daily summary could not be stored
+	// connections that were not served, or whose transcript or daily summary could not be stored
+	DroppedCount atomic.Uint64
 
 	cfg         Config
 	honeypots   *docstore.Collection[*storedHoneypot]

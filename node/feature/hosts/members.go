@@ -53,7 +53,9 @@ type Invitation struct {
 func invitationID(secret string) string { return fmt.Sprintf("%.16x", gmcrypto.SM3([]byte(secret))) }
 
 // Invite creates an enrolment token for the given number of hosts.
-func (svc *Service) Invite(ctx context.Context, group string, hostCount int, validFor time.Duration) (*Invitation, error) {
+func (svc *Service) Invite(
+	ctx context.Context, group string, hostCount int, validFor time.Duration,
+) (*Invitation, error) {
 	if hostCount < 1 || hostCount > hostsMax || validFor <= 0 || validFor > 30*day {
 		return nil, docstore.Invalidf("an invitation is for 1 to %d hosts and at most 30 days", hostsMax)
 	}
@@ -149,8 +151,15 @@ func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypt
 		}
 		updated, now := *invitation, time.Now()
 		updated.UsesLeft--
-		m := &Member{Head: docstore.Head{ID: hello.Host}, Group: invitation.Group, Enrolled: now, Key: key, KeySince: now}
-		return svc.cfg.Docs.Commit(ctx, "host "+m.ID, "enrol by invitation "+invitation.ID, svc.invitations.Put(&updated),
+		m := &Member{
+			Head:     docstore.Head{ID: hello.Host},
+			Group:    invitation.Group,
+			Enrolled: now,
+			Key:      key,
+			KeySince: now,
+		}
+		return svc.cfg.Docs.Commit(ctx, "host "+m.ID, "enrol by invitation "+invitation.ID,
+			svc.invitations.Put(&updated),
 			svc.members.Put(m))
 	})
 }

@@ -41,9 +41,10 @@ type Status struct {
 	Address         string             `json:"address,omitempty"`
 	Condition       protocol.Condition `json:"condition"`
 	Outcomes        []protocol.Outcome `json:"outcomes,omitempty"`
-	UnansweredSince time.Time          `json:"ordered,omitzero"`  // since when an isolation order has gone unanswered
-	Changes         int                `json:"changes,omitempty"` // total file changes that are not due to a software package
-	Trend           []Point            `json:"trend,omitempty"`
+	UnansweredSince time.Time          `json:"ordered,omitzero"` // since when an isolation order has gone unanswered
+	// total file changes that are not due to a software package
+	Changes int     `json:"changes,omitempty"`
+	Trend   []Point `json:"trend,omitempty"`
 
 	FindingsDigest string `json:"findings,omitempty"` // digest of the findings
 	// EvaluatedRevision is the revision of the site's policy (checks and updates) that the findings were evaluated
@@ -118,7 +119,8 @@ func (svc *Service) processReport(
 	}
 	// Save the status if it has changed, or has not been saved for a while. A trial host gets an update before the
 	// other hosts do. Save its every check-in, because the site's leader waits for that status and may be another node.
-	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.SavedAt) >= idleWriteInterval || hostPolicy.isTrialHost(host.ID)
+	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.SavedAt) >= idleWriteInterval ||
+		hostPolicy.isTrialHost(host.ID)
 	s.LastSeen = now
 	svc.raiseAlerts(hostPolicy, host, old, s)
 	svc.mu.Lock()
@@ -151,7 +153,8 @@ func (svc *Service) raiseAlerts(hostPolicy *policy, host *Member, old, s *Status
 		startedListening := len(missing.Ports) > 0 && !wasListening
 		if update != nil && startedListening && parseSeverity(update.Severity) >= vuln.High {
 			svc.raise(host.ID, s, "weakness-in-use", update.Name, severityVulnerablePort,
-				fmt.Sprintf("%s older than %s serves port %d", update.Name, update.TargetVersion, missing.Ports[0].Number),
+				fmt.Sprintf("%s older than %s serves port %d", update.Name, update.TargetVersion,
+					missing.Ports[0].Number),
 				fmt.Sprintf("低于 %s 的 %s 正在端口 %d 上提供服务", update.TargetVersion, update.Name, missing.Ports[0].Number))
 		}
 	}

@@ -112,7 +112,13 @@ func newSite(t testing.TB) *site {
 		Mask:        strings.Clone,
 		Tree:        func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{county}}, nil },
 		Alerts: func(_ context.Context, group string) (cases.Hop, identity.Site, error) {
-			return cases.Hop{At: time.Now(), Source: attacker, Target: server, Description: "attack", Group: group}, county, nil
+			return cases.Hop{
+				At:          time.Now(),
+				Source:      attacker,
+				Target:      server,
+				Description: "attack",
+				Group:       group,
+			}, county, nil
 		},
 	})
 	tell := func(line string) { defer s.locked()(); s.told = append(s.told, line) }

@@ -13,8 +13,8 @@ import (
 
 const verifyTimeout = 5 * time.Second
 
-// verifyQuarantineGroup checks a new or changed device that isolates cloud machines by moving them into a quarantine security
-// group. It refuses the device if that group lets traffic pass.
+// verifyQuarantineGroup checks a new or changed device that isolates cloud machines by moving them into a quarantine
+// security group. It refuses the device if that group lets traffic pass.
 //
 // A cloud that does not answer is accepted, because the group is checked again whenever a machine is to be isolated.
 // The check is skipped if neither the profile (d.Text) nor the settings have changed, so that the device's access key

@@ -99,7 +99,12 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 			Query: "NOT " + telemetry + " NOT " + deviceAlerts,
 		}),
 		c.countEvents(ctx, StoredClass{Class: "telemetry", Store: "logs", Days: storeConfig.LogDays, Query: telemetry}),
-		c.countEvents(ctx, StoredClass{Class: "device_alerts", Store: "logs", Days: storeConfig.LogDays, Query: deviceAlerts}),
+		c.countEvents(ctx, StoredClass{
+			Class: "device_alerts",
+			Store: "logs",
+			Days:  storeConfig.LogDays,
+			Query: deviceAlerts,
+		}),
 		packets,
 		replicated(StoredClass{
 			Class:   "alerts",

@@ -199,7 +199,8 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	handled := map[string]bool{}
 	page.Sighted = len(candidates)
 	for _, network := range slices.SortedFunc(maps.Keys(blocked), netip.Prefix.Compare) {
-		if e := cmp.Or(snapshot.entryByKey("cidr:"+network.String(), now), snapshot.entryByKey("ip:"+network.Addr().String(), now)); e != nil {
+		if e := cmp.Or(snapshot.entryByKey("cidr:"+network.String(), now),
+			snapshot.entryByKey("ip:"+network.Addr().String(), now)); e != nil {
 			candidates = append(candidates, Row{Entry: *e})
 		}
 	}
@@ -290,7 +291,9 @@ func (f *Filter) matchesMetadata(weighted []claim.WeightedClaim, now time.Time) 
 	case f.Type != "" && claim.TypeOf(weighted) != f.Type:
 		return false
 	}
-	matchesSource := func(sourceClaim claim.WeightedClaim) bool { return f.Source == "" || sourceClaim.Source == f.Source }
+	matchesSource := func(sourceClaim claim.WeightedClaim) bool {
+		return f.Source == "" || sourceClaim.Source == f.Source
+	}
 	matchesTag := func(sourceClaim claim.WeightedClaim) bool {
 		return f.Tag == "" || slices.Contains(sourceClaim.Tags, f.Tag)
 	}
@@ -300,6 +303,7 @@ func (f *Filter) matchesMetadata(weighted []claim.WeightedClaim, now time.Time) 
 func (f *Filter) matchesText(value string, weighted []claim.WeightedClaim) bool {
 	has := func(text string) bool { return strings.Contains(strings.ToLower(text), f.Text) }
 	return has(value) || slices.ContainsFunc(weighted, func(sourceClaim claim.WeightedClaim) bool {
-		return has(sourceClaim.Name) || has(sourceClaim.Family) || has(sourceClaim.Actor) || has(sourceClaim.Description) || slices.ContainsFunc(sourceClaim.Tags, has)
+		return has(sourceClaim.Name) || has(sourceClaim.Family) || has(sourceClaim.Actor) ||
+			has(sourceClaim.Description) || slices.ContainsFunc(sourceClaim.Tags, has)
 	})
 }

@@ -17,7 +17,8 @@ import (
 )
 
 const (
-	mispEventsMax   = 20_000 // events that are tracked individually; their digests take 210 KiB in the feed's stored state (sourceDoc)
+	// events that are tracked individually; their digests take 210 KiB in the feed's stored state (sourceDoc)
+	mispEventsMax   = 20_000
 	mispDigestBytes = 8
 )
 

@@ -361,7 +361,8 @@ func (w *writer) filterClaims() map[string]*claim.Claim {
 	accepted := make(map[string]*claim.Claim, len(w.claims))
 	for i := range w.claims {
 		c := &w.claims[i]
-		if reason := cmp.Or(guardReason(own, c), guardReason(&w.feedGuard, c)); reason != "" && !c.Benign && !c.Revoked {
+		if reason := cmp.Or(guardReason(own, c),
+			guardReason(&w.feedGuard, c)); reason != "" && !c.Benign && !c.Revoked {
 			w.losses.Add(c.Kind, "held back: "+reason, c.Value)
 			if list, ok := w.feedGuard.FindList(reason); ok {
 				w.suppressed++

@@ -221,9 +221,9 @@ func (svc *Service) List(f Filter) (Listing, error) {
 	return out, nil
 }
 
-// countByFacet returns the total for each facet, given the number of vulnerabilities with each combination of facets. The
-// total of a state includes only the vulnerabilities that pass the Only filter. The total of any other facet includes
-// only those that pass the State filter.
+// countByFacet returns the total for each facet, given the number of vulnerabilities with each combination of facets.
+// The total of a state includes only the vulnerabilities that pass the Only filter. The total of any other facet
+// includes only those that pass the State filter.
 func (s *search) countByFacet(byFacetMask []int) map[string]int {
 	counts := map[string]int{}
 	for i, name := range facets {

@@ -113,7 +113,11 @@ func (svc *Service) splitSurvey(
 			reports[hostKey] = map[string]*sourceReport{}
 		}
 		if reports[hostKey][reportKey] == nil {
-			reports[hostKey][reportKey] = &sourceReport{Source: s.Source, Name: truncate(normalizeHost(h.Name), 255), At: at}
+			reports[hostKey][reportKey] = &sourceReport{
+				Source: s.Source,
+				Name:   truncate(normalizeHost(h.Name), 255),
+				At:     at,
+			}
 		}
 		return reports[hostKey][reportKey]
 	}

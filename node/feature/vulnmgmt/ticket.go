@@ -92,7 +92,8 @@ func (svc *Service) draftTicket(list []Detail) cases.OpenRequest {
 		Address:  topPriority.Host,
 		Severity: Level(topPriority.Severity),
 	}
-	request.Title = cmp.Or(topPriority.Asset.Name, topPriority.Host) + "：" + cmp.Or(topPriority.TitleZH, topPriority.Title)
+	request.Title = cmp.Or(topPriority.Asset.Name, topPriority.Host) +
+		"：" + cmp.Or(topPriority.TitleZH, topPriority.Title)
 	if len(list) > 1 {
 		request.Title += fmt.Sprintf(" 等 %d 个漏洞", len(list))
 	}

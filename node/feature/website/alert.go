@@ -102,7 +102,9 @@ func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evid
 	for _, spec := range alertKinds() {
 		// openIndex is the index of the open episode of this kind, or -1 if there is none. That episode ends when a new
 		// one begins, or when the monitor has no finding of the kind left.
-		openIndex := slices.IndexFunc(mo.Episodes, func(e Episode) bool { return e.Kind == spec.kind && e.Until.IsZero() })
+		openIndex := slices.IndexFunc(mo.Episodes, func(e Episode) bool {
+			return e.Kind == spec.kind && e.Until.IsZero()
+		})
 		signs := newSigns[spec.kind]
 		begins := len(signs) > 0 && (openIndex < 0 || now.Sub(mo.Episodes[openIndex].Since) >= time.Hour)
 		if openIndex >= 0 && (begins || !mo.has(spec.kind)) {

@@ -243,7 +243,8 @@ func (mo *monitor) runRound(ctx context.Context) error {
 	if mo.has(checks.Down) {
 		mo.watcher.Failed.Add(1)
 	}
-	if response.OK() || mo.has(checks.ProbeRefused) { // ProbeRefused: the server refuses this client, but may still admit a browser
+	// ProbeRefused: the server refuses this client, but may still admit a browser
+	if response.OK() || mo.has(checks.ProbeRefused) {
 		// The low bit is set because 0 means that no page was received.
 		mo.pageDigest = view.Page.Digest() | 1
 	}
@@ -336,7 +337,8 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	}
 	cloakedView := checker.CheckCloaking(ctx, ordinaryView)
 	filesDigest := resources.Digest
-	cloakedView.Signs = slices.Concat(cloakedView.Signs, checker.Files(ctx, ordinaryView.Page, resources), checker.CheckLinks(ctx, ordinaryView.Page, resources))
+	cloakedView.Signs = slices.Concat(cloakedView.Signs, checker.Files(ctx, ordinaryView.Page, resources),
+		checker.CheckLinks(ctx, ordinaryView.Page, resources))
 	complete := ctx.Err() == nil
 	cloakedView.Signs = append(cloakedView.Signs, checker.Attachments(attachmentCtx, resources)...)
 	mo.recordUnreadAttachments(resources)

@@ -164,8 +164,13 @@ func newStation(t testing.TB, site identity.Site, below ...*station) *station {
 		InHeightenedProtection: func() bool { return false },
 		Browser:                func() string { return "" },
 		IsListed:               func(url string) bool { return strings.Contains(url, "listed.example") },
-		FindPermit:             func(string, string, time.Time) (*scanpermit.Permit, error) { return nil, scanpermit.ErrRefused },
-		ScanResults:            func(_ context.Context, v vuln.Survey) error { s.surveys = append(s.surveys, v); return nil },
+		FindPermit: func(string, string, time.Time) (*scanpermit.Permit, error) {
+			return nil, scanpermit.ErrRefused
+		},
+		ScanResults: func(_ context.Context, v vuln.Survey) error {
+			s.surveys = append(s.surveys, v)
+			return nil
+		},
 		Raise: func(a *alert.Alert) {
 			if a.Rule != "slow" { // which anything is on a loaded machine
 				s.alerts <- a

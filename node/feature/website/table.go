@@ -22,7 +22,8 @@ import (
 
 var (
 	// yamlKey recognizes a policy in YAML or JSON by a top-level key, or by a list item that begins with id or url.
-	yamlKey        = regexp.MustCompile(`(?m)^[\s"{]*(?:websites|lexicon|exposures)"? *[:：]|^ *- +\{? *"?(?:id|url)"? *:`)
+	yamlKey = regexp.MustCompile(
+		`(?m)^[\s"{]*(?:websites|lexicon|exposures)"? *[:：]|^ *- +\{? *"?(?:id|url)"? *:`)
 	hostPattern    = regexp.MustCompile(`^(?:[\pL\d-]+\.)+\pL[\pL\d-]+$`)
 	invalidIDChars = regexp.MustCompile(`[^\w.-]+`)
 )
@@ -161,7 +162,8 @@ func (im *importer) importLines(body []byte) {
 		case len(urls) == 0 && len(im.Websites) == 0 && !strings.ContainsAny(line, "./"):
 			im.Skip(location, "%.40q has no URL", line)
 		default:
-			im.AddError(location, "%.60q does not have one URL: write one a line, or a table with the heading url", line)
+			im.AddError(location, "%.60q does not have one URL: write one a line, or a table with the heading url",
+				line)
 		}
 	}
 }
@@ -185,7 +187,12 @@ func entryOf(row table.Row) (e Entry, err error) {
 		}
 		return office.FoldName(strings.Join(strings.Fields(s), " "))
 	}
-	e = Entry{ID: cellText("id"), URL: cmp.Or(cellText("url"), cellText("domain")), Name: nameCell("name"), Unit: nameCell("unit")}
+	e = Entry{
+		ID:   cellText("id"),
+		URL:  cmp.Or(cellText("url"), cellText("domain")),
+		Name: nameCell("name"),
+		Unit: nameCell("unit"),
+	}
 	e.Expect, _ = row.Cell("expect") // not normalized, because it must match the page exactly
 	e.Expect = strings.TrimSpace(e.Expect)
 	if cellText("expect") == "" {

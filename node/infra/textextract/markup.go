@@ -169,7 +169,8 @@ func (e *extraction) readMail(ctx context.Context, data []byte, depth int) error
 func (e *extraction) readMIMEPart(
 	ctx context.Context, header textproto.MIMEHeader, body io.Reader, depth int,
 ) (firstErr error) {
-	kind, parameters, _ := mime.ParseMediaType(header.Get("Content-Type")) // without a valid type, the body is read as a single part
+	// without a valid type, the body is read as a single part
+	kind, parameters, _ := mime.ParseMediaType(header.Get("Content-Type"))
 	if !strings.HasPrefix(kind, "multipart/") {
 		switch strings.ToLower(header.Get("Content-Transfer-Encoding")) {
 		case "base64":

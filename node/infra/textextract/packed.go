@@ -110,12 +110,15 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 		readXML = e.readOFD
 	case hasAnyMember("META-INF/manifest.xml") && odfEncrypted(archive):
 		return ErrEncrypted
-	case hasAnyMember("xl/workbook.bin"), hasAnyMember("FixedDocumentSequence.fdseq", "FixedDocSeq.fdseq"), hasAnyMember("Index/Document.iwa"):
+	case hasAnyMember("xl/workbook.bin"), hasAnyMember("FixedDocumentSequence.fdseq", "FixedDocSeq.fdseq"),
+		hasAnyMember("Index/Document.iwa"):
 		// These are XLSB, XPS and iWork files, which are not supported.
 		return ErrFormat
 	case hasAnyMember("xl/workbook.xml"):
 		firstErr = e.readXLSX(ctx, archive)
-		alreadyRead = func(name string) bool { return path.Dir(name) == "xl/worksheets" || name == "xl/sharedStrings.xml" }
+		alreadyRead = func(name string) bool {
+			return path.Dir(name) == "xl/worksheets" || name == "xl/sharedStrings.xml"
+		}
 	// This is a plain archive, not a document, so its XML files are ordinary members.
 	case !hasAnyMember("[Content_Types].xml", "META-INF/manifest.xml"):
 		readXML = nil

@@ -13,10 +13,12 @@ import (
 
 // rtfGroup is the state that braces save and restore.
 type rtfGroup struct {
-	ignored          bool   // the group holds settings, not text
-	isAlternateImage bool   // the group repeats an image in a second format for old readers, so the image is not read again
-	binaryKind       string // "pict" if the group holds a picture, "objdata" if it holds an embedded object, and otherwise ""
-	fallbackCount    int    // number of substitute characters, for old readers, that follow each Unicode escape \u
+	ignored bool // the group holds settings, not text
+	// the group repeats an image in a second format for old readers, so the image is not read again
+	isAlternateImage bool
+	// "pict" if the group holds a picture, "objdata" if it holds an embedded object, and otherwise ""
+	binaryKind    string
+	fallbackCount int // number of substitute characters, for old readers, that follow each Unicode escape \u
 }
 
 // rtfReader is the state of the reader of one file.

@@ -82,7 +82,8 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 			}
 			return err
 		})
-		if errors.Is(err, ErrFormat) && len(bestByPage) == 0 { // the child process cannot decode the image, but tesseract may
+		// the child process cannot decode the image, but tesseract may
+		if errors.Is(err, ErrFormat) && len(bestByPage) == 0 {
 			e.scansLeft--
 			if e.scansLeft < 0 {
 				return errTooManyScans

@@ -33,7 +33,8 @@ type session struct {
 	hadEmptyTable atomic.Bool // a table had no rows
 	writeErr      error       // write error from Printf
 
-	stdout, stderr *escapingWriter // escape control characters; stdout is nil unless it is a terminal, as a pipe may carry binary data
+	// escape control characters; stdout is nil unless it is a terminal, as a pipe may carry binary data
+	stdout, stderr *escapingWriter
 }
 
 // Begin returns the Env in which to run a command. name is the command's name as help lists it, such as "alert list".

@@ -119,7 +119,8 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 		from = records.Position{1, 1}
 	}
 	var b, missing event.Batch
-	for m.store.Generation(event.ClassAlert) == generation && m.rechecksRequested.Load() == rechecks && ctx.Err() == nil {
+	for m.store.Generation(event.ClassAlert) == generation && m.rechecksRequested.Load() == rechecks &&
+		ctx.Err() == nil {
 		ledgerChanged := m.ledger.Watch()
 		next, atEnd, err := m.ledger.Numbered(ctx, from, &b, batchAlerts)
 		if err != nil {

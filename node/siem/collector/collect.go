@@ -43,11 +43,12 @@ type Config struct {
 	Address      func(e *event.Event)        // enriches an event with information about its IP addresses; may be nil
 	OnSilence    func(s Silence)             // called once when a sender has stopped sending
 	TLS          func() (*tls.Config, error) // the site's TLS server configuration
-	Dir          string                      // directory for the read positions, which record how far each input has read
-	Retention    time.Duration               // retention of logs; older timestamps are not trusted
-	Clock        *clockguard.Guard           // optional
-	Logger       *slog.Logger
-	Forward      bool // do not parse lines; an agent leaves that to its node
+	// directory for the read positions, which record how far each input has read
+	Dir       string
+	Retention time.Duration     // retention of logs; older timestamps are not trusted
+	Clock     *clockguard.Guard // optional
+	Logger    *slog.Logger
+	Forward   bool // do not parse lines; an agent leaves that to its node
 
 	SendersMax, MultilineMax int // senders per input, and records that wait for further lines; 0 = the default
 

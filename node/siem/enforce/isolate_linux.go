@@ -147,7 +147,10 @@ func isolationExceptions(
 	// A node's address and port are easy to forge, so they alone must not give access to the host's other services. An
 	// incoming packet must therefore be addressed to a port in replyPorts. For an outgoing packet, the lookup is
 	// replaced by an update that adds the packet's local port to that set.
-	replyPortMatch := []expr.Any{local.loadPort(), &expr.Lookup{SourceRegister: 1, SetName: replyPorts.Name, SetID: replyPorts.ID}}
+	replyPortMatch := []expr.Any{
+		local.loadPort(),
+		&expr.Lookup{SourceRegister: 1, SetName: replyPorts.Name, SetID: replyPorts.ID},
+	}
 	if outgoing {
 		replyPortMatch[1] = &expr.Dynset{
 			SrcRegKey: 1,

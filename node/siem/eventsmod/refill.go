@@ -184,7 +184,8 @@ func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
 		return 0, ""
 	}
 	state := m.refill.States()[class]
-	gaps, _ := state.Record.Gaps(state.Dir, m.Clock.Now()) // if the list of accepted losses cannot be read, all losses are reported
+	// if the list of accepted losses cannot be read, all losses are reported
+	gaps, _ := state.Record.Gaps(state.Dir, m.Clock.Now())
 	if len(gaps) > 0 {
 		from, to := hourRange(gaps...)
 		problem = fmt.Sprintf("the storage nodes have lost %d %s between %s and %s: run fengsui store verify",

@@ -282,17 +282,18 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 		changed := r.cfg.Ledger.Watch()
 		var out []api.Alert
 		walker := r.walk(from, false /* back */)
-		reachedEnd, err := walker.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-			if a := r.decodeMatching(m, e, rec); a != nil {
-				row := apiAlert(a, e, seq, rec)
-				row.Position = walker.cursor().String()
-				out = append(out, row)
-			}
-			if len(out) == tailBatchSize {
-				return errStopWalk
-			}
-			return nil
-		})
+		reachedEnd, err := walker.each(ctx, m.mayMatchBatch,
+			func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+				if a := r.decodeMatching(m, e, rec); a != nil {
+					row := apiAlert(a, e, seq, rec)
+					row.Position = walker.cursor().String()
+					out = append(out, row)
+				}
+				if len(out) == tailBatchSize {
+					return errStopWalk
+				}
+				return nil
+			})
 		if err != nil {
 			if ctx.Err() != nil {
 				break

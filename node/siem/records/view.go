@@ -48,7 +48,8 @@ func (r *Reader) readPage(
 		case run.Expired:
 			position = run.End()
 		case r.cfg.Archive == nil:
-			return nil, position, false, fmt.Errorf("run %d of %s is archived in a segment, and segments cannot be read here",
+			return nil, position, false, fmt.Errorf(
+				"run %d of %s is archived in a segment, and segments cannot be read here",
 				run.Number, class.Word())
 		case backward:
 			startsBefore := func(e *journal.Entry) bool { return e.Position < page.Next }

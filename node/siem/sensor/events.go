@@ -40,13 +40,16 @@ type page struct {
 // observer is the event sink of one worker. It copies events to a page, and its own goroutine writes full pages, so
 // that the worker never waits for a disk.
 type observer struct {
-	store       Events
-	evaluator   Evaluator // sees stored events, on the writer's goroutine; may be nil
-	sourceName  string    // name of the packet source
-	blocking    bool      // wait for a free page; set for files, since live traffic cannot wait
-	arrivalTime int64     // the Unix time in nanoseconds at which the open page was acquired; 0 for live traffic, which needs no arrival time
-	replayed    bool      // replayed is set for a replayed capture file. Each event then gets its own time as the field TimeClaimed, which makes the store file the event under its arrival time.
-	enrich      func(e *event.Event)
+	store      Events
+	evaluator  Evaluator // sees stored events, on the writer's goroutine; may be nil
+	sourceName string    // name of the packet source
+	blocking   bool      // wait for a free page; set for files, since live traffic cannot wait
+	// the Unix time in nanoseconds at which the open page was acquired; 0 for live traffic, which needs no arrival time
+	arrivalTime int64
+	// replayed is set for a replayed capture file. Each event then gets its own time as the field TimeClaimed, which
+	// makes the store file the event under its arrival time.
+	replayed bool
+	enrich   func(e *event.Event)
 
 	openPage  *page
 	lost      map[string]uint64

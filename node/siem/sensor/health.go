@@ -166,7 +166,8 @@ func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeli
 func (h *sourceHealth) updateLoss(total Loss, keepSample bool) {
 	total.DropSteps = h.latestLoss.DropSteps
 	// The source's counters restart when its settings change. The history then starts again from one zero sample.
-	restarted := total.Read < h.latestLoss.Read || total.Dropped < h.latestLoss.Dropped || total.Evictions < h.latestLoss.Evictions
+	restarted := total.Read < h.latestLoss.Read || total.Dropped < h.latestLoss.Dropped ||
+		total.Evictions < h.latestLoss.Evictions
 	if len(h.lossSamples) == 0 || restarted {
 		h.lossSamples = []Loss{{}}
 		total.DropSteps = 0

@@ -40,7 +40,13 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 		// The recorder comes first, so that a frame is assigned to its flow before an alert requests it.
 		inspectors = append(inspectors, w.recorder)
 	}
-	an := &annotator{zones: s.cfg.Zones, recorder: w.recorder, newID: s.cfg.Intake.NewID, sink: out, raise: out.addAlert}
+	an := &annotator{
+		zones:    s.cfg.Zones,
+		recorder: w.recorder,
+		newID:    s.cfg.Intake.NewID,
+		sink:     out,
+		raise:    out.addAlert,
+	}
 	an.detector = s.cfg.Inspector(an.onAlert)
 	w.annotator = an
 	cfg := s.cfg.Pipeline

@@ -107,7 +107,11 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 				return "", err
 			}
 		}
-		toSave.Inputs = upsertEntry(toSave.Inputs, c.Name, entry{Name: in.Name, Settings: values, Confined: isRemoteChange})
+		toSave.Inputs = upsertEntry(toSave.Inputs, c.Name, entry{
+			Name:     in.Name,
+			Settings: values,
+			Confined: isRemoteChange,
+		})
 		return kindInput + " " + in.Name, nil
 	})
 	return findAPIItem(m.Settings().Inputs, in.Name), err
@@ -151,7 +155,8 @@ func checkName(list []item, kind, oldName, newName string, maxItems int) error {
 			return err
 		}
 	}
-	isPathElement := !strings.Contains(newName, "/") && strings.Trim(newName, ".") != "" && newName == strings.TrimSpace(newName)
+	isPathElement := !strings.Contains(newName, "/") && strings.Trim(newName, ".") != "" &&
+		newName == strings.TrimSpace(newName)
 	// this name is taken by the source that stands for all replays of capture files
 	isReserved := kind == kindSource && newName == "replays"
 	switch {

@@ -217,7 +217,8 @@ func (m *Manager) Settings() api.Settings {
 			entry.State = sources[i].State
 			entry.Error = sources[i].Error
 			entry.Count = sources[i].Packets
-			sources = slices.Delete(sources, i, i+1) // use each status only once, because the configuration file may give two sources the same name
+			// use each status only once, because the configuration file may give two sources the same name
+			sources = slices.Delete(sources, i, i+1)
 		}
 		out.Sources = append(out.Sources, entry)
 	}

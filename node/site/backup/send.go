@@ -31,7 +31,8 @@ type (
 	offer struct {
 		Name  string `json:"name"`
 		Bytes int64  `json:"bytes"`
-		Chunk bool   `json:"chunk,omitempty"` // the file is a chunk; a parent of an older release (e345e9c0) ignores this, and stores it as a segment
+		// the file is a chunk; a parent of an older release (e345e9c0) ignores this, and stores it as a segment
+		Chunk bool `json:"chunk,omitempty"`
 	}
 	answer struct {
 		BytesStored int64  `json:"have,omitempty"`

@@ -173,7 +173,13 @@ func kinds(cfg *config.Config) []datadir.Kind {
 // eventKinds lists the files of events, evidence, backups and releases.
 func eventKinds(cfg *config.Config) []datadir.Kind {
 	return []datadir.Kind{
-		{Name: kindJournal, Patterns: globs("events/*.events"), RemovedInOrder: true, CheckedRarely: true, KeepInPlace: true},
+		{
+			Name:           kindJournal,
+			Patterns:       globs("events/*.events"),
+			RemovedInOrder: true,
+			CheckedRarely:  true,
+			KeepInPlace:    true,
+		},
 		{
 			Name:          kindManifest,
 			Patterns:      globs("events/*.manifest", "store/*/manifests/*"),
@@ -198,7 +204,13 @@ func eventKinds(cfg *config.Config) []datadir.Kind {
 			Valid:         isTextLine,
 			DetectsDamage: true,
 		},
-		{Name: kindPosition, Patterns: globs("positions/*"), Permanent: true, CheckedRarely: true, Valid: isValidPosition},
+		{
+			Name:          kindPosition,
+			Patterns:      globs("positions/*"),
+			Permanent:     true,
+			CheckedRarely: true,
+			Valid:         isValidPosition,
+		},
 		{
 			Name:          kindStore,
 			Patterns:      globs("store/*/data/partitions/????????"),
@@ -230,7 +242,13 @@ func eventKinds(cfg *config.Config) []datadir.Kind {
 			WrittenUnlocked: true,
 			Valid:           json.Valid,
 		},
-		{Name: kindRelease, Patterns: globs("releases/fengsui-*"), Form: datadir.Immutable, CheckedRarely: true, InUse: true},
+		{
+			Name:          kindRelease,
+			Patterns:      globs("releases/fengsui-*"),
+			Form:          datadir.Immutable,
+			CheckedRarely: true,
+			InUse:         true,
+		},
 	}
 }
 

@@ -140,7 +140,8 @@ func (m *Mesh) joinCluster(ctx context.Context) {
 				m.Log.Info("requesting to join the site", "asked", addr, "error", err)
 			}
 		}
-		if len(m.peers()) == 0 && m.Cluster.IsLeader() { // a site's only node has no peer to ask, so it updates its own address
+		// a site's only node has no peer to ask, so it updates its own address
+		if len(m.peers()) == 0 && m.Cluster.IsLeader() {
 			attemptCtx, cancel := context.WithTimeout(ctx, JoinTimeout)
 			if err := m.Cluster.AddVoter(attemptCtx, m.Cred.Member.Node, m.Link.Advertise()); err != nil {
 				m.Log.Debug("update own address", "error", err)

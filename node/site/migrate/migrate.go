@@ -170,7 +170,8 @@ func (m *migration) build(keys *oldKeys) error {
 		return err
 	}
 	m.afterStep("membership")
-	if err := copySpool(filepath.Join(m.Dir, spoolDir), filepath.Join(m.workPath, oldSpoolDir), history.Term); err != nil {
+	if err := copySpool(filepath.Join(m.Dir, spoolDir), filepath.Join(m.workPath, oldSpoolDir),
+		history.Term); err != nil {
 		return err
 	}
 	m.afterStep("spool")

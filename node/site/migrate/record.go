@@ -149,7 +149,9 @@ func (o *oldRecord) convert() journal.Record {
 		case 4, 7, 8, 9, 10, 35: // the protobuf fields for the flow, addresses, ports and indicator
 			parties = append(parties, f.raw...)
 			return
-		case 36: // Field 36 is the severity, from 1 (most severe) to 4. A record's level runs the other way. The field also stays in the detection.
+		case 36:
+			// Field 36 is the severity, from 1 (most severe) to 4. A record's level runs the other way. The field also
+			// stays in the detection.
 			if f.value >= 1 && f.value <= 4 {
 				level = uint8(5 - f.value)
 			}

@@ -104,7 +104,9 @@ func keepLatestExpiry(blocks []Block) []Block {
 // parseBlocklist parses one address or prefix per line. A line of the form "ADDRESS at SITE" applies only at that site,
 // and is skipped elsewhere. parseBlocklist also returns the protected addresses that it skipped, and a problem for each
 // invalid line.
-func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Block, skippedProtected, problems []string) {
+func parseBlocklist(
+	body []byte, site string, protected []netip.Addr,
+) (list []Block, skippedProtected, problems []string) {
 	lineNumber := 0
 	for line := range bytes.Lines(body) {
 		lineNumber++

@@ -194,7 +194,8 @@ func (a *Applier) ApplyKind(ctx context.Context, kind string, available []Docume
 	previous, known := a.last[kind]
 	invalidations := a.invalidations
 	a.mu.Unlock()
-	if known && previous.fingerprint == newFingerprint && !previous.mustReapply && previous.expiryWindow.contains(a.Now()) {
+	if known && previous.fingerprint == newFingerprint && !previous.mustReapply &&
+		previous.expiryWindow.contains(a.Now()) {
 		return previous.verdicts, nil
 	}
 	applied, err := a.buildAndInstall(ctx, kind, ofKind)
@@ -435,7 +436,8 @@ func RefuseExcessRules(docs []Document) map[Key]string {
 				largest = k
 			}
 		}
-		refused[largest] = fmt.Sprintf("%d rules, %d in all documents together: a node takes %d", counts[largest], totalRules,
+		refused[largest] = fmt.Sprintf("%d rules, %d in all documents together: a node takes %d", counts[largest],
+			totalRules,
 			rulesMax)
 		totalRules -= counts[largest]
 		delete(counts, largest)

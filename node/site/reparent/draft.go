@@ -121,7 +121,8 @@ func (d *draft) advance() (progressed bool) {
 			d.notef("%s has another key of %s on record, or none", place.Parent, site)
 		}
 		canMove := place.Next != "" && len(place.Key) > 0 && d.hasCurrentTopology(place.Next)
-		bothParentsKnowOfMove := place.Former != "" && d.hasCurrentTopology(place.Parent) && d.hasCurrentTopology(place.Former)
+		bothParentsKnowOfMove := place.Former != "" && d.hasCurrentTopology(place.Parent) &&
+			d.hasCurrentTopology(place.Former)
 		switch {
 		// The site has connected to its next parent, so the former parent begins to hand over the site's records.
 		case canMove && d.reportFrom(site, place.Next).Live:

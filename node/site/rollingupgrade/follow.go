@@ -148,8 +148,12 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	// time and the order's deadline for the trial (o.Within).
 	extension := max(upgrade.MinHealthyFor-o.HealthyFor, 0)
 	trial := upgrade.Trial{
-		Release: f.unpacked, RequestID: o.ID, HealthyFor: o.HealthyFor + extension, HealthyDeadline: o.Within + extension,
-		HealthBefore: map[string]int{}, Coverage: &coverage,
+		Release:         f.unpacked,
+		RequestID:       o.ID,
+		HealthyFor:      o.HealthyFor + extension,
+		HealthyDeadline: o.Within + extension,
+		HealthBefore:    map[string]int{},
+		Coverage:        &coverage,
 	}
 	if err := f.Site.ReportStage(ctx, o, Trying, ""); err != nil {
 		return 0, err
@@ -221,7 +225,8 @@ func (f *Follower) unpackBundle(ctx context.Context, o *StoredOrder) (time.Durat
 	}
 	ref := o.Bundles[runtime.GOARCH]
 	if err := f.Site.Fetch(ctx, ref); err != nil {
-		if nodes[i].Detail != "" { // a failure has already been reported, and each report costs a commit at every site above
+		// a failure has already been reported, and each report costs a commit at every site above
+		if nodes[i].Detail != "" {
 			return fetchRetryDelay, nil
 		}
 		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Fetching, "tries again after: "+err.Error())

@@ -110,7 +110,12 @@ func (t *Tree) open(h *module.Host) error {
 	// stale.
 	encodedNodeHealth := func() []byte { return t.health.node.Load().ifFresh().encoded }
 	t.Serve(link.KindMember,
-		(&membership.Handler{Join: t.admitNode, Site: t.siteStateFor, Vitals: t.Hooks.Vitals, Health: encodedNodeHealth}).Serve)
+		(&membership.Handler{
+			Join:   t.admitNode,
+			Site:   t.siteStateFor,
+			Vitals: t.Hooks.Vitals,
+			Health: encodedNodeHealth,
+		}).Serve)
 	// Services start in ascending Order and stop in reverse. Budget limits the time for stopping, and Why gives the
 	// reason for the Order.
 	//

@@ -178,8 +178,8 @@ func (t *Tree) Serve(kind link.Kind, f func(context.Context, net.Conn, identity.
 	})
 }
 
-// loop serves the child sites. While this node is the leader, it also maintains the uplink, the connection to the parent
-// site. It returns when ctx and all sessions have ended.
+// loop serves the child sites. While this node is the leader, it also maintains the uplink, the connection to the
+// parent site. It returns when ctx and all sessions have ended.
 func (t *Tree) loop(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -360,7 +360,8 @@ func (t *Tree) watchStuckLink(
 		if current.Failures == baseline.Failures {
 			continue
 		}
-		if s := lastUpload.get(); s != nil && time.Since(baselineAt) > linkStuckTimeout && connection.Status().Connected {
+		if s := lastUpload.get(); s != nil && time.Since(baselineAt) > linkStuckTimeout &&
+			connection.Status().Connected {
 			t.Log.Warn("the parent's node is not accepting records: trying another", "peer", s.Peer().String())
 			connection.Avoid(s)
 			baseline = current

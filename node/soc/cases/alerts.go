@@ -57,9 +57,12 @@ func (e *Engine) affectedAddress(site identity.Site, hop Hop) string {
 func (ch *change) addHops(hops []Hop) {
 	for _, hop := range hops {
 		e := &event{
-			What:       AlertsAdded,
-			Hop:        &hop,
-			eventTexts: eventTexts{Text: hop.Description, Attrs: map[string]string{"source": hop.Source, "target": hop.Target}},
+			What: AlertsAdded,
+			Hop:  &hop,
+			eventTexts: eventTexts{
+				Text:  hop.Description,
+				Attrs: map[string]string{"source": hop.Source, "target": hop.Target},
+			},
 		}
 		if slices.ContainsFunc(ch.attackPath(), func(h Hop) bool { return h.Group == hop.Group }) {
 			e.Text = fmt.Sprintf("%s ×%d", hop.Description, hop.Count)

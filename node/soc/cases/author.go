@@ -86,7 +86,11 @@ func (ch *change) addVerdict(who Caller, in OpenRequest) {
 	case needsVerdict && oneOf(ch.Kind, KindTicket, KindWarning):
 		ch.add(&event{What: verificationRequested})
 		if hasVerdict {
-			ch.add(&event{What: assessed, Who: who.Person, eventTexts: eventTexts{Attrs: map[string]string{"result": "passed"}}})
+			ch.add(&event{
+				What:       assessed,
+				Who:        who.Person,
+				eventTexts: eventTexts{Attrs: map[string]string{"result": "passed"}},
+			})
 		}
 	case ch.Kind == KindWarning && hasVerdict:
 		ch.add(&event{What: assessed, Who: who.Person})

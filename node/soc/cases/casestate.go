@@ -72,7 +72,8 @@ func findOpening(number string, events []*event) (first *event) {
 			continue
 		}
 		opener := e.origin()
-		if h.Kind.isBroadcast() { // the number of a warning or period has the code of the issuing site, although a site below may have drafted it
+		// the number of a warning or period has the code of the issuing site, although a site below may have drafted it
+		if h.Kind.isBroadcast() {
 			opener = h.Site
 		}
 		isEarliest := first == nil || compareEvents(e, first) < 0

@@ -53,8 +53,9 @@ type caseHeader struct {
 	From       time.Time         `json:"from,omitzero"`        // first day of a period
 	Until      time.Time         `json:"until,omitzero"`       // last day of a period
 	Tasks      []string          `json:"tasks,omitempty"`      // work in addition to the plan's
-	Register   string            `json:"register,omitempty"`   // ID of the plan's record book whose entries this case stores
-	Drill      bool              `json:"drill,omitempty"`
+	// ID of the plan's record book whose entries this case stores
+	Register string `json:"register,omitempty"`
+	Drill    bool   `json:"drill,omitempty"`
 }
 
 // eventTexts holds the user input of an event.
@@ -101,9 +102,10 @@ type event struct {
 	Merged    []string   `json:"merged,omitempty"` // draft fields in which concurrent edits were merged
 	Signature *Signature `json:"signature,omitempty"`
 	// Basis is a snapshot of the case at the time of a decision.
-	Basis         basis           `json:"basis,omitzero"`
-	SiteSignature []byte          `json:"voucher,omitempty"` // on a receipt: the receiving site's signed proof of delivery
-	Delivery      *deliveryReport `json:"reach,omitempty"`   // on a ticket's receipt: the delivery status of its notice
+	Basis basis `json:"basis,omitzero"`
+	// on a receipt: the receiving site's signed proof of delivery
+	SiteSignature []byte          `json:"voucher,omitempty"`
+	Delivery      *deliveryReport `json:"reach,omitempty"` // on a ticket's receipt: the delivery status of its notice
 	// JobKey names the scheduled job that this event marks as done.
 	JobKey string `json:"chore,omitempty"`
 	// ForwardToUnits means that the site forwards the event to the units that the event names.

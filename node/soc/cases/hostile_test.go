@@ -112,7 +112,12 @@ func TestALiarsFloodIsNotPlayed(t *testing.T) {
 func TestALiarsReportsAreReceiptedAtAPace(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		other := newSite(t, sibling, defaultPlans(), above)
-		report := event{What: reported, By: government, To: []string{cityGovernment}, eventTexts: withSaid("via", inWriting)}
+		report := event{
+			What:       reported,
+			By:         government,
+			To:         []string{cityGovernment},
+			eventTexts: withSaid("via", inWriting),
+		}
 		flooded, next, honest := home.incident(), home.incident(),
 			other.open(OpenRequest{Kind: KindIncident, Title: "篡改"})
 		home.lie(flooded, copies(150, report)...)

@@ -120,7 +120,9 @@ func (e *Engine) eventsOf(ctx context.Context, number string) (events []*event, 
 func (e *Engine) indexAct(a acts.Act) {
 	idx, number := &e.index, a.Case.Key
 	ev, err := e.decode(a)
-	if err != nil { // Keep an unreadable act as an empty event. It has no effect on the case, but a new event must still record that it comes after this act.
+	// Keep an unreadable act as an empty event. It has no effect on the case, but a new event must still record that it
+	// comes after this act.
+	if err != nil {
 		a.Body = nil
 		ev = &event{act: a}
 	}
@@ -152,7 +154,9 @@ func (i *index) dropArchived(held func(position uint64) bool) {
 				i.addUsage(ev, -1)
 			}
 		}
-		entry.events = slices.DeleteFunc(slices.Clone(entry.events), func(ev *event) bool { return !held(ev.act.Place) })
+		entry.events = slices.DeleteFunc(slices.Clone(entry.events), func(ev *event) bool {
+			return !held(ev.act.Place)
+		})
 		i.stale[entry] = true
 		if len(entry.events) == 0 {
 			i.schedule(entry, time.Time{})

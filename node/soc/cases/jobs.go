@@ -121,7 +121,8 @@ func (c *caseState) reminderJobs(deadline clock) (list []job) {
 	// who must act, by which channel and what they must do, and ends with the Chinese or English text.
 	add := func(keyPrefix string, at time.Time, zh, en string, roles ...string) *Notice {
 		subjectZH := deadline.From.ZH + deadline.Via.ZH + deadline.What.ZH
-		subjectEN := strings.Join(strings.Fields(deadline.From.EN+" "+deadline.Via.EN+" "+deadline.What.EN), " ") // skips empty parts
+		// skips empty parts
+		subjectEN := strings.Join(strings.Fields(deadline.From.EN+" "+deadline.Via.EN+" "+deadline.What.EN), " ")
 		n := c.noticeFor(Word{ZH: subjectZH + zh, EN: subjectEN + ": " + en}, roles...)
 		n.IsDeadline = true
 		list = append(list, job{
@@ -151,14 +152,16 @@ func (c *caseState) reminderJobs(deadline clock) (list []job) {
 	}
 	// The plan names further roles to notify when the deadline arrives, or at its start if it has no due time.
 	if responsibleHere && len(deadline.derived.EscalateTo) > 0 {
-		n := add("tell", cmp.Or(deadline.Due, deadline.Start), "：按预案通知", "told as the plan says", deadline.derived.EscalateTo...)
+		n := add("tell", cmp.Or(deadline.Due, deadline.Start), "：按预案通知",
+			"told as the plan says", deadline.derived.EscalateTo...)
 		n.Urgent = true
 	}
 	if responsibleHere && deadline.State == Running && !deadline.Due.IsZero() {
 		start := cmp.Or(deadline.Start, plan.Midnight(deadline.Due))
 		halfway := deadline.Due.Add(-deadline.Due.Sub(start) / 2)
 		dueText := c.formatMinute(deadline.Due)
-		n := add("remind", cmp.Or(deadline.derived.Remind.At, halfway), "："+dueText+" 到期", "due "+dueText, deadline.derived.From)
+		n := add("remind", cmp.Or(deadline.derived.Remind.At, halfway), "："+dueText+" 到期", "due "+dueText,
+			deadline.derived.From)
 		n.TimeLeft = plan.HalfLeft
 	}
 	if responsibleHere && !endsAt.IsZero() {
@@ -247,7 +250,9 @@ func (c *caseState) stepAndTaskJobs() (list []job) {
 		isUnderWay := i > 0 && i < len(approval.steps) && approval.stepEvents[0] != nil
 		if isUnderWay && c.isRoleAt(approval.steps[i].Who, c.localSite) {
 			s := approval.steps[i]
-			n := c.noticeFor(Word{approval.subject.ZH + "：等你" + s.Event.ZH, approval.subject.EN + ": it is your turn"}, s.Who)
+			n := c.noticeFor(Word{
+				approval.subject.ZH + "：等你" + s.Event.ZH, approval.subject.EN + ": it is your turn",
+			}, s.Who)
 			n.Urgent = true
 			list = append(list, job{key: fmt.Sprintf("turn/%s/%d", approval.stepEvents[0].id(), i), notice: n})
 		}

@@ -74,7 +74,8 @@ func (c *caseState) offer(caller Caller, entry Entry, prompts ...string) *Offer 
 	// Remove the placeholder, so that refuseAuthor checks the caller rather than the placeholder name. Authors may not
 	// approve their own document.
 	e.DecidedBy = ""
-	if entry.What == DocumentApproved && c.refuseAuthor(e) != nil { // the author can only record another person's approval
+	// the author can only record another person's approval
+	if entry.What == DocumentApproved && c.refuseAuthor(e) != nil {
 		o.OnBehalf = true
 	}
 	o.Refusal, _ = errors.AsType[*Refusal](err)

@@ -439,7 +439,10 @@ func (c *caseState) escalationJobs(r *plan.RecordList, deadlineClock clock) (lis
 		at := deadlineClock.Due.Add(time.Nanosecond)
 		for step, to := range chain.To {
 			n := &Notice{
-				Title:         Word{deadlineClock.What.ZH + "：" + chain.Name + "至" + to, deadlineClock.What.EN + ": escalated to " + to},
+				Title: Word{
+					deadlineClock.What.ZH + "：" + chain.Name + "至" + to,
+					deadlineClock.What.EN + ": escalated to " + to,
+				},
 				ToDutyOfficer: true,
 				IsDeadline:    true,
 			}
@@ -447,7 +450,8 @@ func (c *caseState) escalationJobs(r *plan.RecordList, deadlineClock clock) (lis
 				n.Roles = []string{role.EN}
 			}
 			list = append(list, job{
-				key:    fmt.Sprintf("escalate/%s/%d/%d/%d", c.firstVersion(deadlineClock.record).id(), deadlineClock.Due.Unix(), i, step),
+				key: fmt.Sprintf("escalate/%s/%d/%d/%d", c.firstVersion(deadlineClock.record).id(),
+					deadlineClock.Due.Unix(), i, step),
 				at:     at,
 				notice: n,
 			})

@@ -128,7 +128,9 @@ func (c *caseState) applyRules(r *plan.RecordList, record *event) error {
 		return nil
 	}
 	// A new record replaces the existing record with the same key. A correction must not take another record's key.
-	sameKeyRecord := c.currentRecord(func(o *event) bool { return o.Attrs["register"] == r.ID && sameKey(r, o, record) })
+	sameKeyRecord := c.currentRecord(func(o *event) bool {
+		return o.Attrs["register"] == r.ID && sameKey(r, o, record)
+	})
 	switch {
 	// No other record has this key, so there is nothing to change.
 	case sameKeyRecord == nil || sameKeyRecord == replaced:

@@ -148,7 +148,8 @@ func (c *caseState) roleFor(caller Caller, e *event) string {
 		if len(allowed) == 0 {
 			return ""
 		}
-	case len(allowed) == 0: // no role is allowed; return any, so that the evaluator refuses the event and gives the reason
+	case len(allowed) == 0:
+		// no role is allowed; return any, so that the evaluator refuses the event and gives the reason
 		return c.plan.Roles[0].EN
 	}
 	for _, role := range allowed {

@@ -10,7 +10,8 @@ import (
 )
 
 const (
-	maxCasesPerRound  = 100                   // a round is one pass over the cases with due jobs; it commits their jobs together
+	// a round is one pass over the cases with due jobs; it commits their jobs together
+	maxCasesPerRound  = 100
 	debounceDelay     = 10 * time.Millisecond // between two rounds, so that a burst of events is replayed once
 	leaderPoll        = time.Second           // how soon a new leader takes over pending jobs
 	idlePoll          = time.Minute           // how soon a new calendar or a changed system clock is noticed

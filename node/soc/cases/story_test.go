@@ -108,6 +108,7 @@ func (s *site) judgesOffline(number string) {
 	for round := range uint64(10) {
 		rand.New(rand.NewPCG(round, 0)).Shuffle(len(c.allEvents), reflect.Swapper(c.allEvents))
 		again := must(s.replayCase(s.t.Context(), number, c.allEvents))
-		is(s.t, string(must(json.Marshal(c.row(c.allDeadlines())))), string(must(json.Marshal(again.row(again.allDeadlines())))))
+		is(s.t, string(must(json.Marshal(c.row(c.allDeadlines())))),
+			string(must(json.Marshal(again.row(again.allDeadlines())))))
 	}
 }

@@ -22,20 +22,23 @@ const (
 	Decided = "decided" // Text
 	Called  = "called"  // Text; attrs: answered. A phone call other than a report
 	// Dismissed closes the case. attrs: outcome (false alarm, handed over, withdrawn), reason, receiver
-	Dismissed          = "dismissed"
-	AlertsAdded        = "alerts added"   // Groups
-	HopAdded           = "hop added"      // Text; attrs: source, target. A step of the attack path
-	MemberJoined       = "member joined"  // attrs: name, duty, office, phone; or register and record, from which these are copied
-	MemberLeft         = "member left"    // attrs: name
-	TaskAdded          = "task added"     // Text; attrs: owner, until, needs (the prerequisite: a kind of event, or another task's ID)
-	TaskDone           = "task done"      // attrs: task
-	TaskReopened       = "task reopened"  // attrs: task
-	FileWithdrawn      = "file withdrawn" // attrs: sm3 (the file's digest)
-	DocumentApproved   = "paper approved" // attrs: form, digest
-	Signed             = "signed"         // attrs: event. Adds a digital signature to an earlier approval
-	ReceiptSigned      = "receipted"      // attrs: event. A person acknowledges receipt of a report
-	Corrected          = "corrected"      // attrs: event, reason, and the corrected values (at, level …)
-	ReportFaultFound   = "faulted"        // attrs: finding, reason. A higher site rules that a report was false or withheld
+	Dismissed   = "dismissed"
+	AlertsAdded = "alerts added" // Groups
+	HopAdded    = "hop added"    // Text; attrs: source, target. A step of the attack path
+	// attrs: name, duty, office, phone; or register and record, from which these are copied
+	MemberJoined = "member joined"
+	MemberLeft   = "member left" // attrs: name
+	// Text; attrs: owner, until, needs (the prerequisite: a kind of event, or another task's ID)
+	TaskAdded        = "task added"
+	TaskDone         = "task done"      // attrs: task
+	TaskReopened     = "task reopened"  // attrs: task
+	FileWithdrawn    = "file withdrawn" // attrs: sm3 (the file's digest)
+	DocumentApproved = "paper approved" // attrs: form, digest
+	Signed           = "signed"         // attrs: event. Adds a digital signature to an earlier approval
+	ReceiptSigned    = "receipted"      // attrs: event. A person acknowledges receipt of a report
+	Corrected        = "corrected"      // attrs: event, reason, and the corrected values (at, level …)
+	// attrs: finding, reason. A higher site rules that a report was false or withheld
+	ReportFaultFound   = "faulted"
 	Reminded           = "reminded"       // To (whom to remind); if empty, all recipients who have not confirmed
 	PublicDrafted      = "public drafted" // Text: the draft of a public statement
 	PublicCleared      = "public cleared" // approves that draft; must be entered by a person other than its author

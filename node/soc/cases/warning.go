@@ -217,7 +217,8 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 		}
 		return append(list, Entry{What: Dismissed})
 	}
-	mustConfirm := c.tree.Above(c.Site, c.localSite) || !who.Staff // the caller belongs to a site below the issuer, or to a unit (Staff is false)
+	// the caller belongs to a site below the issuer, or to a unit (Staff is false)
+	mustConfirm := c.tree.Above(c.Site, c.localSite) || !who.Staff
 	if mustConfirm && !c.hasConfirmed(who.Person, c.unitOf(who)) {
 		list = append(list, Entry{What: confirmed, Attrs: map[string]string{"event": a.id()}})
 	}

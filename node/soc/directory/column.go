@@ -89,9 +89,10 @@ type format struct {
 // accounts.
 type references struct {
 	*View
-	plan      *plan.Plan
-	accounts  []string
-	unitNames map[string]string // maps a normalized name (see normalizeName) to the unit's ID, or to "" if it is ambiguous
+	plan     *plan.Plan
+	accounts []string
+	// maps a normalized name (see normalizeName) to the unit's ID, or to "" if it is ambiguous
+	unitNames map[string]string
 }
 
 // values returns the field's stored values as text. A boolean is yes or no.

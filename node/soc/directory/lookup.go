@@ -24,7 +24,8 @@ type View struct {
 	rolesWithHolder map[string]bool      // the roles that have a holder; see Held
 	assets          map[netip.Addr]*Asset
 
-	ownership *Ownership // maps addresses to units; built without the networks that are assigned to groups of user accounts
+	// maps addresses to units; built without the networks that are assigned to groups of user accounts
+	ownership *Ownership
 }
 
 // index sorts the lists and fills the maps.

@@ -273,7 +273,9 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 		}
 	}
 	// Numbers that other rows refer to are real IDs.
-	refersToRowNumber := func(row *row[P]) bool { return rowNumbers[row.cells["parent"]] || rowNumbers[row.cells["deputy"]] }
+	refersToRowNumber := func(row *row[P]) bool {
+		return rowNumbers[row.cells["parent"]] || rowNumbers[row.cells["deputy"]]
+	}
 	return len(rowNumbers) > realIDs && !slices.ContainsFunc(im.rows, refersToRowNumber)
 }
 

@@ -22,7 +22,8 @@ var (
 	titleUnit = regexp.MustCompile(
 		`(?:^| )(?:填报|填表|报送|所属)?单位(?:名称)?(?:\([^)]*\))? ?: ?([^ ]+?)(?:\([盖公签]章\))?(?: |$)`)
 	// sectionNumberOrCount matches the number before a section heading, or the count after it.
-	sectionNumberOrCount = regexp.MustCompile(`^(?:[一二三四五六七八九十]{1,3}[、.]|\([一二三四五六七八九十]{1,3}\)) ?| ?\(共? ?\d+ ?[人名台个项家]\):?$`)
+	sectionNumberOrCount = regexp.MustCompile(
+		`^(?:[一二三四五六七八九十]{1,3}[、.]|\([一二三四五六七八九十]{1,3}\)) ?| ?\(共? ?\d+ ?[人名台个项家]\):?$`)
 	// sectionNumber matches a section number, in Chinese numerals, that is in a cell of its own.
 	sectionNumber = regexp.MustCompile(`^\(?[一二三四五六七八九十]{1,3}[)、.]?$`)
 	// unitLike matches text that ends like the name of a government body or a company.

@@ -197,9 +197,11 @@ func (r *references) check(e Entry, taken keyIndex) *Fault {
 	switch e := e.(type) {
 	case *Unit:
 		// Walk up the unit's ancestors, to find a cycle or excessive nesting.
-		for ancestor, depth := r.Unit(e.Parent), 1; ancestor != nil; ancestor, depth = r.Unit(ancestor.Parent), depth+1 {
+		for ancestor, depth := r.Unit(e.Parent),
+			1; ancestor != nil; ancestor, depth = r.Unit(ancestor.Parent), depth+1 {
 			if ancestor.ID == id || depth == depthMax {
-				return faultf("parent", ancestor.Name, "circle", "the unit would lie within itself, or %d deep", depthMax)
+				return faultf("parent", ancestor.Name, "circle", "the unit would lie within itself, or %d deep",
+					depthMax)
 			}
 		}
 	case *Person:

@@ -34,9 +34,10 @@ type undoPart struct {
 
 // undoRecord holds the data needed to undo the import of one directory entry.
 type undoRecord struct {
-	ID     string          `json:"id"`
-	Before json.RawMessage `json:"before,omitempty"` // the entry's content before the import; absent if the import added the entry
-	After  uint64          `json:"after"`            // fingerprint of the content that the import stored
+	ID string `json:"id"`
+	// the entry's content before the import; absent if the import added the entry
+	Before json.RawMessage `json:"before,omitempty"`
+	After  uint64          `json:"after"` // fingerprint of the content that the import stored
 }
 
 func (p *undoPart) bytes() (n int) {
@@ -239,7 +240,8 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	if u.result.Refused == 0 {
 		changes = append(changes, l.removeUndoParts(history[at])...)
 	}
-	action := fmt.Sprintf("undoing import %s: %d restored, %d removed", u.result.ID, u.result.Restored, u.result.Removed)
+	action := fmt.Sprintf("undoing import %s: %d restored, %d removed", u.result.ID, u.result.Restored,
+		u.result.Removed)
 	for chunk := range slices.Chunk(changes, batchMax) {
 		if err := l.service.cfg.Docs.Commit(ctx, l.kind+"s", action, chunk...); err != nil {
 			return u.result, fmt.Errorf("undo import %s (repeat it to finish): %w", u.result.ID, err)
@@ -289,7 +291,8 @@ func (u *undoState[E, P]) plan(parts []*undoPart) error {
 			switch {
 			case err != nil:
 				return fmt.Errorf("undo import %s: %w", part.Import, err)
-			case string(stored) == string(record.Before): // An earlier attempt at this undo has already restored the entry, so there is nothing to do.
+			case string(stored) == string(record.Before):
+				// An earlier attempt at this undo has already restored the entry, so there is nothing to do.
 			case fingerprint(stored) != record.After:
 				u.refuse(current, "changed", "it has been changed since")
 			case record.Before == nil:

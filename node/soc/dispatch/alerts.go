@@ -170,7 +170,8 @@ func (c alertClass) messages(
 	var newlyDue, dueEarlier []*triage.Group
 	for i := range slices.Backward(open) {
 		g := &open[i]
-		received := cmp.Or(g.Received, g.Last) // when the group's latest alert arrived; groups from the event store lack Received
+		// when the group's latest alert arrived; groups from the event store lack Received
+		received := cmp.Or(g.Received, g.Last)
 		// A group from below is due after one escalation delay for each tier between its site and this one. A site code
 		// has two digits per tier.
 		tiers := (len(g.Origin.Prefix()) - len(site.Prefix())) / 2

@@ -165,7 +165,9 @@ func (svc *Service) runLeaderTasks(ctx context.Context) {
 
 // runPeriodically calls fn every interval until ctx ends. It logs a warning for the first of consecutive failures.
 // description completes the warning "cannot … now".
-func (svc *Service) runPeriodically(ctx context.Context, description string, interval time.Duration, fn func(context.Context) error) {
+func (svc *Service) runPeriodically(
+	ctx context.Context, description string, interval time.Duration, fn func(context.Context) error,
+) {
 	for failing := false; ; {
 		err := fn(ctx)
 		if err != nil && !failing && ctx.Err() == nil {

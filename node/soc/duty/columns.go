@@ -203,7 +203,9 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 			continue
 		}
 		// Remove any mapping of this heading, in whatever spelling. It is replaced below.
-		maps.DeleteFunc(options.Mapping, func(heading, _ string) bool { return document.Heading(heading) == headingKey })
+		maps.DeleteFunc(options.Mapping, func(heading, _ string) bool {
+			return document.Heading(heading) == headingKey
+		})
 		// Two columns with exactly the same heading would share a derived field, but the table reader maps only one
 		// column to a field.
 		_, seenBefore := columns[headingKey]

@@ -122,7 +122,12 @@ func planRosters(
 ) (*schedule, []*Roster, []Fault) {
 	// A date without a year gets the year that puts it closest to referenceDate. That is the current time at first, and
 	// then the last date read.
-	r := rowReader{people: newPersonFinder(people), columns: columns, skipped: t.Summary.Skipped, referenceDate: time.Now()}
+	r := rowReader{
+		people:        newPersonFinder(people),
+		columns:       columns,
+		skipped:       t.Summary.Skipped,
+		referenceDate: time.Now(),
+	}
 	for _, row := range t.Rows {
 		r.readRow(row)
 		if len(r.faults) == faultsMax {
@@ -214,7 +219,8 @@ func (s *schedule) merge(existing map[string]*Roster, rosters []*Roster) map[str
 	first := s.days[0]
 	last := s.days[len(s.days)-1]
 	if unnamedDays := int(last.Sub(first)/day) + 1 - len(s.days); unnamedDays > 0 {
-		s.addNote("days between %s and %s that the table does not name stay as they were planned: %d", formatDate(first),
+		s.addNote("days between %s and %s that the table does not name stay as they were planned: %d",
+			formatDate(first),
 			formatDate(last), unnamedDays)
 	}
 	if dayAfter := formatDate(last.Add(day)); merged[dayAfter].isStaffed() {

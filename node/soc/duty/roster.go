@@ -204,7 +204,8 @@ func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 		for j, assignment := range shift.Assignments {
 			duplicatePost := j > 0 && shift.Assignments[j-1].Post == assignment.Post
 			if !slices.Contains(Posts(), assignment.Post) || duplicatePost {
-				return docstore.Invalidf("the shift %q may have each of %s once", shift.Name, strings.Join(Posts(), ", "))
+				return docstore.Invalidf("the shift %q may have each of %s once", shift.Name,
+					strings.Join(Posts(), ", "))
 			}
 			for k := range assignment.Persons {
 				if err := resolvePersonID(v, &assignment.Persons[k]); err != nil {

@@ -24,7 +24,9 @@ type slot struct {
 func (s *slot) add(post string, persons []string) {
 	list := s.posts[post]
 	for _, id := range persons {
-		if !slices.Contains(list, id) && len(list) <= len(Posts()) { // A shift has one person for each of the Posts. The list stops growing at one more than that, which is enough for assignPosts to report that there are too many.
+		// A shift has one person for each of the Posts. The list stops growing at one more than that, which is enough
+		// for assignPosts to report that there are too many.
+		if !slices.Contains(list, id) && len(list) <= len(Posts()) {
 			list = append(list, id)
 		}
 	}
@@ -81,7 +83,8 @@ func (s *schedule) fillHours(entries []entry, current *Roster) {
 			*h = h.withDefaults(other)
 			continue
 		}
-		if strings.HasPrefix(h.name, allDay) { // An all-day shift becomes an entry without hours, which applies to the whole day.
+		// An all-day shift becomes an entry without hours, which applies to the whole day.
+		if strings.HasPrefix(h.name, allDay) {
 			*h = noHours
 			continue
 		}

@@ -102,7 +102,12 @@ func (s *Service) openOnce(
 	var opened cases.View
 	switch {
 	case errors.Is(err, docstore.ErrUnknown):
-		rcpt = &receipt{Head: docstore.Head{ID: id}, Platform: platform, Reference: reference, FirstReceived: time.Now()}
+		rcpt = &receipt{
+			Head:          docstore.Head{ID: id},
+			Platform:      platform,
+			Reference:     reference,
+			FirstReceived: time.Now(),
+		}
 	case err != nil:
 		return ReportedCase{}, err
 	case rcpt.Number != "":
@@ -207,7 +212,8 @@ func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 		return openCases[r.Number] || mayBeRunning
 	})
 	if len(all)-len(settled) >= openCasesPerPlatformMax {
-		return nil, fmt.Errorf("%w: %d of its reports are open at the site", thirdparty.ErrBusy, openCasesPerPlatformMax)
+		return nil, fmt.Errorf("%w: %d of its reports are open at the site", thirdparty.ErrBusy,
+			openCasesPerPlatformMax)
 	}
 	changes := []docstore.Change{s.receipts.Put(r)}
 	// Version 0 means that the receipt is new. Keep the platform within receiptsPerPlatformMax by removing its oldest

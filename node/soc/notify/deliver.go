@@ -101,7 +101,8 @@ func (n *Notifier) Run(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if len(notices) == 0 && len(busyQueues) == 0 { // an idle node need not load its emergency plan and other settings
+		// an idle node need not load its emergency plan and other settings
+		if len(notices) == 0 && len(busyQueues) == 0 {
 			select {
 			case <-ctx.Done():
 				return nil

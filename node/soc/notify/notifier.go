@@ -86,7 +86,11 @@ func (n *Notifier) sortedChannels() ([]*Channel, error) {
 
 // loadSnapshot reads the current state that decides who is notified and how.
 func (n *Notifier) loadSnapshot() (*snapshot, error) {
-	s := &snapshot{now: time.Now().UTC(), groupMembers: sync.OnceValue(n.cfg.Members), escalationPosts: n.cfg.Plan().Then}
+	s := &snapshot{
+		now:             time.Now().UTC(),
+		groupMembers:    sync.OnceValue(n.cfg.Members),
+		escalationPosts: n.cfg.Plan().Then,
+	}
 	var errs [4]error
 	s.directory, errs[0] = n.cfg.People()
 	s.shift, errs[1] = n.cfg.Duty.At(s.now)

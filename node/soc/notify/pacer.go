@@ -21,7 +21,8 @@ const (
 	paceWindow        = time.Minute + paceMargin
 	paceMargin        = 2 * time.Second // allows for clock skew between this node and the robot
 	minSummaryBacklog = 6               // this many non-urgent messages due together become a summary
-	reservedPosts     = 2               // how many posts should still be free after a burst of messages has been combined into a summary
+	// how many posts should still be free after a burst of messages has been combined into a summary
+	reservedPosts = 2
 	// After this many attempts, a summary omits a notice's title, because the robot may be rejecting that text.
 	maxAttemptsWithTitle = 3
 )

@@ -159,7 +159,8 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 	if misplacedAlertKey || misplacedDeadlineKey || ticketLacksSeverity {
 		r.addProblem(n, "severity belongs to a rule for 告警, ticket to one with severity, and left to one for 时限")
 	}
-	if len(r.problems) > problemsBefore { // a partly read rule would match more than intended, whereas the zero rule matches nothing
+	// a partly read rule would match more than intended, whereas the zero rule matches nothing
+	if len(r.problems) > problemsBefore {
 		return NotifyRule{}
 	}
 	return rule

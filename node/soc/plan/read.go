@@ -350,7 +350,13 @@ func (r *reader) inherit(resolve Resolver) error {
 	}
 	take := r.texts(root.get("take").orEmpty())
 	drop := r.texts(root.get("drop").orEmpty())
-	merged := &node{file: root.file, line: root.line, column: root.column, isMap: true, members: slices.Clone(root.members)}
+	merged := &node{
+		file:    root.file,
+		line:    root.line,
+		column:  root.column,
+		isMap:   true,
+		members: slices.Clone(root.members),
+	}
 	var errs []error
 	for _, m := range base.root.members {
 		// A chapter is inherited if take names it, or if take says "all" and the chapter is inheritable.

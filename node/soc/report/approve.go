@@ -183,7 +183,8 @@ func (svc *Service) freeze(ctx context.Context, r *report) error {
 		if section.Incomplete != (cases.Word{}) {
 			return &cases.Refusal{Message: section.Incomplete}
 		}
-		section.Body = svc.Mask(section.Body) // mask sensitive data before signing, so that the signed text is the one that leaves the site
+		// mask sensitive data before signing, so that the signed text is the one that leaves the site
+		section.Body = svc.Mask(section.Body)
 		r.Workflow.Texts[section.ID] = section.Text
 	}
 	r.Content.Frozen = r.document(time.Now())

@@ -12,8 +12,9 @@ import (
 )
 
 const (
-	attacksMax      = 20
-	maxListedGroups = 50 // limit on the groups that are listed for one attack; as many groups can be added to an incident at once
+	attacksMax = 20
+	// limit on the groups that are listed for one attack; as many groups can be added to an incident at once
+	maxListedGroups = 50
 )
 
 // Attack is a set of alert groups that are related by their hosts and attack stages. A group aggregates similar alerts.

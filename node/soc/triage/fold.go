@@ -99,7 +99,8 @@ func byConnection(rows []row) []connectionRow {
 		if a.connection != b.connection {
 			return cmp.Compare(a.connection, b.connection)
 		}
-		return cmp.Or(cmp.Compare(a.packetTime, b.packetTime), cmp.Compare(rows[a.rowIndex].group.ID, rows[b.rowIndex].group.ID))
+		return cmp.Or(cmp.Compare(a.packetTime, b.packetTime),
+			cmp.Compare(rows[a.rowIndex].group.ID, rows[b.rowIndex].group.ID))
 	})
 	return sorted
 }

@@ -15,11 +15,12 @@ import (
 // for whose values the list shows counts. Three conditions of the filter are left to the caller: the scope, the time
 // range and the restriction to one correlated attack.
 type matcher struct {
-	user     Person
-	filter   *Filter
-	terms    []termMatcher
-	inBucket func(*Group) bool // reports whether a group is in the filter's bucket: one rule, attacker, victim or asset; nil: any
-	source   netip.Prefix      // zero: any
+	user   Person
+	filter *Filter
+	terms  []termMatcher
+	// reports whether a group is in the filter's bucket: one rule, attacker, victim or asset; nil: any
+	inBucket func(*Group) bool
+	source   netip.Prefix // zero: any
 	target   netip.Prefix
 	facets   *facets
 	text     []byte // the searchable text of a group; reused for each group

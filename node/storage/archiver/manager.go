@@ -241,7 +241,9 @@ func (m *Manager) planJobs() (jobs []job, err error) {
 	m.stats.Missing = counts.Missing
 	m.mu.Unlock()
 	// Sort newest first. The time difference is clamped to -1, 0 or 1 so that it fits in an int.
-	slices.SortStableFunc(missingSegmentJobs, func(a, b job) int { return int(min(max(b.run.Newest-a.run.Newest, -1), 1)) })
+	slices.SortStableFunc(missingSegmentJobs, func(a, b job) int {
+		return int(min(max(b.run.Newest-a.run.Newest, -1), 1))
+	})
 	return append(inStateJobs, missingSegmentJobs...), nil
 }
 

@@ -55,7 +55,8 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, phase 
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return c.checkMissing()
-	case err != nil || info.IsDir() != (k.Form == Folder): // left to the file's owner, which reports why it cannot be opened
+	case err != nil || info.IsDir() != (k.Form == Folder):
+		// left to the file's owner, which reports why it cannot be opened
 		return c.finding
 	case k.Form != Folder:
 		c.current = entryOf(info)
@@ -123,7 +124,8 @@ func (c *comparison) checkMissing() finding {
 		lost = phase != lastRunUnknown && !k.Expired(c.name)
 	case k.Form == Appended:
 		lost = phase != lastRunUnknown && c.recorded.Size > 0
-	case k.RemovedInOrder && !lost: // a queue is removed in name order, so the file is lost if an earlier one still exists
+	case k.RemovedInOrder && !lost:
+		// a queue is removed in name order, so the file is lost if an earlier one still exists
 		for name := range in.rec.Files {
 			sameQueue := path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name)
 			lost = sameQueue && name < c.name && in.exists(name)
@@ -188,7 +190,8 @@ func (c *comparison) checkRewritten(ctx context.Context) {
 	k := c.kind
 	// WrittenUnlocked files are also written while the node is stopped.
 	mustBeUnchanged := c.known && c.checkPhase == lastRunStopped && !k.WrittenUnlocked
-	mayHaveChanged := !c.current.sameSizeAndTime(c.recorded) || c.checkPhase == lastRunCrashed || c.checkPhase == lastRunUnknown
+	mayHaveChanged := !c.current.sameSizeAndTime(c.recorded) || c.checkPhase == lastRunCrashed ||
+		c.checkPhase == lastRunUnknown
 	switch {
 	case mustBeUnchanged && (c.current.Size != c.recorded.Size || c.checksumDiffers(ctx)):
 		c.markDamaged()

@@ -10,8 +10,11 @@ import (
 func TestOnlyTheLastFilesOfALargeKindAreWatched(t *testing.T) {
 	v := &Inventory{
 		cfg: Config{
-			Dir:   t.TempDir(),
-			Kinds: []Kind{{Patterns: []string{"*.many"}, MaxFiles: 2, CheckedRarely: true}, {Patterns: []string{"*.few"}}},
+			Dir: t.TempDir(),
+			Kinds: []Kind{
+				{Patterns: []string{"*.many"}, MaxFiles: 2, CheckedRarely: true},
+				{Patterns: []string{"*.few"}},
+			},
 		},
 		rec: &record{Files: map[string]entry{"1.many": {Bulk: true}}},
 	}

@@ -38,10 +38,11 @@ const (
 
 // Limits on stored results. A retry normally comes within a minute.
 const (
-	retention       = 24 * time.Hour
-	entriesMax      = 1 << 15
-	resultBytesMax  = 4 << 10
-	prunePerCommand = 4 // old entries pruned per new one; above 1 so that a backlog shrinks, and small so that a command stays cheap
+	retention      = 24 * time.Hour
+	entriesMax     = 1 << 15
+	resultBytesMax = 4 << 10
+	// old entries pruned per new one; above 1 so that a backlog shrinks, and small so that a command stays cheap
+	prunePerCommand = 4
 )
 
 // Guard wraps the ledger's tables so that a command proposed under WithRequestKey takes effect only once. A wrapped
@@ -89,7 +90,8 @@ func (g guardedTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if err != nil {
 		return nil, err // the command had no effect, so it is not recorded and a retry may run it again
 	}
-	stored := []byte{0} // If the result is too large to store, a single zero byte records only that the command was executed.
+	// If the result is too large to store, a single zero byte records only that the command was executed.
+	stored := []byte{0}
 	if len(value) <= resultBytesMax {
 		stored = append(bodyFingerprint(c), value...)
 	}

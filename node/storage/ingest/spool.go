@@ -129,7 +129,8 @@ func (s *Spool) load(segmentNumber uint64, clock *clockguard.Guard) error {
 		return err
 	}
 	if clock.Age(fi.ModTime()) > segmentAgeMax {
-		return s.quarantine(segmentNumber, errors.New("its batch numbers are older than the range that the ledger retains"))
+		return s.quarantine(segmentNumber,
+			errors.New("its batch numbers are older than the range that the ledger retains"))
 	}
 	seg := &segment{size: fi.Size()}
 	s.segments[segmentNumber] = seg
@@ -140,7 +141,8 @@ func (s *Spool) load(segmentNumber uint64, clock *clockguard.Guard) error {
 	})
 	if errors.Is(err, errDamaged) {
 		s.damagedSegments++
-		s.log.Error("a spool segment is damaged: the batches before the damage go into the ledger", "file", s.path(segmentNumber),
+		s.log.Error("a spool segment is damaged: the batches before the damage go into the ledger",
+			"file", s.path(segmentNumber),
 			"error", err)
 		err = s.linkToQuarantine(segmentNumber)
 	}
@@ -203,7 +205,12 @@ func (s *Spool) forEachFrame(segmentNumber uint64, f func(spoolRef)) error {
 		if checksum(body) != binary.BigEndian.Uint32(head[4:]) {
 			return fmt.Errorf("%w: %s: checksum of the frame at %d", errDamaged, file.Name(), offset)
 		}
-		f(spoolRef{segment: segmentNumber, offset: offset, size: int(size), records: int(binary.BigEndian.Uint32(body))})
+		f(spoolRef{
+			segment: segmentNumber,
+			offset:  offset,
+			size:    int(size),
+			records: int(binary.BigEndian.Uint32(body)),
+		})
 		offset += frameHeaderBytes + int64(size)
 	}
 }

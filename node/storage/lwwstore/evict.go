@@ -209,7 +209,9 @@ func (s *Store) evict(ev *evictor, now time.Time) error {
 		for prefixLen < len(candidates) && candidates[prefixLen].at == cutoff {
 			prefixLen++
 		}
-		spared := slices.DeleteFunc(candidates[:prefixLen], func(c candidate) bool { return s.priorityOf(ev, &c) < lowestSpared })
+		spared := slices.DeleteFunc(candidates[:prefixLen], func(c candidate) bool {
+			return s.priorityOf(ev, &c) < lowestSpared
+		})
 		if err := s.retimestamp(spared, cutoff+1, now); err != nil {
 			return err
 		}

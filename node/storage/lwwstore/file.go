@@ -296,7 +296,9 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 
 // timestampToStore returns the timestamp under which e is to be stored. accepted is false if e must be dropped. from is
 // nil for a local write.
-func (s *Store) timestampToStore(t tables, e entry, old row, from *peerCursor, now time.Time) (at int64, accepted bool) {
+func (s *Store) timestampToStore(
+	t tables, e entry, old row, from *peerCursor, now time.Time,
+) (at int64, accepted bool) {
 	isCutoff := e.collection == cutoffCollection
 	inFuture := from != nil && from.isChildSite && e.at > now.Add(maxClockSkew).UnixNano()
 	switch {

@@ -57,7 +57,9 @@ type Store struct {
 	evictors      sync.Map             // collection name → *evictor
 	file          atomic.Pointer[file] // nil until something is written
 
-	defaultGroupTag func() []byte // defaultGroupTag returns the group tag of the keys that contain neither "/" nor a newline. Keys that are equal up to the first such separator form a group. On disk, they are preceded by the group's tag, a keyed hash.
+	// defaultGroupTag returns the group tag of the keys that contain neither "/" nor a newline. Keys that are equal up
+	// to the first such separator form a group. On disk, they are preceded by the group's tag, a keyed hash.
+	defaultGroupTag func() []byte
 
 	writeMu       sync.Mutex // held until watchers have been notified
 	watchers      map[string][]func(entry)

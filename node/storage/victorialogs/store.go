@@ -41,16 +41,18 @@ func defaultClasses() [numClasses]classConfig {
 
 // Config configures a Store.
 type Config struct {
-	Node      string   // this node's name, as site/node; it is stored in every row, as a column and as a stream tag
-	Dir       string   // directory of the storages; embedded engine only
-	Command   []string // command line that runs this program as an engine (see Store); the socket and flags are appended
-	URL       string   // URL of an external VictoriaLogs cluster; "" = embedded engines
+	Node string // this node's name, as site/node; it is stored in every row, as a column and as a stream tag
+	Dir  string // directory of the storages; embedded engine only
+	// command line that runs this program as an engine (see Store); the socket and flags are appended
+	Command   []string
+	URL       string // URL of an external VictoriaLogs cluster; "" = embedded engines
 	Retention RetentionPeriods
 	// Nodes lists the storage nodes that hold the events, as host:port; nil means that there are none. With storage
 	// nodes, the embedded engines store no events, and only merge the storage nodes' responses.
-	Nodes        func() []string
-	KeyFile      string // TLS key for the storage nodes
-	SenderSuffix string // appended to Node, so that storage nodes can tell apart two stores of one node, such as its mirror
+	Nodes   func() []string
+	KeyFile string // TLS key for the storage nodes
+	// appended to Node, so that storage nodes can tell apart two stores of one node, such as its mirror
+	SenderSuffix string
 	// MinFree is the free disk space in bytes below which the engine accepts no more rows; 0 = 1 GiB.
 	MinFree int64
 	// Quota is the disk space in bytes that the embedded storages may use together; 0 = unlimited. When it is used up,

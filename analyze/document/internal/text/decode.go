@@ -99,7 +99,8 @@ func Convert(raw []byte) (text []byte, name string, replaced int) {
 // utf16Order recognises UTF-16 by its byte order mark, or by ASCII characters whose other byte is zero.
 func utf16Order(raw []byte) (order unicode.Endianness, ok bool) {
 	if bytes.HasPrefix(raw, []byte("\xff\xfe")) || bytes.HasPrefix(raw, []byte("\xfe\xff")) {
-		return unicode.LittleEndian, true // the decoder follows the byte order mark, so this order is only a placeholder
+		// the decoder follows the byte order mark, so this order is only a placeholder
+		return unicode.LittleEndian, true
 	}
 	sample := raw[:min(len(raw), sampleBytes)]
 	if len(raw)%2 != 0 || bytes.IndexByte(sample, 0) < 0 {

@@ -67,7 +67,8 @@ type Inflater struct {
 	// These fields hold the dynamic block header parsed so far: the numbers of literal, distance and code-length codes,
 	// and how many of their lengths have been read.
 	numLiterals, numDistances, numCodeLengthCodes, lengthsRead int
-	lengths                                                    [symbolLengthsAt + codesMax + 32]uint8 // the last 32 are for the distance codes
+	// the last 32 are for the distance codes
+	lengths [symbolLengthsAt + codesMax + 32]uint8
 
 	literalTable, distanceTable huffmanTable
 	buf                         [bufferBytes + longestMatch]byte
@@ -320,7 +321,8 @@ func (in *Inflater) readLengths(b []byte) (rest []byte, needInput bool, err erro
 	if list[256] == 0 { // symbol 256 ends the block, so it must have a code
 		return nil, false, ErrFormat
 	}
-	if !in.literalTable.build(list[:in.numLiterals], literalFastBits) || !in.distanceTable.build(list[in.numLiterals:], distanceFastBits) {
+	if !in.literalTable.build(list[:in.numLiterals], literalFastBits) ||
+		!in.distanceTable.build(list[in.numLiterals:], distanceFastBits) {
 		return nil, false, ErrFormat
 	}
 	in.state = inCodes

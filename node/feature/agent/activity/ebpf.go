@@ -129,7 +129,11 @@ func (s *ebpfSource) Run(ctx context.Context, handle func(Activity)) error {
 // which. The constants offsetPID, offsetUID and so on are the byte offsets of its fields.
 func decode(record []byte) Activity {
 	uint32At := func(at int) uint32 { return binary.NativeEndian.Uint32(record[at:]) }
-	a := Activity{PID: uint32At(offsetPID), UID: uint32At(offsetUID), Name: unix.ByteSliceToString(record[offsetName:][:nameBytes])}
+	a := Activity{
+		PID:  uint32At(offsetPID),
+		UID:  uint32At(offsetUID),
+		Name: unix.ByteSliceToString(record[offsetName:][:nameBytes]),
+	}
 	if len(record) == connectBytes {
 		to := netip.AddrFrom4([4]byte(record[offsetIPv4:]))
 		if binary.NativeEndian.Uint16(record[offsetFamily:]) == unix.AF_INET6 {
@@ -142,6 +146,7 @@ func decode(record []byte) Activity {
 	a.ParentName = unix.ByteSliceToString(record[offsetParentName:][:nameBytes])
 	a.Executable = unix.ByteSliceToString(record[offsetFile:offsetArguments])
 	// The arguments are separated by NUL bytes, and the field at offsetArgumentsLen holds their total length.
-	a.Command = strings.TrimSpace(strings.ReplaceAll(string(record[offsetArguments:][:uint32At(offsetArgumentsLen)]), "\x00", " "))
+	a.Command = strings.TrimSpace(strings.ReplaceAll(string(record[offsetArguments:][:uint32At(offsetArgumentsLen)]),
+		"\x00", " "))
 	return a
 }

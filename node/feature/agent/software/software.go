@@ -193,7 +193,8 @@ func (m Manager) Upgrade(ctx context.Context, file, name, version string) error 
 	if err != nil {
 		return err
 	}
-	if len(packagesInFile) != 1 || packagesInFile[0].Name != name || m.Format.Compare(packagesInFile[0].Version, version) != 0 {
+	if len(packagesInFile) != 1 || packagesInFile[0].Name != name ||
+		m.Format.Compare(packagesInFile[0].Version, version) != 0 {
 		return fmt.Errorf("the file holds %v, not %s %s: announce it as what it is", packagesInFile, name, version)
 	}
 	installed, err := m.Installed(ctx)
@@ -205,7 +206,8 @@ func (m Manager) Upgrade(ctx context.Context, file, name, version string) error 
 		return fmt.Errorf("%s is not installed, and a patch installs nothing new", name)
 	}
 	if !slices.ContainsFunc(installed, func(p Package) bool { return m.Format.Compare(p.Version, version) < 0 }) {
-		return fmt.Errorf("%s is installed in version %s, which is not older than %s", name, installed[0].Version, version)
+		return fmt.Errorf("%s is installed in version %s, which is not older than %s", name, installed[0].Version,
+			version)
 	}
 	// Killing a package manager leaves a half-installed package. The installation therefore ignores the cancellation of
 	// ctx, even when the agent shuts down, and has a generous timeout of its own.

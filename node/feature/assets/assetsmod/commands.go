@@ -86,7 +86,8 @@ func assetShowCommand() command.Command {
 					}
 					return found
 				}
-				page.Logins = slices.Concat(query("logs", searches.Logins, "").Events, query("events", searches.Logins, "").Events)
+				page.Logins = slices.Concat(query("logs", searches.Logins, "").Events,
+					query("events", searches.Logins, "").Events)
 				page.Peers = query("events", searches.OutgoingFlows, "destination.ip").Top
 				return command.Present(f, page, nil, assettext.For(f).Address)
 			}

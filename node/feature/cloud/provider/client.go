@@ -43,7 +43,8 @@ func newHTTP(provider string, roots *x509.CertPool) *http.Client {
 	// guard decides which addresses the client may connect to. egress.Service refuses link-local addresses, so
 	// Tencent's API range needs an exception.
 	guard := func(a netip.Addr) error {
-		if provider == "tencent" && tencentAPI.Contains(a) { // package egress still refuses the metadata service in this range
+		// package egress still refuses the metadata service in this range
+		if provider == "tencent" && tencentAPI.Contains(a) {
 			return nil
 		}
 		return egress.Service(a)

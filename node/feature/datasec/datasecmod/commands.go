@@ -100,7 +100,10 @@ func dataSearchCommand() command.Command {
 					// Poll the source's state, which is part of the posture (the summary of all data sources and their
 					// alerts). The "!" limits the scope to this site. The posture's alerts are not needed, so request
 					// only one day of them.
-					posture, err = DataPosture.Call(ctx, c, DataPostureInput{Scope: triage.Scope(status.Site + "!"), Days: 1})
+					posture, err = DataPosture.Call(ctx, c, DataPostureInput{
+						Scope: triage.Scope(status.Site + "!"),
+						Days:  1,
+					})
 					matching := slices.DeleteFunc(posture.Sources, func(s datasec.Summary) bool {
 						return s.Name != f.Args[0]
 					})

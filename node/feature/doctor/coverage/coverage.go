@@ -146,7 +146,9 @@ func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]s
 // stateOf returns the state of a child site that runs as a probe. The probe is silent if it reports a lack of traffic
 // at the level SiteBlind, which means that attacks go unnoticed there.
 func stateOf(s api.TopologySite) string {
-	isBlindWithoutTraffic := func(p api.SiteProblem) bool { return p.ID == blindspot.NoTraffic && p.Level == api.SiteBlind }
+	isBlindWithoutTraffic := func(p api.SiteProblem) bool {
+		return p.ID == blindspot.NoTraffic && p.Level == api.SiteBlind
+	}
 	switch {
 	case !s.IsReachable():
 		return Offline

@@ -78,7 +78,8 @@ func (m *Module) BlindSpots(ctx context.Context) []api.BlindSpot {
 	f.SiblingHasSource = slices.ContainsFunc(m.mesh.Gossip.Members(), func(member gossip.Member) bool {
 		return member.Name != m.Config.Node && member.Meta.Role != roleIdle && m.mesh.Alive(member.Name)
 	})
-	children, _ := m.tree.Sites(ctx) // on error there are no children; a separate health check reports an unreadable ledger
+	// on error there are no children; a separate health check reports an unreadable ledger
+	children, _ := m.tree.Sites(ctx)
 	f.HasChildren = slices.ContainsFunc(children, func(s api.Site) bool { return s.State == "approved" })
 	// reach describes who would be notified of an alert. It is left out on a probe, a node that only monitors, because
 	// a probe's users are at the parent site.

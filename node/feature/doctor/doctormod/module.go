@@ -116,7 +116,11 @@ func (m *Module) open(h *module.Host) error {
 		// These are the directories of each kind of data, with its retention in days. "waiting" is data that is still
 		// queued on disk.
 		DataLocations: []doctor.DataLocation{
-			{Kind: "store", Days: min(cfg.Store.EventDays, cfg.Store.LogDays), Dirs: []string{dataPath(format.StoreDir)}},
+			{
+				Kind: "store",
+				Days: min(cfg.Store.EventDays, cfg.Store.LogDays),
+				Dirs: []string{dataPath(format.StoreDir)},
+			},
 			{Kind: "archive", Days: cfg.History.Days, Dirs: []string{dataPath(format.ArchiveDir)}},
 			{Kind: "evidence", Dirs: []string{m.sensor.Evidence.Dir(), cfg.Files.Store}},
 			{Kind: "ledger", Dirs: []string{dataPath(format.StateDir), dataPath(format.RaftDir)}},

@@ -149,7 +149,8 @@ func ntlmChallenge(host string) []byte {
 	name := pack(utf16.Encode([]rune(strings.ToUpper(host))))
 	length := uint16(len(name))
 	var targetInfo []byte
-	for _, kind := range []uint16{2, 1, 4, 3} { // the IDs of the NetBIOS domain, NetBIOS computer, DNS domain and DNS computer names
+	// the IDs of the NetBIOS domain, NetBIOS computer, DNS domain and DNS computer names
+	for _, kind := range []uint16{2, 1, 4, 3} {
 		targetInfo = pack(targetInfo, kind, length, name)
 	}
 	targetInfo = pack(targetInfo, uint32(0)) // end of the list
@@ -158,7 +159,8 @@ func ntlmChallenge(host string) []byte {
 		length, length, uint32(payloadOffset), // length, capacity and offset of name
 		uint32(negotiateFlags),
 		[]byte(rand.Text()[:8]), uint64(0), // server challenge, reserved
-		uint16(len(targetInfo)), uint16(len(targetInfo)), uint32(payloadOffset+length), // length, capacity and offset of targetInfo
+		// length, capacity and offset of targetInfo
+		uint16(len(targetInfo)), uint16(len(targetInfo)), uint32(payloadOffset+length),
 		[]byte(windows2008R2), name, targetInfo,
 	)
 }

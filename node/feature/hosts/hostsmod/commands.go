@@ -310,7 +310,8 @@ func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 	noLongerStored := h.UnreviewedChanges - len(unaccepted)
 	if more := storedButNotShown + noLongerStored; more > 0 {
 		lines = append(lines,
-			"file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, unacceptedNotShown,
+			"file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more,
+				unacceptedNotShown,
 				len(all)))
 	}
 	return lines

@@ -38,7 +38,8 @@ func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGr
 		return g, fmt.Errorf("%w: there is no group %s in %s", ErrNotIsolating, values.scalar("quarantine"),
 			values.scalar("vpc"))
 	}
-	g.openOutbound = found[0].Type != "enterprise" // Alibaba has two types of group; the basic type allows outbound traffic by default
+	// Alibaba has two types of group; the basic type allows outbound traffic by default
+	g.openOutbound = found[0].Type != "enterprise"
 
 	step = Step{
 		Send:    "POST /?RegionId=${region}&SecurityGroupId=${quarantine}&MaxResults=500",

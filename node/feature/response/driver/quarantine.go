@@ -63,7 +63,8 @@ func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error)
 	case errors.Is(err, ErrNotIsolating), ctx.Err() != nil:
 		return "", cmp.Or(err, ctx.Err())
 	case err != nil:
-		return fmt.Sprintf("the rules of %s cannot be read, so it may let traffic pass: %v", values.scalar("quarantine"),
+		return fmt.Sprintf("the rules of %s cannot be read, so it may let traffic pass: %v",
+			values.scalar("quarantine"),
 			err), nil
 	}
 	if leak := group.findLeak(); leak != "" {

@@ -110,7 +110,8 @@ func (v Values) fillStep(s Step) (_ Step, err error) {
 // 10.0.0.12.
 func (v Values) pattern(text string) (*regexp.Regexp, error) {
 	text, err := v.fill(text, func(value string) string {
-		if strings.HasSuffix(value, ":") { // as in 2001:db8::; \b would require a word character after the colon, and \B forbids one
+		// as in 2001:db8::; \b would require a word character after the colon, and \B forbids one
+		if strings.HasSuffix(value, ":") {
 			return `\b` + regexp.QuoteMeta(value) + `\B`
 		}
 		return `\b` + regexp.QuoteMeta(value) + `\b`

@@ -99,7 +99,13 @@ func (e Endpoint) Open(budget int64) *Client {
 	if e.Proxy != "" {
 		o.Proxy = func(*http.Request) (*url.URL, error) { return url.Parse(e.Proxy) }
 	}
-	return &Client{endpoint: e, began: time.Now(), budgetBytes: budget, remainingBytes: budget, http: egress.NewClient(o)}
+	return &Client{
+		endpoint:       e,
+		began:          time.Now(),
+		budgetBytes:    budget,
+		remainingBytes: budget,
+		http:           egress.NewClient(o),
+	}
 }
 
 func (e Endpoint) redirect(r *http.Request, previous []*http.Request) error {

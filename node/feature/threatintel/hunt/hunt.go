@@ -113,7 +113,8 @@ func queryGroups(
 	if place.Kind == intel.URL {
 		groupBy = append(groupBy, event.URLOriginal.String())
 	}
-	q.Query += " | stats by (" + strings.Join(groupBy, ", ") + ") count() events, min(_time) earliest, max(_time) latest"
+	q.Query += " | stats by (" + strings.Join(groupBy, ", ") +
+		") count() events, min(_time) earliest, max(_time) latest"
 	g := Group{Place: place}
 	return store.Query(ctx, class, q, func(r victorialogs.Row) error {
 		count, err := strconv.ParseUint(r.Get("events"), 10, 64)

@@ -97,10 +97,11 @@ func (s *Service) SetRules(ctx context.Context, r SharingRules) error {
 // decided. For an automatic adoption, Rule names the rule instead.
 type decision struct {
 	docstore.Head
-	Rejected  bool          `json:"rejected,omitempty"`
-	By        string        `json:"by,omitempty"`
-	Rule      string        `json:"rule,omitempty"`
-	Via       identity.Site `json:"via,omitempty"`    // for RuleTrusted, the direct child whose subtree has the trusted site
+	Rejected bool   `json:"rejected,omitempty"`
+	By       string `json:"by,omitempty"`
+	Rule     string `json:"rule,omitempty"`
+	// for RuleTrusted, the direct child whose subtree has the trusted site
+	Via       identity.Site `json:"via,omitempty"`
 	Origin    identity.Site `json:"origin,omitempty"` // for a lesson, the site that reported it
 	Indicator *claim.Claim  `json:"indicator,omitempty"`
 	Lesson    *Lesson       `json:"lesson,omitempty"`
@@ -258,7 +259,8 @@ func (s *snapshot) decideByRules(rules SharingRules, reports []*report) *decisio
 	if isWideNetwork(d.Indicator) || s.guard(d.Indicator) != "" {
 		return nil
 	}
-	d.Indicator.Platform = "" // Platform lists affected products; it would trigger a notice to every organization that runs one
+	// Platform lists affected products; it would trigger a notice to every organization that runs one
+	d.Indicator.Platform = ""
 	return d
 }
 

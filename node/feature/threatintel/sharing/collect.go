@@ -25,9 +25,10 @@ const collectBatchSize = 16 // records read at a time
 // incident. The report's ID is origin/item, where the origin is the site that shared the item.
 type report struct {
 	docstore.Head
-	Origin   identity.Site `json:"origin"`
-	Item     item          `json:"item"`
-	Received time.Time     `json:"received"` // when the item first arrived; reset if it is withdrawn and then shared again
+	Origin identity.Site `json:"origin"`
+	Item   item          `json:"item"`
+	// when the item first arrived; reset if it is withdrawn and then shared again
+	Received time.Time `json:"received"`
 }
 
 // RefusedReports counts the refused records and items from one direct child and the sites below it.

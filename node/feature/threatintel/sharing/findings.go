@@ -251,7 +251,9 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 
 // applyVerdict loads the alert group of a user's verdict. It withdraws the group's indicator after a false positive,
 // and shares it after a block.
-func (e *outboxEdit) applyVerdict(ctx context.Context, v triage.Verdict, withholdReason func(*claim.Claim) string) error {
+func (e *outboxEdit) applyVerdict(
+	ctx context.Context, v triage.Verdict, withholdReason func(*claim.Claim) string,
+) error {
 	g, _, err := e.s.cfg.Triage.Group(ctx, v.Group)
 	if errors.Is(err, triage.ErrUnknown) {
 		return nil

@@ -177,9 +177,11 @@ func (it *item) checkIndicator() error {
 		return err
 	case parsed.Kind != indicator.Kind || parsed.Value != indicator.Value:
 		return fmt.Errorf("%.100q is not in its normal form", indicator.Value)
-	case indicator.Confidence > 100 || indicator.Severity < 0 || indicator.Severity > 4 || indicator.Seen.IsZero() || len(evidence.Alert) > 64:
+	case indicator.Confidence > 100 || indicator.Severity < 0 || indicator.Severity > 4 || indicator.Seen.IsZero() ||
+		len(evidence.Alert) > 64:
 		return errors.New("its confidence, severity, time or alert is out of range")
-	case !slices.Contains([]string{"", "tlp:clear", "tlp:white", "tlp:green", "tlp:amber", claim.Strict}, indicator.TLP):
+	case !slices.Contains([]string{"", "tlp:clear", "tlp:white", "tlp:green", "tlp:amber", claim.Strict},
+		indicator.TLP):
 		return fmt.Errorf("%.40q is not a TLP label", indicator.TLP)
 	case !slices.Contains([]string{BasisManual, BasisImport, BasisAlert, BasisHoneypot, BasisFile}, evidence.Basis):
 		return fmt.Errorf("%.40q is not a valid basis", evidence.Basis)

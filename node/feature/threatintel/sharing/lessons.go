@@ -342,7 +342,9 @@ func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool)
 		draft.Replaces = stored.Newest().GetVersion()
 		previousText, _ = s.documentText(stored.Versions[0]) // an unreadable version is replaced
 	}
-	own, outboxErr := s.outbox.All() // Read the lessons only after the policy's version. In the opposite order, an outdated list could replace a version that was issued in between.
+	// Read the lessons only after the policy's version. In the opposite order, an outdated list could replace a version
+	// that was issued in between.
+	own, outboxErr := s.outbox.All()
 	decisions, decisionsErr := s.decisions.All()
 	all := map[string]publishedLesson{}
 	for _, d := range decisions {

@@ -123,22 +123,24 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 	}
 	// Run only if the outbox or the intelligence store has changed, or if a new hour has begun. expiryCheckTick counts
 	// minutes, so the third value changes hourly.
-	return l.runIfChanged("marked", [...]any{latestChange, l.cfg.Intel.Changed(), expiryCheckTick() / 60}, func() error {
-		e, err := l.beginEdit() // writers change the intelligence store first, so read the outbox first
-		marked, unreadableSources, readErr := l.cfg.Intel.Marked()
-		if err = errors.Join(err, readErr); err != nil {
-			return err
-		}
-		marked = marked[:min(len(marked), threatintel.MarkedMax)]
-		e.withdrawUnmarked(marked, unreadableSources)
-		for _, m := range marked {
-			// A manual entry is always stored. An imported one does not override what a user has shared or withdrawn.
-			if o := outgoingOf(m); m.Source == claim.ManualSource || !e.get(indicatorKind.id(m.Key())).ByUser {
-				_ = e.put(indicatorKind, o) // ignored: Service.Shared reports the indicator in LeftOut
+	return l.runIfChanged("marked", [...]any{latestChange, l.cfg.Intel.Changed(), expiryCheckTick() / 60},
+		func() error {
+			e, err := l.beginEdit() // writers change the intelligence store first, so read the outbox first
+			marked, unreadableSources, readErr := l.cfg.Intel.Marked()
+			if err = errors.Join(err, readErr); err != nil {
+				return err
 			}
-		}
-		return l.commit(ctx, "shared intelligence", "updated", append(e.pruneInactive(), e.changes()...))
-	})
+			marked = marked[:min(len(marked), threatintel.MarkedMax)]
+			e.withdrawUnmarked(marked, unreadableSources)
+			for _, m := range marked {
+				// A manual entry is always stored. An imported one does not override what a user has shared or
+				// withdrawn.
+				if o := outgoingOf(m); m.Source == claim.ManualSource || !e.get(indicatorKind.id(m.Key())).ByUser {
+					_ = e.put(indicatorKind, o) // ignored: Service.Shared reports the indicator in LeftOut
+				}
+			}
+			return l.commit(ctx, "shared intelligence", "updated", append(e.pruneInactive(), e.changes()...))
+		})
 }
 
 func outgoingOf(m threatintel.Marked) outgoing {
@@ -167,7 +169,8 @@ func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSou
 			continue // a lesson, already inactive, or still marked
 		// Keep the indicator. Its source could not be read, so it may still be marked.
 		case basis == BasisImport && slices.Contains(unreadableSources, o.Item.Evidence.Source):
-		case basis == BasisManual || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) || forbiddenReason(c) != "":
+		case basis == BasisManual || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) ||
+			forbiddenReason(c) != "":
 			// This withdrawal is automatic, not by a user.
 			e.withdraw(id, false)
 		}

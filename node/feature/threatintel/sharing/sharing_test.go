@@ -168,7 +168,8 @@ func TestACityIsOneWitnessAlsoForACountyThatHasMovedAway(t *testing.T) {
 	city, loud := p.root.child("440100"), address(1, 1)
 	loud.Indicator.Severity, loud.Indicator.Confidence = 1, 100
 	for _, invented := range []identity.Site{"440106", "440198", "440199"} {
-		if c := p.gets(invented, city.child(invented).record(loud)).Rows[0]; c.State != StateNew || c.IndependentReporters != 1 {
+		if c := p.gets(invented,
+			city.child(invented).record(loud)).Rows[0]; c.State != StateNew || c.IndependentReporters != 1 {
 			t.Errorf("%s: %+v", invented, c)
 		}
 	}

@@ -180,7 +180,8 @@ func (m *Module) registeredHosts(fromSitesBelow bool) (values []string) {
 	for _, listHosts := range m.OwnValueSources {
 		values = append(values, listHosts(fromSitesBelow)...)
 	}
-	views, _ := m.dispatch.Service.Directory.Views() // the error can be ignored: without a readable ledger, the import that needs this list fails anyway
+	// the error can be ignored: without a readable ledger, the import that needs this list fails anyway
+	views, _ := m.dispatch.Service.Directory.Views()
 	for site, v := range views {
 		// views holds the directory of this site and those of the sites below.
 		isSiteBelow := site != m.Site

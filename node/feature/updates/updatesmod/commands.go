@@ -66,7 +66,8 @@ func describeResult(f *command.Flags, r updates.UpdateResult) string {
 		return f.T("waiting for the roll-out of the last update")
 	}
 	out := f.Sprintf("%s, %d entries", command.Word(r.State), r.Entries)
-	if r.State == "updated" { // needs its own format string, because the single word "updated" is translated as a column heading
+	// needs its own format string, because the single word "updated" is translated as a column heading
+	if r.State == "updated" {
 		out = f.Sprintf("updated, %d entries", r.Entries)
 	}
 	if r.Skipped != nil {

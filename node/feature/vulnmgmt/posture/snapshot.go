@@ -146,7 +146,8 @@ func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot,
 		rest = rest[n:]
 	}
 	slices.SortFunc(snap.assets, func(a, b *assetState) int {
-		if order := cmp.Or(b.rating.Risk.Value-a.rating.Risk.Value, b.mostUrgent.Priority-a.mostUrgent.Priority); order != 0 {
+		if order := cmp.Or(b.rating.Risk.Value-a.rating.Risk.Value,
+			b.mostUrgent.Priority-a.mostUrgent.Priority); order != 0 {
 			return order
 		}
 		return a.compare(b.assetKey)

@@ -45,7 +45,8 @@ type Attachment struct {
 	// Unconfirmed means that the link is only a guess: no response has shown yet that it leads to a file.
 	Unconfirmed bool      `json:"guess,omitempty"`
 	LastAttempt time.Time `json:"tried,omitzero"`
-	Sum         []byte    `json:"sum,omitempty"` // hash of the content when it was last read; the same content is not parsed again
+	// hash of the content when it was last read; the same content is not parsed again
+	Sum []byte `json:"sum,omitempty"`
 	// LeakCounts gives the counts of the personal data, such as ID numbers, in the file. It is "" if nothing leaks.
 	LeakCounts string `json:"holds,omitempty"`
 	// UnreadReason says why the file was not read completely, and is "" otherwise.
@@ -198,7 +199,9 @@ func (c Checker) discoverAttachments(
 			break
 		}
 	}
-	resources.removeAttachments(func(a Attachment) bool { return a.Page == address && a.URL != address && !linked[a.URL] })
+	resources.removeAttachments(func(a Attachment) bool {
+		return a.Page == address && a.URL != address && !linked[a.URL]
+	})
 }
 
 // isOfferedFile reports whether a link or frame seems to lead to a file. sameOwner is true if the link is under the

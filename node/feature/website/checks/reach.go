@@ -43,7 +43,8 @@ func ReachabilitySigns(response *fetch.Answer, now time.Time) (signs []webpage.S
 		add(Down, "the connection fails", "连接失败", netErr.Err)
 	case response.Err != nil:
 		add(Down, "no whole page comes", "取不到完整页面", response.Err)
-	case slices.Contains([]int{401, 403, 412, 429, 521}, response.Status): // firewalls use the last three to challenge bots
+	case slices.Contains([]int{401, 403, 412, 429, 521}, response.Status):
+		// firewalls use the last three to challenge bots
 		add(ProbeRefused, "the probe is refused with status", "探测被拒绝，状态码", response.Status)
 	case !response.OK():
 		add(Down, "the server answers with status", "服务器返回状态码", response.Status)

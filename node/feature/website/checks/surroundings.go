@@ -108,7 +108,8 @@ type ImageBaseline struct {
 type PageResources struct {
 	Digest uint32                   `json:"digest"` // digest of its scripts, styles and images
 	Images map[string]ImageBaseline `json:"banners,omitempty"`
-	Read   []uint32                 `json:"read,omitempty"` // checksums of the links that were followed, least recent first
+	// checksums of the links that were followed, least recent first
+	Read []uint32 `json:"read,omitempty"`
 	// LinksWithFindings holds the links whose pages have findings. CheckLinks follows them every time, until they are
 	// fixed.
 	LinksWithFindings []string `json:"bad,omitempty"`

@@ -96,7 +96,8 @@ func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.
 	sc.abortErr = cmp.Or(home.Err, yaml.Unmarshal([]byte(builtinExposures), &exposures))
 	// The authorisation covers only the website's own host, so stop if the home page redirects to another.
 	if sc.abortErr == nil && home.URL.Hostname() != client.Website.Hostname() {
-		sc.abortErr = fmt.Errorf("the website leads to %.100s, for which the authorisation was not asked", home.URL.Host)
+		sc.abortErr = fmt.Errorf("the website leads to %.100s, for which the authorisation was not asked",
+			home.URL.Host)
 	}
 	if sc.abortErr != nil {
 		return Result{At: sc.At, Requests: 1, Error: webpage.Clip(sc.abortErr.Error())}, vuln.Survey{}
@@ -118,7 +119,9 @@ func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.
 		sc.Error = webpage.Clip(sc.abortErr.Error())
 	}
 	// Put the most severe findings first.
-	slices.SortStableFunc(sc.Vulnerabilities, func(response, b Vulnerability) int { return int(b.Grade() - response.Grade()) })
+	slices.SortStableFunc(sc.Vulnerabilities, func(response, b Vulnerability) int {
+		return int(b.Grade() - response.Grade())
+	})
 	return sc.Result, sc.survey(home)
 }
 
@@ -219,7 +222,8 @@ func (sc *scan) checkParameters(ctx context.Context, home *fetch.Answer) {
 			probeURL.RawQuery = query.Encode()
 			tried[location] = true
 			response := sc.request(ctx, fetch.Request{URL: &probeURL})
-			sc.addIf(bytes.Contains(response.Body, []byte(tag)) && strings.Contains(response.Header.Get("Content-Type"), "html"),
+			sc.addIf(bytes.Contains(response.Body, []byte(tag)) &&
+				strings.Contains(response.Header.Get("Content-Type"), "html"),
 				Vulnerability{"xss", location, "high", "A parameter is echoed as HTML", "参数未经转义即输出（跨站脚本）"})
 			sc.addIf(databaseError.Match(response.Body) && !databaseError.Match(home.Body), Vulnerability{
 				"sql", location, "high", "A quote reaches the database", "参数可引发数据库报错（SQL 注入）",

@@ -132,7 +132,8 @@ func prepare(picture image.Image, turns int) Page {
 		return Page{Image: encodePGM(column), Lines: lines}
 	}
 	textLines := countTextLines(g)
-	if w, h := g.Rect.Dx(), g.Rect.Dy(); max(w, h) <= sideMax/2 { // enlarge a screenshot or a coarse scan, whose characters are small
+	// enlarge a screenshot or a coarse scan, whose characters are small
+	if w, h := g.Rect.Dx(), g.Rect.Dy(); max(w, h) <= sideMax/2 {
 		g = resample(g, 2*w, 2*h, func(x, y float64) (float64, float64) { return x / 2, y / 2 })
 	}
 	return Page{Image: encodePGM(g), Rows: textLines}
@@ -237,7 +238,9 @@ func whiten(g *image.Gray) {
 					levels[v]++
 				}
 			}
-			background := 255 // the background is the grey level of the darkest pixel in the block's lightest third, but at least darkestBackground
+			// the background is the grey level of the darkest pixel in the block's lightest third, but at least
+			// darkestBackground
+			background := 255
 			const darkestBackground = 110
 			pixels := (right - left) * (bottom - top)
 			lighter := levels[background]

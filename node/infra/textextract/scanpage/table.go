@@ -103,7 +103,8 @@ func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
 				// The run has ended. Keep it if it is long enough, at least half of it lies on this scanline rather
 				// than on a neighbour, and it is solid.
 				r := run{startIndex: scanline*pitch + start*step, length: last - start + 1}
-				if r.length >= minLength && pixelsOnScanline*2 >= r.length && g.isSolid(r.startIndex, r.length, pitch, step) {
+				if r.length >= minLength && pixelsOnScanline*2 >= r.length &&
+					g.isSolid(r.startIndex, r.length, pitch, step) {
 					found = append(found, r)
 				}
 				start = -1

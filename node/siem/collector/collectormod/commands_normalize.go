@@ -114,7 +114,10 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	dir := f.String("packs", "", "")
 	f.Rows("") // each printed JSON object is one row
 	sender := &logs.Sender{}
-	f.Func("encoding", "", func(name string) (err error) { sender.Encoding, err = logs.ParseEncoding(name); return err })
+	f.Func("encoding", "", func(name string) (err error) {
+		sender.Encoding, err = logs.ParseEncoding(name)
+		return err
+	})
 	if err := f.ParseArgs(args, 1, 1, "the name of a pack, or auto"); err != nil {
 		return err
 	}
@@ -192,10 +195,12 @@ func printExplanation(w io.Writer, line []byte, h *logs.Header, explanation *nor
 		for _, step := range attempt.Steps {
 			switch {
 			case step.Fits:
-				localize.Fprintf(w, "  fits   %s\n", terminal.Clean(localize.Sprintf(w, "%s on %s", step.Reader, step.Slot)))
+				localize.Fprintf(w, "  fits   %s\n",
+					terminal.Clean(localize.Sprintf(w, "%s on %s", step.Reader, step.Slot)))
 			case step.Want != "":
 				localize.Fprintf(w, "  stops  %s\n",
-					terminal.Clean(localize.Sprintf(w, "%s at column %d: expected %q", step.Reader, step.At+1, step.Want)))
+					terminal.Clean(localize.Sprintf(w, "%s at column %d: expected %q", step.Reader, step.At+1,
+						step.Want)))
 			default:
 				localize.Fprintf(w, "  stops  %s\n",
 					terminal.Clean(localize.Sprintf(w, "%s on %s: nothing found", step.Reader, step.Slot)))
@@ -272,7 +277,8 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 				printSampleResult(e.TranslatingWriter(&notes), file, &res)
 			}
 		}
-		table.Row(filepath.Base(file), fileCount.Lines, fileCount.AllFieldsCorrect, fileCount.SeverityCorrect, fileCount.CorrectFields,
+		table.Row(filepath.Base(file), fileCount.Lines, fileCount.AllFieldsCorrect, fileCount.SeverityCorrect,
+			fileCount.CorrectFields,
 			fileCount.ExpectedFields)
 		total.merge(fileCount)
 	}

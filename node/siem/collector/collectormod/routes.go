@@ -151,7 +151,8 @@ func addCollectorRoutes(
 			CollectRequest: request,
 		})
 		var audited any = request.Settings
-		if api.CodeOf(err) == api.CodeBadRequest { // a rejected setting may be a password under an unknown key, so record no settings
+		// a rejected setting may be a password under an unknown key, so record no settings
+		if api.CodeOf(err) == api.CodeBadRequest {
 			audited = nil
 		}
 		return out, auditChange(ctx, router, operationID, name, audited, err)

@@ -135,8 +135,9 @@ func (m *Module) senderSilent(s collector.Silence) {
 		ID:       m.Intake.NewID(),
 		Time:     now,
 		Detector: alert.Collection,
-		Msg:      fmt.Sprintf("no logs from %s (%s) since %s", senderNames, sender.Input, beijing.Format(since, time.DateTime)),
-		Class:    "Log source silent",
+		Msg: fmt.Sprintf("no logs from %s (%s) since %s", senderNames, sender.Input,
+			beijing.Format(since, time.DateTime)),
+		Class: "Log source silent",
 		// Severities run from 1 (critical) to 4 (low). The action "allowed" means that no traffic was blocked.
 		Severity: 2,
 		Action:   "allowed",

@@ -35,7 +35,8 @@ func (m *Module) attachSettings() error {
 // setHomeNet updates every component that depends on the home networks, which homeNet gives as the value of HOME_NET.
 // Rules are recompiled in the background.
 func (m *Module) setHomeNet(homeNet string) {
-	if err := m.enrich.SetHome(homeNet, m.Config.Vars); err != nil { // homeNet was validated when it was set, so this is not expected
+	// homeNet was validated when it was set, so this is not expected
+	if err := m.enrich.SetHome(homeNet, m.Config.Vars); err != nil {
 		m.Log.Error("the home network could not be updated and is unchanged", "error", err)
 		return
 	}

@@ -52,10 +52,12 @@ func builtinListCommand() command.Command {
 				f.Rows("groups")
 				return command.PrintJSON(e.Stdout, listing)
 			}
-			e.Printf("built-in detection of %s (%s): %s\n", listing.Version, listing.Digest, command.Word(BuiltinState(listing.State)))
-			return command.PrintAll(f, listing.Groups, []string{"category", "on", "all"}, func(g api.BuiltinGroup) []any {
-				return []any{g.Part + "/" + g.Category, g.On, g.Total}
-			})
+			e.Printf("built-in detection of %s (%s): %s\n", listing.Version, listing.Digest,
+				command.Word(BuiltinState(listing.State)))
+			return command.PrintAll(f, listing.Groups, []string{"category", "on", "all"},
+				func(g api.BuiltinGroup) []any {
+					return []any{g.Part + "/" + g.Category, g.On, g.Total}
+				})
 		},
 	}
 }

@@ -200,7 +200,8 @@ func scenarioTryCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			defer e.Notef("%d scenarios, %d events, %d alerts\n", len(scenario.Enabled(scenarios)), events, len(findings))
+			defer e.Notef("%d scenarios, %d events, %d alerts\n", len(scenario.Enabled(scenarios)), events,
+				len(findings))
 			if len(findings) == 0 {
 				return nil
 			}

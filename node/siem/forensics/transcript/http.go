@@ -183,7 +183,9 @@ func (m *message) fieldsForBuffer(buffer string) []*field {
 
 // findAlertExchange returns the transaction that matches the hits (the matches of the rule's options) best, and their
 // locations in it. Ties go to the one that the rules saw last before the alert.
-func (ex *exchangeCollector) findAlertExchange(alertDirection flow.Direction, hits []Hit) (best *exchange, locations []location) {
+func (ex *exchangeCollector) findAlertExchange(
+	alertDirection flow.Direction, hits []Hit,
+) (best *exchange, locations []location) {
 	var bestScore int
 	var latest time.Time
 	for _, e := range ex.list {

@@ -42,7 +42,8 @@ func (*finder) frame(*source.Frame)                                             
 func (*finder) Packet(*packet.Packet, *flow.Flow, flow.Direction)                {}
 func (*finder) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk) {}
 
-// decompressedBytes returns the bytes of all decoded HTTP bodies so far. The caller stops reading when they exceed a limit.
+// decompressedBytes returns the bytes of all decoded HTTP bodies so far. The caller stops reading when they exceed a
+// limit.
 func (fi *finder) decompressedBytes() uint64 { return fi.bodyBytes }
 
 // Transaction implements pipeline.Inspector. Bodies are counted as they grow, because HTTP/2 can keep hundreds open

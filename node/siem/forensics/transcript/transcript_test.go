@@ -153,7 +153,8 @@ func TestCharacterSets(t *testing.T) {
 func TestAMarkTakesInWholeCharacters(t *testing.T) {
 	for _, data := range []string{"管理员", adminGBK} {
 		middle := len(data) / 2
-		same(t, data, marked((&field{[]byte(data), [][2]int{{middle, middle + 1}}}).renderText(new(displayBudget(shownMax)))),
+		same(t, data,
+			marked((&field{[]byte(data), [][2]int{{middle, middle + 1}}}).renderText(new(displayBudget(shownMax)))),
 			"管[理]员")
 	}
 }

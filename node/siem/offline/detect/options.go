@@ -136,7 +136,8 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 	}
 	if raw.varsFile != "" {
 		err = s.mergeVarsFile(raw.varsFile)
-		set.Visit(func(f *flag.Flag) { // an explicit --home-net or --external-net overrides the file, so drop the file's value
+		// an explicit --home-net or --external-net overrides the file, so drop the file's value
+		set.Visit(func(f *flag.Flag) {
 			switch f.Name {
 			case "home-net":
 				delete(s.vars, "HOME_NET")

@@ -71,7 +71,8 @@ func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elaps
 	})
 	for _, c := range list {
 		if c.transactions > 0 {
-			s.protocolCounts = append(s.protocolCounts, fmt.Sprintf("%s %d (%d transactions)", c.name, c.flows, c.transactions))
+			s.protocolCounts = append(s.protocolCounts,
+				fmt.Sprintf("%s %d (%d transactions)", c.name, c.flows, c.transactions))
 		} else {
 			s.protocolCounts = append(s.protocolCounts, fmt.Sprintf("%s %d", c.name, c.flows))
 		}
@@ -146,7 +147,8 @@ func (s *Summary) print(w io.Writer) {
 			"files kept in %s: %d written, %d known already, %d not kept (incomplete, too large, or faster than the disk)\n",
 			s.extractDir, s.extracted.Written, s.extracted.Known, s.extracted.Refused)
 		if s.extracted.Failed > 0 {
-			localize.Fprintf(out, "%d files could not be written to %s: look at its space and rights\n", s.extracted.Failed,
+			localize.Fprintf(out, "%d files could not be written to %s: look at its space and rights\n",
+				s.extracted.Failed,
 				s.extractDir)
 		}
 	}
@@ -190,7 +192,8 @@ func (s *Summary) printLosses(out io.Writer) {
 	}
 	if s.transactionsLost > 0 {
 		localize.Fprintf(out,
-			"%d transactions were dropped early because their flow had too many open or held too much\n", s.transactionsLost)
+			"%d transactions were dropped early because their flow had too many open or held too much\n",
+			s.transactionsLost)
 	}
 	if s.searchesCut > 0 {
 		localize.Fprintf(out,

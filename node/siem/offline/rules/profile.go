@@ -162,7 +162,8 @@ func writeProfileJSON(w io.Writer, costs []cost, totals *profileTotals) error {
 
 func printProfile(w io.Writer, costs []cost, totals *profileTotals, top int) {
 	localize.Fprintf(w,
-		"%d packets, %d of %d rules judged, %d checks, %d matches, %d alerts; judging took %s of %s\n\n", totals.Packets,
+		"%d packets, %d of %d rules judged, %d checks, %d matches, %d alerts; judging took %s of %s\n\n",
+		totals.Packets,
 		totals.RulesEvaluated, totals.Rules, totals.Checks, totals.Matches, totals.Alerts,
 		time.Duration(totals.Time).Round(time.Microsecond), time.Duration(totals.Elapsed).Round(time.Microsecond))
 	localize.Fprintf(w, "      time  share    checks  matches       each  rule\n")

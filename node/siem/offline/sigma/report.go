@@ -103,7 +103,8 @@ func (r *run) report(took time.Duration) error {
 	if r.Stored != nil {
 		where = localize.T(r.Stderr, "fetched")
 	}
-	localize.Fprintf(r.Stderr, "%d events %s, %.1f s; %d rules matched", r.eventCount, where, took.Seconds(), len(matches))
+	localize.Fprintf(r.Stderr, "%d events %s, %.1f s; %d rules matched", r.eventCount, where, took.Seconds(),
+		len(matches))
 	// The "pieces" are damaged records in the log files.
 	if r.logReader.damagedRecords > 0 {
 		localize.Fprintf(r.Stderr, "; %d pieces could not be read", r.logReader.damagedRecords)

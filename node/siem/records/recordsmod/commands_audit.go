@@ -139,7 +139,8 @@ export it: fengsui audit export --format fsx --reason TEXT.
 			} else if result.Valid {
 				// "hold" means that the entries were verified. "given up" counts the entries that are missing because
 				// the log has only a gap record in their place.
-				e.Printf("%d lines hold, %d were given up\nroot of trust: %s\n", result.Lines, result.InGaps, result.Root)
+				e.Printf("%d lines hold, %d were given up\nroot of trust: %s\n", result.Lines, result.InGaps,
+					result.Root)
 			}
 			if !result.Valid {
 				err = errors.Join(err, fmt.Errorf("audit verification failed: %s", result.Mismatch))

@@ -186,7 +186,8 @@ func runCaptureReplay(ctx context.Context, e command.Env, args []string) error {
 	// Hints lists the blind spots: conditions that may have hidden attacks from detection.
 	command.PrintBlindSpots(e.Stderr, replay.Hints, e.Lang())
 	if replay.Truncated {
-		e.Notef("%s ends inside a packet: the file is cut off; everything before was read\n", terminal.Clean(replay.Path))
+		e.Notef("%s ends inside a packet: the file is cut off; everything before was read\n",
+			terminal.Clean(replay.Path))
 	}
 	if replay.State != "done" {
 		return fmt.Errorf("replay %s: %s", replay.State, replay.Error)

@@ -80,7 +80,12 @@ func (m *Module) openSensor() error {
 	// The governor keeps the node within its limits on CPU, memory and bandwidth. Link is the bandwidth of the link to
 	// the parent site, and Upward is the percentage of it that uploads may use.
 	m.Governor = governor.New(governor.Config{
-		Limits: governor.Limits{CPU: governorConfig.CPU, Memory: governorConfig.Memory, Link: governorConfig.Link, UploadPercent: governorConfig.Upward},
+		Limits: governor.Limits{
+			CPU:           governorConfig.CPU,
+			Memory:        governorConfig.Memory,
+			Link:          governorConfig.Link,
+			UploadPercent: governorConfig.Upward,
+		},
 		Logger: m.Log.With("part", "governor"),
 		Alarm:  m.raiseOverloadAlert,
 	})

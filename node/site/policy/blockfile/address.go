@@ -77,7 +77,8 @@ func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, skip
 	if n == 0 {
 		n = countLeading(rest, "0123456789")
 		if n == 0 {
-			return singleAddress, " " + rest, false, nil // the dash introduces a remark; replace it with a space, which ends the entry
+			// the dash introduces a remark; replace it with a space, which ends the entry
+			return singleAddress, " " + rest, false, nil
 		}
 		// The range gives only the last octet of its end, as in 192.0.2.1-20. If other text follows the number, the
 		// number may instead begin a remark. In that case it counts as an octet only if there is a space after the

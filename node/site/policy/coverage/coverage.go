@@ -27,8 +27,9 @@ type Registered struct {
 
 // Config lists the known addresses of a site and of the sites below it.
 type Config struct {
-	Site       string
-	HomeNet    string            // the site's home network, that is, its own addresses, in the syntax of HOME_NET in signatures
+	Site string
+	// the site's home network, that is, its own addresses, in the syntax of HOME_NET in signatures
+	HomeNet    string
 	Vars       map[string]string // variables that HomeNet may refer to
 	Registered []Registered
 	// Find looks up a single address in sources that cannot be listed. It may be nil.

@@ -223,7 +223,9 @@ func versionsDiffer(a, b *wire.Document) bool {
 //
 // If r.To is 0 and a roll-out is in progress, Rollback restores the roll-out's base, which is the version that the
 // remaining sites still have. A version whose roll-out never finished is restored only if r.To names it.
-func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.RollbackRequest) (noPolicy api.Policy, err error) {
+func (e *Editor) Rollback(
+	ctx context.Context, kind, name string, r api.RollbackRequest,
+) (noPolicy api.Policy, err error) {
 	// OwnPolicy loads this site's document. It fails if r.Replaces names a version that is no longer the newest.
 	d, err := e.Rollouts.OwnPolicy(kind, name, r.Replaces)
 	if err != nil {
@@ -236,7 +238,8 @@ func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.Rollback
 	}
 	// If no version was named, take the newest one that differs and whose roll-out was finished.
 	for _, v := range d.Versions {
-		if r.To == 0 && target == nil && versionsDiffer(v.GetHeader(), newest) && !issue.Unfinished(v.GetHeader(), d.Progress) {
+		if r.To == 0 && target == nil && versionsDiffer(v.GetHeader(), newest) &&
+			!issue.Unfinished(v.GetHeader(), d.Progress) {
 			target = v
 		}
 	}

@@ -134,7 +134,8 @@ func (e *Editor) PutRule(ctx context.Context, edit api.RuleEdit) (noPolicy api.P
 			return noPolicy, err
 		}
 		if len(taken.Rules) > 0 {
-			return noPolicy, api.Problemf(api.CodeConflict, "choose another", "sid %d is taken in the rule set %s of %s",
+			return noPolicy, api.Problemf(api.CodeConflict,
+				"choose another", "sid %d is taken in the rule set %s of %s",
 				newSID, taken.Rules[0].Name, taken.Rules[0].Issuer)
 		}
 	}

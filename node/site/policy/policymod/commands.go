@@ -116,7 +116,8 @@ func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Inpu
 				strings.Join(unknown, ", "))
 		}
 	}
-	if len(body) > compressAboveBytes && kind != policy.KindSigma { // except for Sigma rules, a large body is sent with gzip
+	// except for Sigma rules, a large body is sent with gzip
+	if len(body) > compressAboveBytes && kind != policy.KindSigma {
 		body = Gzip(body)
 	}
 	return body, err

@@ -54,11 +54,12 @@ type Module struct {
 // Hooks holds the dependencies that other modules provide after this one was created.
 type Hooks struct {
 	// detectionmod sets these.
-	EnforcementProblem func(kind string) string            // why this node does not enforce policies of a kind, or ""
-	NewRunner          func(kind string) reconciler.Runner // creates the runner that tries a kind of policy without applying it
-	Trials             *dryrun.Runner                      // tests drafts of rules
-	BuiltinRules       func() ([]signature.Source, []sigma.File)
-	SigmaValues        map[string][]string // may be nil
+	EnforcementProblem func(kind string) string // why this node does not enforce policies of a kind, or ""
+	// creates the runner that tries a kind of policy without applying it
+	NewRunner    func(kind string) reconciler.Runner
+	Trials       *dryrun.Runner // tests drafts of rules
+	BuiltinRules func() ([]signature.Source, []sigma.File)
+	SigmaValues  map[string][]string // may be nil
 
 	// sensormod sets these.
 	Counters func() reconciler.Counters

@@ -253,9 +253,12 @@ func (mgr *Manager) EligibleVersions() ([]policy.DocumentVersions, error) {
 func (mgr *Manager) candidateVersions(all []issue.Standing) (candidates []policy.DocumentVersions) {
 	for _, s := range all {
 		history := issue.DocumentInfo{Versions: s.Versions}
-		candidate := policy.DocumentVersions{Key: keyOf(s.Key), Load: func(_ context.Context, version uint64) ([]byte, error) {
-			return mgr.cfg.Store.Body(history.Version(version))
-		}}
+		candidate := policy.DocumentVersions{
+			Key: keyOf(s.Key),
+			Load: func(_ context.Context, version uint64) ([]byte, error) {
+				return mgr.cfg.Store.Body(history.Version(version))
+			},
+		}
 		candidate.Until = map[uint64]time.Time{}
 		var until time.Time
 		for _, v := range s.Versions {

@@ -129,7 +129,8 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	gracePeriodOver := len(failedReadings) > 0 && time.Since(c.unhealthySince[key]) >= unhealthyGracePeriod
 	switch {
 	case failsAtOnce || gracePeriodOver:
-		log.Warn("a roll-out has failed its gate", "measure", failedReadings[0].Measure, "value", failedReadings[0].Value,
+		log.Warn("a roll-out has failed its gate", "measure", failedReadings[0].Measure,
+			"value", failedReadings[0].Value,
 			"limit", failedReadings[0].Limit, "sites", failedReadings[0].Sites)
 		// The next step finds the roll-out paused, and rolls it back if that is configured.
 		progress.Paused = true
@@ -180,7 +181,11 @@ func (svc *Service) readGate(
 			openSites = append(openSites, site.Site)
 		}
 	}
-	g.replies, _, err = svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskVitals, Kind: newest.Kind, Name: newest.Name},
+	g.replies, _, err = svc.queryNodes(ctx, reconciler.Query{
+		Ask:  reconciler.AskVitals,
+		Kind: newest.Kind,
+		Name: newest.Name,
+	},
 		openSites, queryTimeout)
 	if err != nil {
 		return nil, false, err

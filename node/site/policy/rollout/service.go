@@ -160,7 +160,8 @@ func (svc *Service) OwnPolicy(kind, name string, version uint64) (*issue.Documen
 	case err != nil:
 		return nil, err
 	case history.Newest() == nil && svc.isKnownOnlyBelow(kind, name):
-		_, err = svc.find(svc.Site.String(), kind, name) // find explains why the policy is unavailable; it succeeds only if the policy was issued just now
+		// find explains why the policy is unavailable; it succeeds only if the policy was issued just now
+		_, err = svc.find(svc.Site.String(), kind, name)
 		return nil, cmp.Or(err, badRequestf("%s %s has just been issued: try again", kind, name))
 	case history.Newest() == nil:
 		return nil, api.Problemf(api.CodeNotFound, "see: fengsui policy list; one from above can only be held",

@@ -75,7 +75,8 @@ func (v *Vault) Put(ctx context.Context, items ...Item) error {
 			if err != nil {
 				return fmt.Errorf("label %s: %w", item.Name, err)
 			}
-			records = append(records, v.sealer.Seal(nil, slices.Concat(headerJSON, []byte("\n"), piece), []byte(sealContext)))
+			records = append(records,
+				v.sealer.Seal(nil, slices.Concat(headerJSON, []byte("\n"), piece), []byte(sealContext)))
 		}
 	}
 	if err := v.journal.Append(ctx, records); err != nil {

@@ -87,7 +87,16 @@ func (s Sender) qualifyRole(role string) string {
 	}
 	// siteEndingsByTier maps the tier word of a role (province, city, county and their equivalents) to the characters
 	// in which the name of a site of that tier may end.
-	siteEndingsByTier := map[string]string{"省": "省", "自治区": "区", "市": "市州盟", "州": "州", "盟": "盟", "县": "县区旗", "区": "区", "旗": "旗"}
+	siteEndingsByTier := map[string]string{
+		"省":   "省",
+		"自治区": "区",
+		"市":   "市州盟",
+		"州":   "州",
+		"盟":   "盟",
+		"县":   "县区旗",
+		"区":   "区",
+		"旗":   "旗",
+	}
 	for tier, endings := range siteEndingsByTier {
 		// The role must begin with the tier word, and the site's name must end in one of the tier's characters.
 		rest, roleHasTier := strings.CutPrefix(role, tier)
@@ -140,7 +149,8 @@ func Document(doc *cases.Document, from Sender, trust assertion.Trust) *printdoc
 		switch parts := fillLine(line, values); {
 		case line == "[表格]":
 			printed.Blocks = append(printed.Blocks, formBlock(doc))
-		case parts == nil, line == "{发文机关}": // skip an empty line, and the issuer, which is printed at the end of every document anyway
+		case parts == nil, line == "{发文机关}":
+			// skip an empty line, and the issuer, which is printed at the end of every document anyway
 		case strings.HasPrefix(line, "# "):
 			printed.Title = strings.TrimPrefix(strings.Join(parts, " "), "# ")
 		// A Line block spreads its parts from the left edge to the right. A Text block is an ordinary paragraph.

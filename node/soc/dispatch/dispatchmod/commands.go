@@ -462,7 +462,8 @@ func notifyTestCommand() command.Command {
 				// The test also fails if a gateway's answer could not be checked for success.
 				failed := slices.ContainsFunc(receipts.Notices, (*notify.Notice).NeedsAttention) ||
 					slices.ContainsFunc(receipts.Notices, (*notify.Notice).HasUncheckedDelivery)
-				if err = command.Present(f, receipts, err, dispatchtext.For(f.Env.Stdout).Receipts); err == nil && failed {
+				if err = command.Present(f, receipts, err,
+					dispatchtext.For(f.Env.Stdout).Receipts); err == nil && failed {
 					return command.Exit(command.ExitFailed)
 				}
 				return err

@@ -51,7 +51,9 @@ func parseDates(text string, year int) (list []time.Time, err error) {
 	// Remove the remarks, and write every range with "~". Then split the list at punctuation and at the words for
 	// "and".
 	normalized := rangeSeparator.ReplaceAllString(dateAnnotation.ReplaceAllString(text, ""), "~")
-	for item := range strings.FieldsFuncSeq(normalized, func(r rune) bool { return strings.ContainsRune("、,; \n和及", r) }) {
+	for item := range strings.FieldsFuncSeq(normalized, func(r rune) bool {
+		return strings.ContainsRune("、,; \n和及", r)
+	}) {
 		first, last, err := parseRange(item, previous, year)
 		if err != nil {
 			return nil, err

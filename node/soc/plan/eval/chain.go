@@ -49,7 +49,8 @@ func (ev *evaluator) chainFor(subject string, i int) *plan.Chain {
 	for n := range ev.Chains {
 		c := &ev.Chains[n]
 		// A chain without levels applies at every level. c.If holds further conditions on the case's facts.
-		if c.Subject.EN == subject && (len(c.Levels) == 0 || slices.Contains(c.Levels, level)) && ev.conditionsHold(c.If, i) {
+		if c.Subject.EN == subject && (len(c.Levels) == 0 || slices.Contains(c.Levels, level)) &&
+			ev.conditionsHold(c.If, i) {
 			return c
 		}
 	}

@@ -30,10 +30,11 @@ type Clock struct {
 	Clause     string
 	EscalateTo []string // roles notified when it expires
 
-	Rule  *plan.Clock // the deadline rule; nil for the deadline of a register (a list of records that the site must keep)
-	After string      // the kind of event that started it
-	MetBy string      // ID of the event at MetAt
-	Ended time.Time   // when it was restarted or permanently ended
+	// the deadline rule; nil for the deadline of a register (a list of records that the site must keep)
+	Rule  *plan.Clock
+	After string    // the kind of event that started it
+	MetBy string    // ID of the event at MetAt
+	Ended time.Time // when it was restarted or permanently ended
 
 	provisional bool // the holidays of the due day's year are not known yet
 }
@@ -224,7 +225,8 @@ func (ev *evaluator) extendByPause(due plan.Due, limit plan.Span, pausedAt, resu
 		return due
 	}
 	lostDays := 0
-	for day := plan.Midnight(pausedAt).AddDate(0, 0, 1); !day.After(plan.Midnight(resumedAt)); day = day.AddDate(0, 0, 1) {
+	for day := plan.Midnight(pausedAt).AddDate(0, 0,
+		1); !day.After(plan.Midnight(resumedAt)); day = day.AddDate(0, 0, 1) {
 		if limit.Unit != plan.Workdays || ev.calendar.IsWorkday(day) {
 			lostDays++
 		}

@@ -158,7 +158,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, party string, now time.Time)
 			}
 			continue
 		} else {
-			// The record is outstanding. All recipients wait for it, or one unnamed recipient if the register lists none.
+			// The record is outstanding. All recipients wait for it, or one unnamed recipient if the register lists
+			// none.
 			run.Open = []string{""}
 			if len(r.To) > 0 {
 				run.Open = r.To
@@ -223,7 +224,8 @@ func periodDue(r *plan.RecordList, periodBegin time.Time) plan.Due {
 		d.At = nextMonth.AddDate(0, 0, min(dueDay, daysInNextMonth)-1)
 	case plan.EachYear:
 		d.At = periodBegin.AddDate(1, 0, -1)
-		if before, err := time.ParseInLocation("2006-01-02", periodBegin.Format("2006-")+r.Before, periodBegin.Location()); err == nil {
+		if before, err := time.ParseInLocation("2006-01-02", periodBegin.Format("2006-")+r.Before,
+			periodBegin.Location()); err == nil {
 			d.At = before
 		}
 	}

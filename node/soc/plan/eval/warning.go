@@ -60,7 +60,9 @@ func (ev *evaluator) warning() Warning {
 		w.State = "cleared"
 	}
 	for _, recipient := range ev.events[latest].To {
-		if !slices.ContainsFunc(ev.events[latest:], func(e Event) bool { return e.Kind == confirmed && e.By == recipient }) {
+		if !slices.ContainsFunc(ev.events[latest:], func(e Event) bool {
+			return e.Kind == confirmed && e.By == recipient
+		}) {
 			w.Unconfirmed = append(w.Unconfirmed, recipient)
 		}
 	}

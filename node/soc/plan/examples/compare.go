@@ -99,7 +99,9 @@ func (c *comparison) checkClocks(e *Expect) {
 		}
 	}
 	for _, unwanted := range e.Absent {
-		if slices.ContainsFunc(clocks, func(clock eval.Clock) bool { return c.matchesClock(unwanted, clock, clock.To) }) {
+		if slices.ContainsFunc(clocks, func(clock eval.Clock) bool {
+			return c.matchesClock(unwanted, clock, clock.To)
+		}) {
 			c.addDiff("there is a clock %s", unwanted)
 		}
 	}
@@ -169,9 +171,12 @@ func sameTime(want string, have plan.Due) bool {
 func (c *comparison) describeSimilar(expected Clock, all []eval.Clock) string {
 	var similar []string
 	for _, candidate := range all {
-		if unsetOrSameTerm(expected.What, candidate.Obligation) && (expected.From == "" || expected.From == candidate.From) {
-			similar = append(similar, fmt.Sprintf("%s from %q to %s%s start %s due %s%s", candidate.ID, candidate.From, joinNames(candidate.To),
-				candidate.Via, candidate.Start.Format("01-02 15:04"), candidate.Due.At.Format("2006-01-02 15:04"), candidate.Due.Word))
+		if unsetOrSameTerm(expected.What, candidate.Obligation) &&
+			(expected.From == "" || expected.From == candidate.From) {
+			similar = append(similar, fmt.Sprintf("%s from %q to %s%s start %s due %s%s", candidate.ID, candidate.From,
+				joinNames(candidate.To),
+				candidate.Via, candidate.Start.Format("01-02 15:04"), candidate.Due.At.Format("2006-01-02 15:04"),
+				candidate.Due.Word))
 		}
 	}
 	if similar == nil {

@@ -178,7 +178,9 @@ func (f *Feed) skipExcess(ctx context.Context, end records.Position) (skippedUnt
 //
 // It counts the backlog before decoding any of it, so that a flood drops only the oldest alerts of the sender that
 // floods.
-func (f *Feed) ReadNew(ctx context.Context, since time.Time, emit func(*triage.Group)) (skippedUntil time.Time, err error) {
+func (f *Feed) ReadNew(
+	ctx context.Context, since time.Time, emit func(*triage.Group),
+) (skippedUntil time.Time, err error) {
 	// The caller now wants older alerts too, so start over.
 	if since.Before(f.lastSince) {
 		f.readPosition = records.Position{}
@@ -226,16 +228,17 @@ func (f *Feed) ReadNew(ctx context.Context, since time.Time, emit func(*triage.G
 		}
 		return !exceedsShare
 	}
-	f.readPosition, err = f.Records.Each(ctx, f.readPosition, wanted, func(w *wire.Alert, entry *journal.Entry, number uint64) {
-		a := alertcodec.ToAPI(w, entry.Origin.String(), nil)
-		a.Received = entry.ReceivedTime().UTC()
-		if a.Detected.IsZero() {
-			a.Detected = entry.IngestTime().UTC()
-		}
-		g := PartialGroup(&a)
-		g.Newest = number
-		emit(g)
-	})
+	f.readPosition, err = f.Records.Each(ctx, f.readPosition, wanted,
+		func(w *wire.Alert, entry *journal.Entry, number uint64) {
+			a := alertcodec.ToAPI(w, entry.Origin.String(), nil)
+			a.Received = entry.ReceivedTime().UTC()
+			if a.Detected.IsZero() {
+				a.Detected = entry.IngestTime().UTC()
+			}
+			g := PartialGroup(&a)
+			g.Newest = number
+			emit(g)
+		})
 	return skippedUntil, err
 }
 

@@ -35,10 +35,11 @@ type Config struct {
 // means that the client adds no overhead. Other programs disturb timings, so inserts are compared by CPU time, and
 // queries by their fastest round.
 type Result struct {
-	Rows                int     `json:"rows"`
-	RowsPerSecond       float64 `json:"inserted_per_second"`
-	InsertRatio         float64 `json:"insert_ratio"`
-	SenderMicros        float64 `json:"sender_cpu_us_a_row"` // CPU time of this process to generate, copy and encode one event
+	Rows          int     `json:"rows"`
+	RowsPerSecond float64 `json:"inserted_per_second"`
+	InsertRatio   float64 `json:"insert_ratio"`
+	// CPU time of this process to generate, copy and encode one event
+	SenderMicros        float64 `json:"sender_cpu_us_a_row"`
 	EngineMicros        float64 `json:"engine_cpu_us_a_row"`
 	BytesPerRow         float64 `json:"bytes_a_row"`
 	EngineResidentBytes float64 `json:"engine_resident_bytes"`
@@ -298,10 +299,12 @@ func (m *measurement) searches() []search {
 	}
 	count := func(name, query string) search {
 		return search{
-			name:      name,
-			viaClient: func(ctx context.Context) (uint64, error) { return m.store.Count(ctx, traffic, overAllEvents(query)) },
-			path:      "/select/logsql/query",
-			form:      formFor(query + " | count() n"),
+			name: name,
+			viaClient: func(ctx context.Context) (uint64, error) {
+				return m.store.Count(ctx, traffic, overAllEvents(query))
+			},
+			path: "/select/logsql/query",
+			form: formFor(query + " | count() n"),
 		}
 	}
 	top := func(name, field string) search {

@@ -97,7 +97,8 @@ type parser struct {
 	terms int
 	now   time.Time
 
-	hasComparison, hasLogsQLWord bool // whether a term compares a field with a value, and whether a bare word looks like LogsQL, the other query language
+	// whether a term compares a field with a value, and whether a bare word looks like LogsQL, the other query language
+	hasComparison, hasLogsQLWord bool
 }
 
 func (p *parser) errorAt(pos int, format string, args ...any) error {

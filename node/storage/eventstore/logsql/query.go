@@ -94,7 +94,9 @@ func prepare(text string, encryptedTerms Sealed) (*rewriter, error) {
 // locateError converts an error of the engine's parser into an *Error with a column. It finds the column from the
 // parser's message, which quotes up to 50 bytes of the text read last.
 func (r *rewriter) locateError(text string, err error) error {
-	if text != r.src { // The query was rewritten. Report the error of the original query if it has one too, so that the message does not quote text that the rewriting added.
+	// The query was rewritten. Report the error of the original query if it has one too, so that the message does not
+	// quote text that the rewriting added.
+	if text != r.src {
 		if _, srcErr := logstorage.ParseQuery(r.src); srcErr != nil {
 			return (&rewriter{src: r.src}).locateError(r.src, srcErr)
 		}

@@ -77,7 +77,9 @@ func wordInTextFilter(name, text string, prefix bool) string {
 			pattern = `\b` + pattern
 		}
 		if isASCIIWordByte(text[len(text)-1]) && !prefix {
-			pattern += `(?:\W|$)` // not \b: the engine matches the rest of a pattern separately from a leading literal, so \b would not see the literal's last character
+			// not \b: the engine matches the rest of a pattern separately from a leading literal, so \b would not see
+			// the literal's last character
+			pattern += `(?:\W|$)`
 		}
 	// Chinese text has no word boundaries, so the substring filter is enough unless case is ignored.
 	case !anyCase:

@@ -124,7 +124,8 @@ func backupDay(
 	}
 	text, err := json.Marshal(newIndex)
 	if err == nil {
-		_, err = writeEncrypted(filepath.Join(dayBackupDir, dayIndexFile), vault, encryptionPurpose(storageName, day, ""),
+		_, err = writeEncrypted(filepath.Join(dayBackupDir, dayIndexFile), vault,
+			encryptionPurpose(storageName, day, ""),
 			func(w io.Writer) error {
 				_, err := w.Write(text)
 				return err

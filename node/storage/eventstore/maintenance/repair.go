@@ -124,7 +124,8 @@ func (r *repair) rebuildPartList(day, partDir string) error {
 		return err
 	}
 	names := []string{}
-	entries, _ := os.ReadDir(dir) // the directory may be missing if the engine was stopped while it was creating the day
+	// the directory may be missing if the engine was stopped while it was creating the day
+	entries, _ := os.ReadDir(dir)
 	for _, e := range entries {
 		if e.IsDir() && r.findDamage(day, partDir+"/"+e.Name()) == nil {
 			names = append(names, e.Name())

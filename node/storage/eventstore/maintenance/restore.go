@@ -158,7 +158,8 @@ func unpackDay(
 		if !ok || !slices.Contains(partDirs(), partDir) || part != filepath.Base(part) {
 			return fmt.Errorf("%q is not a part", partPath)
 		}
-		size, err := unpackPart(filepath.Join(dayBackupDir, partDir+"-"+part+encryptedSuffix), filepath.Join(stagingDir, partPath),
+		size, err := unpackPart(filepath.Join(dayBackupDir, partDir+"-"+part+encryptedSuffix),
+			filepath.Join(stagingDir, partPath),
 			vault, encryptionPurpose(storageName, day, partPath))
 		if err == nil {
 			intact = append(intact, partPath)
@@ -166,7 +167,8 @@ func unpackDay(
 			continue
 		}
 		// A full disk or a failed removal is a local failure, not damage in the backup.
-		if removeErr := os.RemoveAll(filepath.Join(stagingDir, partPath)); removeErr != nil || errors.Is(err, syscall.ENOSPC) {
+		if removeErr := os.RemoveAll(filepath.Join(stagingDir,
+			partPath)); removeErr != nil || errors.Is(err, syscall.ENOSPC) {
 			return errors.Join(err, removeErr)
 		}
 		summary.Damaged = append(summary.Damaged, fmt.Sprintf("%s %s: %v", day, partPath, err))

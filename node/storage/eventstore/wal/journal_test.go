@@ -249,7 +249,8 @@ func TestAFullJournal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		j := open(t, Config{Dir: t.TempDir(), SegmentBytes: 1000, BytesMax: 4000})
 		go func() { _ = j.Run(t.Context()) }()
-		pump, loose := reader(t, j, ReaderConfig{Name: "pump", PinsEvents: true}), reader(t, j, ReaderConfig{Name: "loose"})
+		pump, loose := reader(t, j, ReaderConfig{Name: "pump", PinsEvents: true}),
+			reader(t, j, ReaderConfig{Name: "loose"})
 		taken := uint64(0)
 		for ; j.Offer(batch("flow", "dns")); taken += 2 {
 			<-time.After(flushInterval)

@@ -213,7 +213,8 @@ func (c *Copies) insert(r *http.Request, body []byte) (*http.Response, error) {
 			return nil, err
 		}
 		resp, err := p.RoundTrip(withBody(r.Context(), r, body))
-		if err := other.MarkSuspect(); err != nil { // Mark it again, because a check that started in the meantime has not seen these events.
+		// Mark it again, because a check that started in the meantime has not seen these events.
+		if err := other.MarkSuspect(); err != nil {
 			p.cfg.Logger.Error("the other copy could not be marked for a check", "error", err)
 		}
 		return resp, err

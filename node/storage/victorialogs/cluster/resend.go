@@ -179,7 +179,8 @@ func (p *Pool) resendRows(ctx context.Context, target session, rows []row) (sent
 	}
 	err = p.insertAt(ctx, target, p.encoder.EncodeAll(body, nil))
 	if isRejected(err) { // drop the rows, because endless retries would keep the storage node out of every search
-		p.cfg.Logger.Error("a storage node refuses events that were sent again", "address", target.address, "events", sent,
+		p.cfg.Logger.Error("a storage node refuses events that were sent again", "address", target.address,
+			"events", sent,
 			"error", err)
 		return 0, nil
 	}

@@ -55,7 +55,8 @@ var mobileNumberPattern = regexp.MustCompile(`^1\d{10}$`)
 
 // masMAC returns the authentication code that a request to China Mobile's SMS gateway (MAS) must carry.
 func masMAC(fields map[string]string, secret string) string {
-	text := fields["ecName"] + fields["apId"] + secret + fields["mobiles"] + fields["content"] + fields["sign"] + fields["addSerial"]
+	text := fields["ecName"] + fields["apId"] + secret + fields["mobiles"] + fields["content"] + fields["sign"] +
+		fields["addSerial"]
 	return fmt.Sprintf("%x", md5.Sum([]byte(text))) //nolint:gosec // MAS prescribes it
 }
 
@@ -89,7 +90,8 @@ func Robot(t testing.TB, kind string) *Server {
 		mac := hmac.New(sha256.New, []byte(secret))
 		code := 0
 		mac.Write([]byte(q.Get("timestamp") + "\n" + secret))
-		timestampMillis, _ := strconv.ParseInt(q.Get("timestamp"), 10, 64) // on error it is 0, which is rejected as too old
+		// on error it is 0, which is rejected as too old
+		timestampMillis, _ := strconv.ParseInt(q.Get("timestamp"), 10, 64)
 		// DingTalk requires a recent timestamp, signed with the robot's secret.
 		outdated := time.Since(time.UnixMilli(timestampMillis)).Abs() > time.Hour
 		validSignature := q.Get("sign") == base64.StdEncoding.EncodeToString(mac.Sum(nil))
@@ -111,7 +113,9 @@ func Robot(t testing.TB, kind string) *Server {
 			})
 		}
 		if code == 0 {
-			validNumbers := slices.DeleteFunc(message.Text.Mobiles, func(number string) bool { return !mobileNumberPattern.MatchString(number) })
+			validNumbers := slices.DeleteFunc(message.Text.Mobiles, func(number string) bool {
+				return !mobileNumberPattern.MatchString(number)
+			})
 			s.Accepted <- Request{Target: strings.Join(validNumbers, ","), Body: message.Text.Content}
 		}
 		return fmt.Sprintf(`{"errcode":%d}`, code)
