@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"sync/atomic"
 
 	"github.com/danielgtaylor/huma/v2"
-	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"fengsui/node/auth/audit"
 	"fengsui/node/infra/i18n"
@@ -45,7 +45,9 @@ func preferredLanguage(header string) (best i18n.Language, found bool) {
 func Localized(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if language, found := preferredLanguage(r.Header.Get(headerLanguage)); found {
-			w = &localizedWriter{ResponseWriter: w, printer: i18n.Printer{Language: language}}
+			writer := &localizedWriter{ResponseWriter: w, printer: i18n.Printer{Language: language}}
+			w = writer
+			r = r.WithContext(context.WithValue(r.Context(), localizedWriterKey{}, writer))
 		}
 		next.ServeHTTP(w, r)
 	})
@@ -54,8 +56,13 @@ func Localized(next http.Handler) http.Handler {
 type localizedWriter struct {
 	http.ResponseWriter
 	printer i18n.Printer
-	problem *Problem // the problem that is about to be written; nil for a replayed answer
+	// problem is the problem that is about to be written, or nil for a replayed answer. It is atomic because a call
+	// with an idempotency key runs in a goroutine of its own.
+	problem atomic.Pointer[Problem]
 }
+
+// localizedWriterKey is the context key of the request's localizedWriter.
+type localizedWriterKey struct{}
 
 // passProblemToWriter passes p to the localizedWriter behind w, if there is one, before p is written. The writer needs
 // p's format string and arguments, which the encoded problem lacks.
@@ -63,7 +70,7 @@ func passProblemToWriter(w http.ResponseWriter, p *Problem) {
 	for {
 		switch writer := w.(type) {
 		case *localizedWriter:
-			writer.problem = p
+			writer.problem.Store(p)
 			return
 		case interface{ Unwrap() http.ResponseWriter }:
 			w = writer.Unwrap()
@@ -73,11 +80,13 @@ func passProblemToWriter(w http.ResponseWriter, p *Problem) {
 	}
 }
 
-// passProblemsToWriter is a huma transformer that calls passProblemToWriter for each problem that a handler returns.
+// passProblemsToWriter is a huma transformer that passes a handler's problem to the request's localizedWriter. It finds
+// the writer in the context, because a call with an idempotency key writes to a buffer instead.
 func passProblemsToWriter(ctx huma.Context, _ string, v any) (any, error) {
-	if p, ok := v.(*Problem); ok {
-		_, w := humago.Unwrap(ctx)
-		passProblemToWriter(w, p)
+	p, isProblem := v.(*Problem)
+	writer, isLocalized := ctx.Context().Value(localizedWriterKey{}).(*localizedWriter)
+	if isProblem && isLocalized {
+		writer.problem.Store(p)
 	}
 	return v, nil
 }
@@ -85,7 +94,7 @@ func passProblemsToWriter(ctx huma.Context, _ string, v any) (any, error) {
 // identify returns the id and the parameters of a problem's message. A problem from Problemf carries them. They are
 // recovered from the text only for a replayed answer and for a problem that passes on another error's message.
 func (w *localizedWriter) identify(detail string) (i18n.Parsed, bool) {
-	if p := w.problem; p != nil && p.Message == detail {
+	if p := w.problem.Load(); p != nil && p.Message == detail {
 		if parsed, ok := i18n.Identify(p.format, p.args...); ok {
 			return parsed, true
 		}
