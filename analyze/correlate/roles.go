@@ -25,7 +25,7 @@ func Private(a netip.Addr) bool { return a.IsPrivate() || a.IsLoopback() || a.Is
 // roleContext holds the facts from which the roles of an alert's two ends are decided.
 //
 // The embedded ruleTraits describes the alert's rule. activity is the kind of activity that the rule detects, and
-// victimRole says whether its victims are clients or servers. matchesOutput means that the rule matches data that a
+// victimRole indicates whether its victims are clients or servers. matchesOutput means that the rule matches data that a
 // victim sends, and inbound that it matches data that a victim receives. onlyHint means that a match proves no
 // compromise. success and failure mean that the rule names the outcome. refusal means that it matches a response that
 // refuses the request.

@@ -24,7 +24,7 @@ type compiler struct {
 	recognisedProtocols appSet
 }
 
-// sortKey holds the values, besides the action, that determine the evaluation order of rules. Each bitUse says whether
+// sortKey holds the values, besides the action, that determine the evaluation order of rules. Each bitUse indicates whether
 // the rule reads or changes that kind of state. position is the rule's number in load order, counted from 1.
 type sortKey struct {
 	flowbits, flowint, variables, xbits, hostbits bitUse
@@ -122,7 +122,7 @@ func (c *compiler) addMirrors(sigs []*sig) []*sig {
 		}
 		mirror := *s
 		mirror.src, mirror.dst, mirror.srcPort, mirror.dstPort = s.dst, s.src, s.dstPort, s.srcPort
-		// Duplicate marks the rule as a mirror. Home says whether the source or the destination is in the home network,
+		// Duplicate marks the rule as a mirror. Home indicates whether the source or the destination is in the home network,
 		// so it swaps too.
 		mirror.Duplicate, mirror.Home = true, s.Home.Other()
 		sigs = append(sigs, &mirror)

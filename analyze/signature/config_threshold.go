@@ -195,7 +195,7 @@ func (c *compiler) finishLine(
 		}
 		line.suppress = &suppress
 	case "threshold", "event_filter":
-		// The second argument says whether a type option is required. A threshold needs one; a rate_filter has none.
+		// The second argument indicates whether a type option is required. A threshold needs one; a rate_filter has none.
 		spec, err := parseThreshold(thresholdOptions, true)
 		if err != nil {
 			return line, err

@@ -160,7 +160,7 @@ type txSchedule struct {
 // sig is one compiled rule (signature). Its fields hold, in order, the conditions of the rule's header, its conditions
 // on the flow and the packet, its conditions on bytes and transactions, and the actions that follow a match.
 //
-// wantsPacket and wantsStream say whether the payload keywords inspect single packets or the reassembled TCP stream.
+// wantsPacket and wantsStream indicate whether the payload keywords inspect single packets or the reassembled TCP stream.
 // tags come from the tag keyword. thresholds, filter and suppressions limit which matches become alerts, and
 // rateFilters change the rule's action while it matches too often.
 type sig struct {

@@ -150,7 +150,7 @@ type tableKey struct {
 	transformNames string
 }
 
-// assemble builds a Set from compiled rules. It files each rule by its phase, which says whether the rule is evaluated
+// assemble builds a Set from compiled rules. It files each rule by its phase, which indicates whether the rule is evaluated
 // once per flow (phaseAddress), on each packet or on transactions. ruleCount is the result for Set.Len.
 func (c *compiler) assemble(sigs []*sig, ruleCount int) *Set {
 	a := &assembler{

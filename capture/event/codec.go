@@ -62,7 +62,7 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 			} else {
 				dst = binary.AppendUvarint(dst, uint64(fieldNames.indexOf(e.NameOf(f))))
 			}
-			// position says whether the field is a single value, or starts or continues a list.
+			// position indicates whether the field is a single value, or starts or continues a list.
 			dst = append(dst, byte(f.typ)|byte(f.position)<<4)
 			switch {
 			case f.typ == TypeText, f.typ == TypeIP && f.size == ipv6Bytes:

@@ -91,7 +91,7 @@ func (s *Store) trim() {
 		return
 	}
 	now := s.cfg.Hooks.Now()
-	// recomputeBudget also classifies each file: it has a role, which says whether it is protected, and a rank, of
+	// recomputeBudget also classifies each file: it has a role, which indicates whether it is protected, and a rank, of
 	// which the lowest is evicted first. ranked.order lists the indexes of the files in eviction order, so the
 	// protected files come last.
 	ranked := s.recomputeBudget().sortForEviction()

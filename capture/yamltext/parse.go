@@ -76,7 +76,7 @@ func countTokenStarts(text []byte) (n int) {
 // counts the keys of its mapping so far.
 type level struct {
 	isBracketed bool
-	indent      int // see above
+	indent      int
 	pathBytes   int
 	keys        int
 }

@@ -38,7 +38,7 @@ type ServerStats struct {
 }
 
 // Server runs at a parent site. It sends each child site the documents (versioned policies) that concern the child. In
-// return it receives state reports, which say whether the documents were applied in the child's subtree. Any number of
+// return it receives state reports, which indicate whether the documents were applied in the child's subtree. Any number of
 // sessions may run at once.
 type Server struct {
 	cfg   ServerConfig

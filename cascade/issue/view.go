@@ -14,7 +14,7 @@ import (
 )
 
 // The functions in this file read documents (versioned policies) and their states from a bbolt bucket, within one
-// transaction. A state says whether a site or node has applied a document. The results are copies, which stay valid
+// transaction. A state indicates whether a site or node has applied a document. The results are copies, which stay valid
 // after the transaction ends. The exported functions treat a nil bucket as empty.
 //
 // Each key in the bucket begins with one byte for the type of record, such as prefixDocument or prefixState. For these

@@ -19,7 +19,7 @@ const overBudgetText = "its rows are larger than its share of the answer: ask it
 // merger combines partial results into one answer as they arrive. Each result comes from a source, which is this site
 // or a child that answers for its subtree.
 //
-// Besides rows, an answer has a status for each site (wire.SiteAnswer). Its Completeness says whether the site has
+// Besides rows, an answer has a status for each site (wire.SiteAnswer). Its Completeness indicates whether the site has
 // searched all of its records (Answered), only some of them (Partial), or none, for example because it Refused the
 // query. A query's store is the kind of records that it searches, such as alerts or nodes.
 type merger struct {

@@ -44,7 +44,7 @@ func (r *WardRequest) Check() error {
 }
 
 // Check implements Checker. A ChartOffer may carry the site topology (Chart), signed by the top site. The last argument
-// of checkChain says whether a certificate chain is required. Here it is required only if the topology is present.
+// of checkChain indicates whether a certificate chain is required. Here it is required only if the topology is present.
 func (o *ChartOffer) Check() error {
 	if o == nil {
 		return malformed("offer", "missing")

@@ -20,7 +20,7 @@ type phrase struct {
 	unsure       []string // values that nothing marks as hostile
 	malformed    []string // malformed values
 	remarks      []string // the words after the first value
-	leadingLabel label    // see above
+	leadingLabel label
 }
 
 // phraseReader reads a phrase word by word. It accepts a value only if the value comes first, follows a label such as

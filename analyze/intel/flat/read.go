@@ -92,7 +92,7 @@ func (r *Reader) readOutsideTable(f *document.File) {
 		}
 		r.ReadTitle(skipped.Text)
 		if skipped.Code == table.SkipTitle && listTitle.MatchString(skipped.Text) {
-			// A sheet's subject says whether it lists threats, victims or harmless values. Both the sheet's name and
+			// A sheet's subject indicates whether it lists threats, victims or harmless values. Both the sheet's name and
 			// its title may state a subject. Take the more restrictive of the two, which has the higher value.
 			r.sheetSubjects[skipped.Sheet] = max(r.sheetSubject(skipped.Sheet), subjectFromTitle(skipped.Text))
 		}

@@ -135,6 +135,28 @@ func linkEncapsulations() []encapsulation {
 	}
 }
 
+// withEthernet extends f, which builds the outer IP packet, so that the packet is also put into an Ethernet frame.
+func withEthernet(f func(ipPacket []byte) []byte) func([]byte) []byte {
+	return func(b []byte) []byte { return ethernet(f(b)) }
+}
+
+// overIPv6 wraps a payload in an outer IPv6 packet with the given next-header number.
+func overIPv6(next uint8) func([]byte) []byte {
+	return withEthernet(func(b []byte) []byte {
+		return packettest.IP6(netip.MustParseAddr("fd00:9::1"), netip.MustParseAddr("fd00:9::2"), next, b)
+	})
+}
+
+// nested wraps a packet in n layers of IP-in-IP (protocol 4).
+func (sb *sessionBuilder) nested(n int) func([]byte) []byte {
+	return withEthernet(func(b []byte) []byte {
+		for range n {
+			b = sb.outerIP(4, b)
+		}
+		return b
+	})
+}
+
 // ipv4Encapsulations returns the link headers and tunnels that carry IPv4. The literals are the port or protocol number
 // and a minimal header of the tunnel that each entry names.
 func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
@@ -144,33 +166,14 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 			return ethernet(sb.outerUDP(port, concatBytes(head, ethernet(ipPacket))))
 		}
 	}
-	// withEthernet extends f, which builds the outer IP packet, so that the packet is also put into an Ethernet frame.
-	withEthernet := func(f func(ipPacket []byte) []byte) func([]byte) []byte {
-		return func(b []byte) []byte { return ethernet(f(b)) }
-	}
-	// overIPv6 wraps a payload in an outer IPv6 packet with the given next-header number.
-	overIPv6 := func(next uint8) func([]byte) []byte {
-		return withEthernet(func(b []byte) []byte {
-			return packettest.IP6(netip.MustParseAddr("fd00:9::1"), netip.MustParseAddr("fd00:9::2"), next, b)
-		})
-	}
-	// nested wraps a packet in n layers of IP-in-IP (protocol 4).
-	nested := func(n int) func([]byte) []byte {
-		return withEthernet(func(b []byte) []byte {
-			for range n {
-				b = sb.outerIP(4, b)
-			}
-			return b
-		})
-	}
 	return append(linkEncapsulations(), []encapsulation{
-		{"nested-3", nested(3)},
-		{"nested-6", nested(6)},
-		{"nested-8", nested(8)},
-		{"nested-9", nested(9)},
-		{"nested-12", nested(12)},
-		{"nested-16", nested(16)},
-		{"nested-20", nested(20)},
+		{"nested-3", sb.nested(3)},
+		{"nested-6", sb.nested(6)},
+		{"nested-8", sb.nested(8)},
+		{"nested-9", sb.nested(9)},
+		{"nested-12", sb.nested(12)},
+		{"nested-16", sb.nested(16)},
+		{"nested-20", sb.nested(20)},
 		{"gre-in-vxlan", func(b []byte) []byte {
 			return ethernet(sb.outerUDP(4789, concatBytes(vxlan, ethernet(sb.gre(0, 0x0800, nil, b)))))
 		}},
@@ -302,9 +305,6 @@ func ipv4Encapsulations(sb *sessionBuilder) []encapsulation {
 
 // ipv6Encapsulations returns the link headers and tunnels that carry IPv6.
 func ipv6Encapsulations(sb *sessionBuilder) []encapsulation {
-	withEthernet := func(f func(ipPacket []byte) []byte) func([]byte) []byte {
-		return func(b []byte) []byte { return ethernet(f(b)) }
-	}
 	teredo := func(head ...byte) func([]byte) []byte {
 		return withEthernet(func(b []byte) []byte { return sb.outerUDP(3544, concatBytes(head, b)) })
 	}

@@ -41,7 +41,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser. It ignores its argument, which says whether the flow consists of datagrams.
+// New returns a parser. It ignores its argument, which indicates whether the flow consists of datagrams.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Recognise is the proto.Recogniser. It accepts a link frame with a valid header checksum.

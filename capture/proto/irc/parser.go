@@ -16,7 +16,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser. It ignores its argument, which says whether the flow consists of datagrams.
+// New returns a parser. It ignores its argument, which indicates whether the flow consists of datagrams.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Recognise is the proto.Recogniser of IRC. It matches the client's registration (RFC 2812 3.1) or the server's first

@@ -30,7 +30,7 @@ const (
 type Access uint8
 
 // Access bits. Discretes, Coils, Input and Holding name the table that is accessed; the last two are the input and
-// holding registers. Single and Multiple say whether a write covers one address or several.
+// holding registers. Single and Multiple indicate whether a write covers one address or several.
 const (
 	Read Access = 1 << iota
 	Write

@@ -83,7 +83,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser for one flow. It ignores its argument, which says whether the flow consists of datagrams.
+// New returns a parser for one flow. It ignores its argument, which indicates whether the flow consists of datagrams.
 func New(bool) proto.Parser {
 	return &Parser{waiting: map[exchangeKey]*Transaction{}, frames: wire.Frames{
 		Max:  packetMax,

@@ -33,7 +33,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser for one flow. It ignores its argument, which says whether the flow carries datagrams.
+// New returns a parser for one flow. It ignores its argument, which indicates whether the flow carries datagrams.
 func New(bool) proto.Parser {
 	// Assume TDS 7.2 or later until a message shows otherwise.
 	return &Parser{

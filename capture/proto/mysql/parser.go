@@ -39,7 +39,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser for one flow. It ignores its argument, which says whether the flow consists of datagrams.
+// New returns a parser for one flow. It ignores its argument, which indicates whether the flow consists of datagrams.
 func New(bool) proto.Parser {
 	p := &Parser{prepared: map[uint32][]byte{}}
 	// frames splits the byte stream into packets. It calls Sync to find the start of a packet after bytes were lost.

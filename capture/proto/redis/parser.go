@@ -214,7 +214,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser. Its argument, which says whether the flow consists of datagrams, is ignored.
+// New makes a parser. Its argument, which indicates whether the flow consists of datagrams, is ignored.
 func New(bool) proto.Parser {
 	p := &Parser{}
 	// Only a client may send inline commands, which are plain lines of text.

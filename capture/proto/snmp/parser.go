@@ -148,7 +148,7 @@ type Parser struct{ firstVersion uint8 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser. It ignores its argument, which says whether the flow consists of datagrams.
+// New returns a parser. It ignores its argument, which indicates whether the flow consists of datagrams.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Data implements proto.Parser.

@@ -44,7 +44,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser. Its argument, which says whether the flow consists of datagrams, is ignored.
+// New makes a parser. Its argument, which indicates whether the flow consists of datagrams, is ignored.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Recognise is the proto.Recogniser of SSH: the identification, from either side.

@@ -47,7 +47,7 @@ const (
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser. Its argument, which says whether the flow consists of datagrams, is ignored.
+// New returns a parser. Its argument, which indicates whether the flow consists of datagrams, is ignored.
 func New(bool) proto.Parser {
 	p := &Parser{}
 	for dir := range p.filters {

@@ -151,7 +151,7 @@ type Parser struct{ current *Transaction }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser for one flow. The argument says whether the flow consists of datagrams, and is ignored.
+// New returns a parser for one flow. The argument indicates whether the flow consists of datagrams, and is ignored.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Data implements proto.Parser.

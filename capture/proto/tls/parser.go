@@ -61,7 +61,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser. Its argument, which says whether the flow consists of datagrams, is ignored.
+// New makes a parser. Its argument, which indicates whether the flow consists of datagrams, is ignored.
 func New(bool) proto.Parser { return &Parser{} }
 
 // NewTLCP makes a parser of TLCP, whose records and handshake are those of TLS 1.1 except for the version (GB/T

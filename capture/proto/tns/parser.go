@@ -57,7 +57,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser for one flow. It ignores its argument, which says whether the flow consists of datagrams.
+// New returns a parser for one flow. It ignores its argument, which indicates whether the flow consists of datagrams.
 func New(bool) proto.Parser {
 	p := &Parser{}
 	p.frames = wire.Frames{Max: maxPacketBytes, Size: p.packetSize}

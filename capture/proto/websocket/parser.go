@@ -33,7 +33,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser. It ignores its argument, which says whether the transport uses datagrams.
+// New makes a parser. It ignores its argument, which indicates whether the transport uses datagrams.
 func New(bool) proto.Parser { return &Parser{} }
 
 // NewExpected makes a parser for a connection that was upgraded from HTTP. data is an http.Switched, which holds the

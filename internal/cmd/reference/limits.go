@@ -43,19 +43,21 @@ func limitsTextFor(code string) limitsText {
 		}
 	}
 	return limitsText{
-		pageIntro: "# Limits\n\n[中文](limits.zh-CN.md)\n\n`make generate` writes this page. It lists the stores and tables that traffic, logs or other sites can grow, " +
+		pageIntro: "# Limits\n\n[中文](limits.zh-CN.md)\n\n`make generate` writes this page. " +
+			"It lists the stores and tables that traffic, logs or other sites can grow, " +
 			"and what happens at their limits.\n",
-		// This text explains that a default which scales with memory is largest on machines with 8 GiB or more. For a
-		// limit that applies to each source, input or worker, the metric reports the highest usage among them. Dropped
-		// machines and external addresses are also deleted on the site's other nodes, and dropped machines are also
-		// deleted at the sites above.
-		settableIntro: "## Limits with common metrics\n\nA key that is 0 or left out has its default, and a change needs a restart. " +
-			"A default by memory is largest from 8 GiB, and shrinks in proportion with less. " +
-			"A single number is the default on every machine, because less would cost detections or data.\n\n" +
-			"Each has the metrics `fengsui_limit_used`, `fengsui_limit_max` and `fengsui_limit_lost_total`, whose label `limit` is the key without `limits.`. " +
-			"Where a limit holds for each source, input or worker, the fullest counts as used. " +
-			"`fengsui node status` lists those that are 90 % used or have dropped something, except caches.\n\n" +
-			"Dropped machines and external addresses also leave the site's other nodes, and machines the sites above, so the lowest limit of the nodes that record them counts. " +
+		settableIntro: "## Limits with common metrics\n\n" +
+			"A key that is 0 or left out has its default, and a change needs a restart. " +
+			"A default that depends on memory is largest on machines with 8 GiB or more, " +
+			"and is proportionally smaller on others. " +
+			"A single number is the default on every machine, because a lower limit would cost detections or data.\n\n" +
+			"Each limit has the metrics `fengsui_limit_used`, `fengsui_limit_max` and `fengsui_limit_lost_total`, " +
+			"whose label `limit` is the key without `limits.`. " +
+			"If a limit applies to each source, input or worker, the metric reports the highest usage among them. " +
+			"`fengsui node status` lists the limits that are 90 % used or have dropped something, except caches.\n\n" +
+			"A machine or external address that one node drops is also deleted on the site's other nodes, " +
+			"and a dropped machine is also deleted at the sites above. " +
+			"The lowest limit among the recording nodes therefore applies. " +
 			"The size of observations is an estimate. `shelves.db` reuses its free pages, and never shrinks.\n",
 		keyedIntro:        "## Other limits with a key\n",
 		fixedIntro:        "## Fixed limits\n\nThese count for each node.\n",

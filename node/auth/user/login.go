@@ -141,7 +141,7 @@ func (svc *Service) LoginWithoutCaptcha(
 const unknownAccountBit = 1 << 31
 
 // A challenge is a short-lived secret that this node has issued: a CAPTCHA, a ticket for the second step, or a login
-// link. These values say whether looking up a challenge leaves it valid for another attempt.
+// link. These values indicate whether looking up a challenge leaves it valid for another attempt.
 const (
 	keepChallenge    = true
 	consumeChallenge = false

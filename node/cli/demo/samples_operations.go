@@ -209,7 +209,7 @@ func (s *sampleLoader) risks(ctx context.Context) error {
 	)
 }
 
-// registers adds one entry each to the registers (the record books that the emergency plan requires) of intelligence,
+// registers adds one entry each to the registers (the lists of records that the emergency plan requires) of intelligence,
 // meetings and training. It also schedules a future period of heightened protection, which is opened as a case.
 func (s *sampleLoader) registers(ctx context.Context) error {
 	c := s.provinceNode.Client()
@@ -263,7 +263,7 @@ func (s *sampleLoader) triage(ctx context.Context) error {
 // key.
 func (s *sampleLoader) report(ctx context.Context) error {
 	c := s.provinceNode.Client()
-	draft, err := reportmod.BeginReport.Call(ctx, c, api.BodyOf(reportmod.NewReport{stats.Month}))
+	draft, err := reportmod.BeginReport.Call(ctx, c, api.BodyOf(reportmod.NewReport{Period: stats.Month}))
 	if err == nil {
 		_, err = reportmod.WriteReport.Call(ctx, c, reportmod.WriteReportInput{
 			ID: draft.ID,

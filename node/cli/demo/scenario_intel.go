@@ -93,7 +93,7 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 func (n *Node) awaitFinding(ctx context.Context, wanted func(threatintel.Finding) bool) error {
 	err := poll(ctx, func() (bool, error) {
 		found, err := threatintelmod.LookUp.Call(ctx, n.Client(),
-			api.BodyOf(threatintelmod.IntelValues{[]string{indicatorIP}}))
+			api.BodyOf(threatintelmod.IntelValues{Values: []string{indicatorIP}}))
 		return err == nil && wanted(found[0]), err
 	})
 	if err != nil {

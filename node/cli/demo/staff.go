@@ -40,7 +40,7 @@ archives,档案馆,资产管理单位,
 finance,财政局,成员单位;资产管理单位,
 `
 
-// personsCSVFormat is a CSV table of staff. The column "filed" says whether a person is registered as the unit's leader
+// personsCSVFormat is a CSV table of staff. The column "filed" indicates whether a person is registered as the unit's leader
 // or as its responder (the contact for incidents). The two placeholders take the account names of the duty officer and
 // of the unit's responder. The phone numbers begin with 100, which no carrier assigns.
 const personsCSVFormat = `name,unit,title,phone,filed,deputy,account

@@ -20,7 +20,7 @@ type GeoJSON = {
 }
 
 const width = 1000
-const tolerance = 1.1 // of 1000: less than a pixel on a desk
+const tolerance = 1.1 // of 1000: less than a pixel on a desktop screen
 
 /** Makes a module of a GeoJSON of maps/: projected, with fewer points, and no gap between neighbours. */
 export function maps(): Plugin {

@@ -64,7 +64,7 @@ type Config struct {
 	InKeyPeriod     func() bool
 	SystemAt        func(netip.Addr) string // the monitored business system at an address, registered or not
 	Vulnerabilities func(identity.Site, netip.Addr) (count, level int)
-	// Registers gives access to the record books of the emergency plan, such as those of network admissions and zone
+	// Registers gives access to the logbooks of the emergency plan, such as those of network admissions and zone
 	// changes. It may be nil.
 	Registers RecordStore
 }
@@ -322,7 +322,7 @@ func (svc *Service) Forget(a netip.Addr) error {
 }
 
 // Run records the Listener's sightings and executes scans until ctx ends. It also enters the configured network zones
-// into their record book once (runZoneLog). It sleeps while there is no work.
+// into their logbook once (runZoneLog). It sleeps while there is no work.
 func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	background := task.Group{Stop: cancel}

@@ -14,7 +14,7 @@ import (
 
 // checkAlgorithms reports the result of comparing the SM algorithms with a second implementation.
 //
-// Every check turns the facts collected about the node into a finding, which says whether a compliance requirement is
+// Every check turns the facts collected about the node into a finding, which indicates whether a compliance requirement is
 // met. notMet marks the finding as not met, and unknown means that a person must check. metIf marks it as met or not
 // met according to its first argument, so metIf(true, ...) means met.
 //

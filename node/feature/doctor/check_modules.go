@@ -13,7 +13,7 @@ import (
 
 // moduleChecks returns the checks for the seven functional modules that the standard T/DSAG 003 §5.1 requires.
 //
-// Each check returns a finding, which says whether a requirement is met. newFinding takes an ID and a title. metIf
+// Each check returns a finding, which indicates whether a requirement is met. newFinding takes an ID and a title. metIf
 // takes the condition and the text of the evidence. Every text is given in Chinese and then in English, and both
 // formats share the arguments that follow.
 func moduleChecks() []check {

@@ -10,7 +10,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// These are the names of the registers (record books of the emergency plan) that a service provider keeps, and of their
+// These are the names of the registers (logbooks of the emergency plan) that a service provider keeps, and of their
 // fields: the customer's response devices, the authorised action, and the unit's name.
 const (
 	customerRegister      = "customer"

@@ -289,7 +289,7 @@ func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time
 }
 
 // updateUnreported updates an old entry that no source reports any more, and reports whether it stays in the record.
-// productInstalled says whether the host still has the product version from which the entry was inferred.
+// productInstalled indicates whether the host still has the product version from which the entry was inferred.
 func (r *mergedReports) updateUnreported(
 	e *entry, productInstalled bool, cat *activeCatalog, now time.Time, out *Outcome,
 ) (keep bool) {

@@ -167,7 +167,7 @@ func (r *docxRenderer) row(g *grid, cells []string, isHeader bool) {
 // chart renders the bars as an image with their labels as text below, which looks the same in every word processor.
 func (r *docxRenderer) chart(c *Chart) {
 	// The arguments of this format are the size, the image's number, its file name, its description, and the namespace
-	// of pictures.
+	// of images.
 	const drawing = `<w:r><w:drawing><wp:inline xmlns:wp="` + ooxml.Schemas +
 		`drawingml/2006/wordprocessingDrawing"><wp:extent %[1]s/>` +
 		`<wp:docPr id="%[2]d" name="%[3]s" descr="%[4]s"/><a:graphic xmlns:a="` + ooxml.Schemas +

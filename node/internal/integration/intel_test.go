@@ -113,7 +113,7 @@ func TestIndicatorsDescendAreHuntedAndTheirSightingsClimb(t *testing.T) {
 	take(names[1:])
 	decide(threatintel.Withdraw, "bad.example", "")
 	w.until("the county forgets, and never knew the secret", func() error {
-		found, err := threatintelmod.LookUp.Call(ctx, county.Client, api.BodyOf(threatintelmod.IntelValues{[]string{
+		found, err := threatintelmod.LookUp.Call(ctx, county.Client, api.BodyOf(threatintelmod.IntelValues{Values: []string{
 			"n0.example", "bad.example", "secret.example", "n1.example",
 		}}))
 		got := ""

@@ -23,7 +23,7 @@ func TestRulesAndEvidenceFollowTheSettings(t *testing.T) {
 	w.until("the home network", func() error {
 		// the capture has no such address
 		_, err := collectormod.SetHomeNetworks.Call(ctx, n.Client,
-			api.BodyOf(collectormod.HomeNetworksRequest{append([]string{}, []string{"198.18.7.0/24"}...)}))
+			api.BodyOf(collectormod.HomeNetworksRequest{Networks: []string{"198.18.7.0/24"}}))
 		return err
 	})
 	rule := `alert http any any -> $HOME_NET any (msg:"inbound"; http.uri; content:"union"; nocase; sid:1;)`
@@ -46,11 +46,11 @@ func TestRulesAndEvidenceFollowTheSettings(t *testing.T) {
 	w.until("no alert after a restart", func() error { return alerts(false) })
 
 	if _, err := collectormod.KeepEvidence.Call(ctx, n.Client,
-		api.BodyOf(collectormod.KeepEvidenceRequest{true})); err != nil {
+		api.BodyOf(collectormod.KeepEvidenceRequest{Keep: true})); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := collectormod.SetHomeNetworks.Call(ctx, n.Client,
-		api.BodyOf(collectormod.HomeNetworksRequest{append([]string{}, nil...)})); err != nil {
+		api.BodyOf(collectormod.HomeNetworksRequest{Networks: []string{}})); err != nil {
 		t.Fatal(err)
 	}
 	w.until("alerts with the default home network", func() error { return alerts(true) })

@@ -61,7 +61,7 @@ func (f *Flags) applyFormat() {
 		s.converter = &formatConverter{
 			out:    terminal.Unwrap(f.Env.Stdout),
 			format: f.format,
-			// The shape says whether the output is a list or a stream, and which JSON member holds the rows.
+			// The shape indicates whether the output is a list or a stream, and which JSON member holds the rows.
 			shape:      &s.shape,
 			toTerminal: terminal.IsTerminal(f.Env.Stdout),
 		}

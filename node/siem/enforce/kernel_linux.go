@@ -265,7 +265,7 @@ func (l layout) chains(sets []*nftables.Set) []chain {
 func (l layout) fingerprint() string { return fingerprint(l.chains(l.sets())) }
 
 // acceptMesh returns the rules that accept the packets of the mesh socket (l.mesh), or nil if there is no such socket.
-// localSide says whether the socket is the source or the destination of the packets.
+// localSide indicates whether the socket is the source or the destination of the packets.
 func (l layout) acceptMesh(localSide side) [][]expr.Any {
 	if l.mesh.Port() == 0 {
 		return nil

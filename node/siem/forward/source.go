@@ -89,4 +89,6 @@ func (s *ledgerSource) Ack(uint64, uint64) error {
 	return durable.WriteFile(s.file, []byte(s.at+"\n"), 0o600)
 }
 
-func (s *ledgerSource) Missed() uint64 { return 0 } // none are missed: the ledger does not delete alerts that are recent enough to await forwarding
+func (s *ledgerSource) Missed() uint64 {
+	return 0 // the ledger does not delete alerts that are recent enough to await forwarding
+}

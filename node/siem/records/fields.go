@@ -21,7 +21,7 @@ func parseMatcher(expr string) (matcher, error) {
 	expr = expansion.Text
 	filter, err := logsql.ParseFilter(expr, now)
 	// Choose returns the parsed expression if it is in the field=value language, and nil if it should be read as
-	// LogsQL. Its last argument says whether LogsQL accepts the expression.
+	// LogsQL. Its last argument indicates whether LogsQL accepts the expression.
 	fields, fieldErr := fieldquery.Choose(expr, now, err == nil)
 	switch {
 	case fieldErr != nil:

@@ -25,7 +25,7 @@ const (
 	kindInput  = "input"
 )
 
-// item is a source, which captures packets, or an input, which receives logs. origin says whether it was defined in the
+// item is a source, which captures packets, or an input, which receives logs. origin indicates whether it was defined in the
 // configuration file or through the API. values holds its settings as keys and values. Their parsed form is in source
 // or in input, depending on kind.
 type item struct {

@@ -101,7 +101,7 @@ func eachFrame(b []byte, f func(encrypted []byte) error) (damageOffset int, err 
 
 // Spool delivers the spool of a migrated data directory to the ledger, which is the site's replicated state.
 //
-// The earlier release (data format 1) wrote a record to its spool if it could not tell whether the record had been
+// The earlier release (data format 1) wrote a record to its spool if it could not determine whether the record had been
 // committed, and the ledger deduplicated records by id. Each node migrates its own state, and the site then agrees on
 // the state of one node. Only that state shows which records were committed, so delivery waits for the agreement.
 type Spool struct {

@@ -68,7 +68,7 @@ func Title(id string) api.Wording { return cmp.Or(titles[id], api.Wording{ZH: id
 func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 	out := api.SiteHealth{
 		State: api.SiteOK,
-		// Only a full report says whether block lists are enforced, so that field shows whether the report is a full
+		// Only a full report indicates whether block lists are enforced, so that field shows whether the report is a full
 		// one.
 		Reported:    h.GetEnforcement() != "",
 		Stale:       h != nil && !reached,

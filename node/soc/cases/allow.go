@@ -38,7 +38,7 @@ func (c *caseState) refuse(who Caller, e *event) *Refusal {
 		return r
 	}
 	// The plan's rules do not apply to bookkeeping events (see isEvaluated), or to new entries in a register, which is
-	// a record book that the site must keep.
+	// a logbook that the site must keep.
 	if !c.isEvaluated(e) || e.What == RegisterEntryAdded {
 		return nil
 	}

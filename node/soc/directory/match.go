@@ -112,7 +112,7 @@ func isReplaced(old, next string) bool {
 }
 
 // generatedIDPattern matches the IDs from docstore.NewID. A table has such IDs only if it was exported from this
-// directory, so they identify entries reliably. Other IDs do not: two offices may both number their assets ZC-001.
+// directory, so they identify entries reliably. Other IDs do not: two organisations may both number their assets ZC-001.
 var generatedIDPattern = regexp.MustCompile(`^[a-z2-7]{12}$`)
 
 // conflict returns a fault if the row has been matched to the stored entry old, but seems to describe a different unit,
@@ -198,7 +198,7 @@ func assetConflict(old, e *Asset, byID bool) (column string) {
 	case ipChanged && detailChanged:
 		return "ip"
 	case systemChanged && placeChanged && ownerChanged:
-		// different offices may each have a 服务器 (server) at 192.168.1.10
+		// different organisations may each have a 服务器 (server) at 192.168.1.10
 		return "system"
 	}
 	return ""

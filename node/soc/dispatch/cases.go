@@ -141,7 +141,7 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	}
 	// Link to the case's page in the console, such as /incidents/NUMBER.
 	m.Link = "/" + m.Kind + "s/" + n.Case.Number
-	// A register is a record book that the emergency plan requires. All registers share one page.
+	// A register is a logbook that the emergency plan requires. All registers share one page.
 	if n.Case.Kind == cases.KindRegister {
 		m.Link = "/reports/registers"
 	}

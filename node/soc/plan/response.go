@@ -21,7 +21,7 @@ const (
 // MaxActDuration is the longest that an action lasts. Permanent blocks belong in a block list.
 const MaxActDuration = 90 * 24 * time.Hour
 
-// Values of Act.Logs, which says whether an action that is triggered by an alert from logs runs at once (TrustLogs) or
+// Values of Act.Logs, which indicates whether an action that is triggered by an alert from logs runs at once (TrustLogs) or
 // waits for a person to confirm it (ConfirmLogs). If Act.Logs is empty, the action waits only if it applies to one of
 // the site's own addresses.
 const (

@@ -136,7 +136,7 @@ func (svc *Service) applyStep(ctx context.Context, r *report, step Step, req Req
 		return nil
 	case Submit:
 		w.Steps = []Step{step}
-		// Issuer is the name of the issuing office, as printed under the masthead.
+		// Issuer is the name of the issuing authority, as printed under the masthead.
 		w.Issuer = cmp.Or(strings.TrimSpace(req.Issuer), w.Issuer)
 		return errors.Join(svc.setReceivers(w, req.ToUnits), svc.freeze(ctx, r))
 	}

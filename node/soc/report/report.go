@@ -168,7 +168,7 @@ type Request struct {
 	Action string `json:"action" enum:"recount,discard,submit,return,review,issue,send,read,correct"`
 	Digest string `json:"digest,omitempty" maxLength:"64" doc:"to review and issue: of the document that was read"`
 	Reason string `json:"reason,omitempty" maxLength:"500" doc:"to return and correct"`
-	// Issuer applies to Submit. It is the issuing office that is printed under the masthead.
+	// Issuer applies to Submit. It is the issuing authority that is printed under the masthead.
 	Issuer string `json:"issuer,omitempty" maxLength:"40" doc:"to submit: the office under the masthead"`
 	// ToUnits applies to Submit. It adds the site's units as receivers, which lets them see each other's statistics.
 	ToUnits bool `json:"units,omitempty" doc:"to submit: the site's units get it too, and so read of each other"`

@@ -90,7 +90,7 @@ func (m *Module) open(h *module.Host) error {
 		IsLeader:     m.Cluster.IsLeader,
 		Logger:       m.Log.With("part", "assets"),
 		Docs:         m.Documents(),
-		// Registers are the record books that the emergency plan requires, such as that of network admissions. The case
+		// Registers are the logbooks that the emergency plan requires, such as that of network admissions. The case
 		// engine stores them.
 		Registers:            m.cases.Engine,
 		Node:                 m.Config.Node,

@@ -35,7 +35,7 @@ type Job struct {
 	SavedValues Values // the result of Find
 }
 
-// Exchange is a step and its response, truncated and without secrets. Shows is set only for a check, and says whether
+// Exchange is a step and its response, truncated and without secrets. Shows is set only for a check, and indicates whether
 // the action is present on the device or absent. Dry marks a step of a dry run, which was not sent.
 type Exchange struct {
 	At     time.Time `json:"at"`

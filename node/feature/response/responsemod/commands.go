@@ -136,7 +136,7 @@ fingerprint to compare.
 }
 
 // devicesCommand returns the command that lists the devices. It needs only the devices of the overview, so it limits
-// the overview's orders to one. The column "lease" says whether the device undoes its actions by itself when this site
+// the overview's orders to one. The column "lease" indicates whether the device undoes its actions by itself when this site
 // stops renewing them.
 func devicesCommand() command.Command {
 	return command.ForNode("response devices", "[--json]", 0, 0, "list this site's response devices",

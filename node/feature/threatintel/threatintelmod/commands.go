@@ -25,7 +25,7 @@ import (
 )
 
 // importIntoNode sends each file to the node's intelligence store. A source is a named collection of indicators in that
-// store. Unless options names a source, each file goes to a source named after the file. options.As says whether the
+// store. Unless options names a source, each file goes to a source named after the file. options.As indicates whether the
 // files are indicators (""), warning lists of harmless values, or malware samples.
 func (f *intelFlags) importIntoNode(ctx context.Context, options threatintel.Import) error {
 	switch {
@@ -307,7 +307,7 @@ What sites below have reported is listed as a candidate, with its origin.
 				defer progress.Done()
 				for values := range slices.Chunk(f.Args, IntelValuesMax) {
 					progress.Count("values looked up", int64(len(all)), int64(len(f.Args)))
-					found, err := LookUp.Call(ctx, c, api.BodyOf(IntelValues{values}))
+					found, err := LookUp.Call(ctx, c, api.BodyOf(IntelValues{Values: values}))
 					if err != nil {
 						return err
 					}

@@ -169,7 +169,7 @@ func (c Checker) discoverAttachments(
 		if len(target) >= maxURLBytes || !isSafeToFetch(r.URL) || !strings.HasPrefix(r.URL.Scheme, "http") {
 			continue
 		}
-		// An image counts as an attachment only if it may be a scanned list of people. OCR of every news photograph
+		// An image counts as an attachment only if it may be a scanned list of people. OCR of every press photograph
 		// would cost too much.
 		isScannedRoster := r.Use == webpage.Image && sameOwner && (isRosterPage || rosterPattern.MatchString(r.Text))
 		isGuess := !isOfferedFile(r, sameOwner) && !isScannedRoster

@@ -159,7 +159,7 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *PageResource
 		accepted := known.Images[u.RequestURI()]
 		if sum := crc32.ChecksumIEEE(file); file != nil && sum != accepted.Sum {
 			// Editors upload a new image under a new name, whereas intruders overwrite it. Accept a change only if less
-			// than half of the picture differs.
+			// than half of the image differs.
 			current := ImageBaseline{Sum: sum, Grid: webpage.GridOf(file)}
 			if changedPercent := accepted.Grid.PercentDifferent(current.Grid); changedPercent < 50 {
 				accepted = current

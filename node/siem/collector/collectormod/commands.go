@@ -307,7 +307,7 @@ func keepEvidence(ctx context.Context, f *command.Flags, c *api.Client) error {
 		err = f.Confirm("The packets of new alerts will not be kept, so their requests and responses cannot be shown.")
 	}
 	if err == nil && len(f.Args) == 1 {
-		s.Evidence, err = KeepEvidence.Call(ctx, c, api.BodyOf(KeepEvidenceRequest{f.Args[0] == "on"}))
+		s.Evidence, err = KeepEvidence.Call(ctx, c, api.BodyOf(KeepEvidenceRequest{Keep: f.Args[0] == "on"}))
 	}
 	if err != nil {
 		return err

@@ -104,7 +104,7 @@ func (m *Module) Status() api.Detection {
 	}
 	// InForce returns the numbers of signatures and Sigma rules, and whether the web attack detector is running.
 	out.Signatures, out.Sigma, out.Web = m.Rules.InForce()
-	// Each verdict says whether one policy document was applied or refused.
+	// Each verdict indicates whether one policy document was applied or refused.
 	for _, v := range summary.Verdicts {
 		state := "refused"
 		if v.Applied {

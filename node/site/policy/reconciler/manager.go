@@ -201,7 +201,7 @@ func (mgr *Manager) apply(ctx context.Context, kind string) (list []outcome) {
 	for _, state := range all {
 		verdict := policy.VerdictOn(verdicts, keyOf(state.Key))
 		// A zero State means that the policy's terms (targets, validity period and dependencies) allow its newest
-		// version here. The outcome then depends on the verdict, which says whether the Applier could build that
+		// version here. The outcome then depends on the verdict, which indicates whether the Applier could build that
 		// version.
 		if state.State == 0 && !verdict.Applied {
 			state.State = wire.StateRefused

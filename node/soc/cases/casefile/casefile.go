@@ -1,6 +1,6 @@
 // Package casefile reads and writes the export file of a case. The exporting site signs the file, and so attests that
 // it reflects the site's ledger. Each receipt in the file is also signed by the site that issued the receipt. The file
-// does not say whether deadlines were met, because any reader can compute that from the [cases.Export].
+// does not state whether deadlines were met, because any reader can compute that from the [cases.Export].
 //
 // Concurrency: the package has no state.
 package casefile

@@ -55,7 +55,7 @@ func formatMinute(t time.Time) string {
 	return beijing.Format(t, "2006-01-02 15:04")
 }
 
-// printRegisters prints one row for each register, a record book that the emergency plan requires. A trailing ">"
+// printRegisters prints one row for each register, a logbook that the emergency plan requires. A trailing ">"
 // aligns a column to the right.
 func printRegisters(f *command.Flags, list ...cases.RecordList) error {
 	return command.PrintAll(f, list, []string{"register", "what", "cycle", "records>", "due", "state", "clause"},
@@ -81,7 +81,7 @@ func registerListCommand() command.Command {
     fengsui register list`, func(f *command.Flags) command.Action {
 			site := f.String("site", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				list, err := Registers.Call(ctx, c, RegistersInput{Site: identity.Site(*site)})
+				list, err := Registers.Call(ctx, c, RecordListsInput{Site: identity.Site(*site)})
 				if err != nil {
 					return err
 				}
@@ -97,7 +97,7 @@ func registerShowCommand() command.Command {
     fengsui register show training`, func(f *command.Flags) command.Action {
 			site := f.String("site", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				r, err := Register.Call(ctx, c, RegisterInput{ID: f.Args[0], Site: identity.Site(*site)})
+				r, err := Register.Call(ctx, c, RecordListInput{ID: f.Args[0], Site: identity.Site(*site)})
 				if err != nil {
 					return err
 				}

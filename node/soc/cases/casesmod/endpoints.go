@@ -80,28 +80,28 @@ var AddCaseFile = api.Endpoint[ChangeInput[cases.Upload], cases.View]{
 	Summary: "Add evidence or proof",
 }
 
-// RegistersInput is the input of [Registers].
-type RegistersInput struct {
+// RecordListsInput is the input of [Registers].
+type RecordListsInput struct {
 	Site identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
 }
 
-// Registers lists the registers of a site, which are the record books that the emergency plan requires. An empty site
+// Registers lists the registers of a site, which are the logbooks that the emergency plan requires. An empty site
 // means the node's own.
-var Registers = api.Endpoint[RegistersInput, []cases.RecordList]{
+var Registers = api.Endpoint[RecordListsInput, []cases.RecordList]{
 	Method:  "GET",
 	Path:    RouteRegisters,
 	ID:      "registers",
 	Summary: "The plan's registers, and when each is due",
 }
 
-// RegisterInput is the input of [Register].
-type RegisterInput struct {
+// RecordListInput is the input of [Register].
+type RecordListInput struct {
 	ID   string        `path:"id" maxLength:"64"`
 	Site identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
 }
 
 // Register returns a register with its records.
-var Register = api.Endpoint[RegisterInput, cases.RecordList]{
+var Register = api.Endpoint[RecordListInput, cases.RecordList]{
 	Method:  "GET",
 	Path:    RouteRegister,
 	ID:      "register",

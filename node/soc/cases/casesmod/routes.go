@@ -11,7 +11,7 @@ import (
 )
 
 // These are the routes of cases and of registers. A case is an incident, a ticket, a warning or a key period (a time of
-// heightened protection). A register is a record book that the site must keep. "The plan" is the site's emergency
+// heightened protection). A register is a logbook that the site must keep. "The plan" is the site's emergency
 // response plan, which defines the classes, roles, forms and deadlines ("clocks") of cases.
 const (
 	RouteCases           = api.Prefix + "/cases"
@@ -164,14 +164,14 @@ func caseRoutes(router *api.Router, engine CasesPort) {
 		})
 }
 
-// recordRegisterRoutes adds the routes of registers, the record books that the emergency plan requires.
+// recordRegisterRoutes adds the routes of registers, the logbooks that the emergency plan requires.
 func recordRegisterRoutes(router *api.Router, engine CasesPort) {
 	HandleCase(router, engine, Registers,
-		func(ctx context.Context, caller cases.Caller, in *RegistersInput) ([]cases.RecordList, error) {
+		func(ctx context.Context, caller cases.Caller, in *RecordListsInput) ([]cases.RecordList, error) {
 			return engine.Registers(ctx, caller, in.Site)
 		})
 	HandleCase(router, engine, Register,
-		func(ctx context.Context, caller cases.Caller, in *RegisterInput) (cases.RecordList, error) {
+		func(ctx context.Context, caller cases.Caller, in *RecordListInput) (cases.RecordList, error) {
 			return engine.Register(ctx, caller, in.Site, in.ID)
 		})
 	HandleCase(router, engine, AddRecord,

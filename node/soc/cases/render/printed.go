@@ -1,5 +1,5 @@
 // Package render lays out the documents of cases for printing. Forms, warnings, notices and approvals follow the
-// templates of the site's emergency response plan. Registers, the record books that the plan requires, become tables.
+// templates of the site's emergency response plan. Registers, the logbooks that the plan requires, become tables.
 // The package also defines which parts of a document are signed, and verifies a signature before printing it.
 //
 // Concurrency: the package has no state.

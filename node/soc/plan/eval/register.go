@@ -140,7 +140,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, party string, now time.Time)
 		}
 	}
 	var runs []clockRun
-	for periodBegin := periodStart(r.Each, firstDay); !periodBegin.After(lastDay) && len(runs) < maxPeriods; periodBegin = nextPeriod(r.Each, periodBegin) {
+	periodBegin := periodStart(r.Each, firstDay)
+	for ; !periodBegin.After(lastDay) && len(runs) < maxPeriods; periodBegin = nextPeriod(r.Each, periodBegin) {
 		if r.Each == plan.EachMonth && nextPeriod(r.Each, periodBegin).After(lastDay) {
 			break // the report for a month is not expected until the month is over
 		}

@@ -144,7 +144,7 @@ If the period already has a report, that one is shown.
 
     fengsui report new month`, func(f *command.Flags) command.Action {
 			return showReportAction(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
-				return BeginReport.Call(ctx, c, api.BodyOf(NewReport{f.Args[0]}))
+				return BeginReport.Call(ctx, c, api.BodyOf(NewReport{Period: f.Args[0]}))
 			})
 		})
 }

@@ -149,7 +149,7 @@ func (m *Module) runReports(ctx context.Context) error {
 	return m.svc.Run(ctx, m.Cluster.IsLeader, m.dispatch.Service.Notifier.Send)
 }
 
-// recordInRegister enters an issued report in a register, which is a record book that the site's emergency plan
+// recordInRegister enters an issued report in a register, which is a logbook that the site's emergency plan
 // requires. The entry meets the plan's deadline for that report. The register is named after the kind of period that
 // the report covers, such as "month". If the plan has no such register, nothing is recorded.
 func (m *Module) recordInRegister(ctx context.Context, who report.Caller, h report.Head) {

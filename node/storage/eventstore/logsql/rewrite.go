@@ -290,7 +290,7 @@ func (r *rewriter) rewriteField(name string, start int) {
 	if name != "_time" {
 		r.selective = r.selective || !value.is("*")
 	}
-	// The dictionary of standard fields says whether the field holds a list.
+	// The dictionary of standard fields indicates whether the field holds a list.
 	dictionaryName, _ := event.Lookup(name)
 	_, isList := dictionaryName.Type()
 	switch {

@@ -22,7 +22,7 @@ import { localizedWording } from '../words/wording'
 import { displayName } from '../words/node'
 
 /**
- * The registers (record books) that the emergency plan requires a site to keep. Their names, columns and cycles all
+ * The registers (lists of records) that the emergency plan requires a site to keep. Their names, columns and cycles all
  * come from the plan.
  *
  * Of a register, `what` is its name, `clause` cites the plan, and `clocks` are its open deadlines. Some registers hold

@@ -79,7 +79,7 @@ function accountStatusOf(u: User): { text: string; rank: number; tone?: string }
     return { text: t('users.locked', { at: formatTime(u.locked) }), rank: 0, tone: 'bad' }
   if (u.fresh) return { text: t('users.must_change_password'), rank: 1, tone: 'warn' }
   if (u.until) return { text: t('users.expires_at', { at: formatTime(u.until) }), rank: 2 }
-  // 'users.on' and 'users.off' say whether the user is logged in.
+  // 'users.on' and 'users.off' indicate whether the user is logged in.
   return u.sessions ? { text: t('users.on'), rank: 2 } : { text: t('users.off'), rank: 3 }
 }
 /**

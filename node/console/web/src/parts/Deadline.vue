@@ -15,7 +15,7 @@ const props = defineProps<
   DeadlineTimes & {
     /** Show only the digits, for use in a row. */
     small?: boolean
-    /** Omit the label that says whether the digits count up or down. */
+    /** Omit the label that indicates whether the digits count up or down. */
     bare?: boolean
     /** Replaces the text on the right. */
     verdict?: string

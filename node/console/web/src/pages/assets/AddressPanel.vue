@@ -49,7 +49,7 @@ const canEdit = computed(() => row.value && row.value.site === tree.root?.site &
 const { data: contacts } = useContacts(() => row.value?.site ?? '')
 /** The unit is the organisation that owns the asset. */
 const unitId = computed(() => contacts.value?.units.find((u) => u.name === row.value?.unit)?.id)
-/** The persons to call. `filed` says whether a person is registered as the unit's leader or as its responder. */
+/** The persons to call. `filed` indicates whether a person is registered as the unit's leader or as its responder. */
 const unitContacts = computed(
   () => contacts.value?.persons.filter((p) => p.filed && p.unit && p.unit === unitId.value) ?? [],
 )

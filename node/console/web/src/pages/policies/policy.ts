@@ -59,7 +59,7 @@ export function formatExactDuration(ns: number) {
 
 /**
  * Describes the conditions under which a policy is in force. `tiers` and `labels` select sites, and `needs` names
- * policies that must be in force first. `binding` says whether a site must apply the policy or may replace it.
+ * policies that must be in force first. `binding` indicates whether a site must apply the policy or may replace it.
  */
 export const describeTerms = ({ tiers = [], labels = [], needs = [], binding, from, until }: Policy['terms']) =>
   [

@@ -11,7 +11,7 @@ import { translateServerText } from '../../words/node'
 /**
  * The last check of a monitored website from one probe site, which is a Fengsui site that runs the checks.
  *
- * `reach` says whether the website was reachable, and `sighting` holds the measurements. There, `names` are the DNS
+ * `reach` indicates whether the website was reachable, and `sighting` holds the measurements. There, `names` are the DNS
  * answers of each resolver, and `unread` are the attachments that could not be read in full.
  */
 defineProps<{ site: string; reach: Schemas['WebsiteVantage']['reach']; sighting?: Schemas['WebsiteSighting'] }>()
