@@ -27,7 +27,7 @@ func (b *patternBudget) isExhausted(now time.Duration) bool {
 	return time.Duration(b.repaidAt.Load()) > now+budgetSlack
 }
 
-// charge accounts for the time that one pattern took. patterns is the number of patterns that share the budget.
+// charge accounts for the time that one pattern took. patternCount is the number of patterns that share the budget.
 func (b *workerBudget) charge(pattern *patternBudget, patternCount int, from, to time.Duration) {
 	// cap the charge, so that a single stall of the machine does not look like an overload
 	took := min(to-from, budgetSlack/4)

@@ -59,7 +59,7 @@ func (st *step) maxLateness() time.Duration {
 // event. It must be called with mu held.
 //
 // The result is normally state itself. A log never moves state.seen backward. A log that is dated more than maxLateness
-// before state.seen is counted in state.older instead, so that it cannot reset the key's gauge.
+// before state.seen is counted in state.backdatedState instead, so that it cannot reset the key's gauge.
 func (as *activeStep) stateForEvent(state *keyState, view *eventView) *keyState {
 	switch {
 	case !view.isLog() || !view.at.Before(state.lastSeen):

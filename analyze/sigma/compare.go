@@ -15,8 +15,8 @@ import (
 // ev.e.
 //
 // An event may have several values for one field name. a.slot numbers that name. The values form a linked list in
-// ev.links, which starts at the index ev.heads[a.slot] and ends at index 0. Each link gives the index of a value in
-// ev.e.Fields().
+// ev.fieldNodes, which starts at the index ev.slotHeads[a.slot] and ends at index 0. Each link gives the index of a
+// value in ev.e.Fields().
 func (ev *Evaluator) matchesAnyValue(a *atom) bool {
 	if a.test.Kind == rule.Empty {
 		for link := ev.slotHeads[a.slot]; link != 0; link = ev.fieldNodes[link].next {

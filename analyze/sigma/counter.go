@@ -94,7 +94,8 @@ func splitGroup(group string) (values []string) {
 // names a correlation that the matched rule feeds, the fields to group by, and the fields whose values are aggregated.
 //
 // Fields are identified by slot, which is the number of a field among those that the rules use. The event's values for
-// slot s form a linked list in ev.links. ev.heads[s] is the index of the first link, or 0 if the event lacks the field.
+// slot s form a linked list in ev.fieldNodes. ev.slotHeads[s] is the index of the first link, or 0 if the event lacks
+// the field.
 func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found func(Finding)) {
 	for i := range inputs {
 		input := &inputs[i]
@@ -128,7 +129,7 @@ func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found fun
 			f := c.finding(input.correlation, m)
 			// TriggerCount is positive for a correlation that has only lower bounds. Such a correlation fires on the
 			// current event rather than at the end of its window, so it can feed the further correlations in
-			// input.then.
+			// input.downstream.
 			if input.correlation.Window.TriggerCount() > 0 {
 				f.Event = ev.e
 				c.count(ev, input.downstream, 1, found)
@@ -172,7 +173,7 @@ func (c *Counter) Evicted() (n uint64) {
 // groupKey joins the values of some fields of the current event, in lower case. It returns false if a field is absent.
 // Several values of one field are joined by commas.
 //
-// Counter.count describes slots, ev.heads and ev.links. A link index of 0 ends a list.
+// Counter.count describes slots, ev.slotHeads and ev.fieldNodes. A link index of 0 ends a list.
 func (ev *Evaluator) groupKey(fields []slot) (string, bool) {
 	var b strings.Builder
 	for i, s := range fields {

@@ -98,7 +98,7 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 			out = append(out, t)
 			continue
 		}
-		// e.views holds the sides (request or response) of the transactions that advanced on this packet.
+		// e.advancedTxs holds the sides (request or response) of the transactions that advanced on this packet.
 		for i := range e.txViews {
 			if t := e.traceTx(traced, &e.txViews[i]); t != nil {
 				out = append(out, t)

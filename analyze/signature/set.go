@@ -150,8 +150,8 @@ type tableKey struct {
 	transformNames string
 }
 
-// assemble builds a Set from compiled rules. It files each rule by its phase, which indicates whether the rule is evaluated
-// once per flow (phaseAddress), on each packet or on transactions. ruleCount is the result for Set.Len.
+// assemble builds a Set from compiled rules. It files each rule by its phase, which indicates whether the rule is
+// evaluated once per flow (phaseAddress), on each packet or on transactions. ruleCount is the result for Set.Len.
 func (c *compiler) assemble(sigs []*sig, ruleCount int) *Set {
 	a := &assembler{
 		set:      &Set{sigs: sigs, ruleCount: ruleCount},
@@ -165,7 +165,7 @@ func (c *compiler) assemble(sigs []*sig, ruleCount int) *Set {
 		case s.phase == phaseAddress:
 			a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.addressRules = append(g.addressRules, s.num) })
 		// choice.part says where the rule's prefilter pattern is searched. It is onPayload for the payload, or an index
-		// into s.parts for a transaction buffer. Any other value means that the rule has no pattern.
+		// into s.matchers for a transaction buffer. Any other value means that the rule has no pattern.
 		case choice.part == onPayload:
 			a.addPayload(s, choice)
 		case s.phase == phasePacket:

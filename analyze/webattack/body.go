@@ -83,9 +83,9 @@ func (s *scanner) scanXMLBody(body string) bool {
 	return s.scanContainer(layerXML, body, (*scanner).scanXML)
 }
 
-// scanContainer calls walk on a JSON or XML document, and then restores the scanner's state. During the walk, l is
-// added to s.layers, the stack of encodings and containers that enclose the current value. If the document is the value
-// of a secret parameter, such as a password, all values inside it are secret too.
+// scanContainer calls walk on a JSON or XML document, and then restores the scanner's state. During the walk,
+// containerLayer is added to s.layers, the stack of encodings and containers that enclose the current value. If the
+// document is the value of a secret parameter, such as a password, all values inside it are secret too.
 func (s *scanner) scanContainer(containerLayer layer, text string, walk func(*scanner, string) bool) bool {
 	name, secret := s.name, s.inSecret
 	s.layers = append(s.layers, containerLayer)

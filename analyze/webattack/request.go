@@ -23,7 +23,7 @@ var (
 )
 
 // scanRequest scans all parts of a request from captured traffic. During the scan, s.part and s.name say where the
-// current value comes from. s.budget is the amount of text that may still be scanned, and scanning stops once it is
+// current value comes from. s.budgetLeft is the amount of text that may still be scanned, and scanning stops once it is
 // negative.
 //
 // The methods in this file build on three others. check tests a text for the given classes of attack. scanValue tests a

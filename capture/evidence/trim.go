@@ -77,9 +77,9 @@ func (s *Store) excess(withReserve bool) (files int, bytes int64) {
 
 // needsEviction reports whether adding moreFiles and moreBytes would require evicting files.
 func (s *Store) needsEviction(moreFiles int, moreBytes int64) bool {
-	// s.budget accounts for the protected files, and s.budget.files is their number. s.budget.surplus is positive if
-	// the first files of Low and Medium alert groups alone extend into the reserve, and is then the number of bytes by
-	// which they do.
+	// s.budget accounts for the protected files, and s.budget.files is their number. s.budget.reserveOverrun is
+	// positive if the first files of Low and Medium alert groups alone extend into the reserve, and is then the number
+	// of bytes by which they do.
 	hasUnprotected := len(s.files) > s.budget.files
 	files, bytes := s.excess(hasUnprotected)
 	return files+moreFiles > 0 || bytes+moreBytes > 0 || s.budget.reserveOverrun > 0

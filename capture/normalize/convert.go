@@ -207,8 +207,8 @@ func parsePort(v []byte) (uint64, bool) {
 	return uint64(n), ok && n > 0 && n <= 65535 && !partOfAddress
 }
 
-// parseTime parses a timestamp with m.layout or, without a layout, in any known device format. zoned reports whether
-// the text includes a time zone.
+// parseTime parses a timestamp with m.timeLayout or, without a layout, in any known device format. zoned reports
+// whether the text includes a time zone.
 func (m *fieldMapping) parseTime(ps *parseState, v []byte) (at time.Time, zoned, ok bool) {
 	zone := ps.hints.zone()
 	if m.kind == asUTC {

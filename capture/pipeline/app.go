@@ -139,8 +139,8 @@ func (pi *Pipeline) parse(f *flow.Flow, fs *flowState, dir flow.Direction, b []b
 }
 
 // afterParserCall collects the side effects of a parser call from pi.ctx. These are requests to inspect the raw stream
-// now (Flush), and announcements of related flows, such as FTP data connections (Expected). It also sets fs.dirty if a
-// transaction has advanced in either direction.
+// now (Flush), and announcements of related flows, such as FTP data connections (Expected). It also sets fs.txAdvanced
+// if a transaction has advanced in either direction.
 func (pi *Pipeline) afterParserCall(fs *flowState) {
 	for d := range fs.inspectStreamNow {
 		fs.inspectStreamNow[d] = fs.inspectStreamNow[d] || pi.ctx.Flush[d]

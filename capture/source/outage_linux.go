@@ -11,8 +11,8 @@ import (
 // waitForInterface waits until capture can resume, on the same interface under any name or on a new interface with the
 // configured name. It returns the ring to read from. The workers keep their flow state. idle is called each second.
 //
-// Several sources share one interface (l.tap), each with its own packet ring in a common fanout group. l.index is the
-// number of this source, whereas r.index is the kernel's index of the interface to which the ring is bound.
+// Several sources share one interface (l.shared), each with its own packet ring in a common fanout group. l.index is
+// the number of this source, whereas r.index is the kernel's index of the interface to which the ring is bound.
 func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error) (*ring, error) {
 	t := l.shared
 	l.interfaceDown.Store(true)

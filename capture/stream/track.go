@@ -175,9 +175,9 @@ func (a *Assembler) handleFirstPacket(s *Session, p *packet.Packet, dir Directio
 	return a.handleData(s, p, dir)
 }
 
-// start initializes a side, the state of one endpoint's data, from the parameters of its SYN or SYN/ACK. o.lost means
-// that the packet has an IP header that hosts should drop. If even the SYN has such a header, later packets with one
-// are not treated as dropped.
+// start initializes a side, the state of one endpoint's data, from the parameters of its SYN or SYN/ACK. o.badIPHeader
+// means that the packet has an IP header that hosts should drop. If even the SYN has such a header, later packets with
+// one are not treated as dropped.
 func (s *side) start(o Opening) {
 	s.isn = o.seq
 	s.hasISN = true

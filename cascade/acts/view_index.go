@@ -129,8 +129,8 @@ func (s *session) indexKeys() []string {
 }
 
 // walkForPeer calls visit with each act after the given log position until visit returns false, as Log.walk does. If
-// the peer is the parent (s.upward), it walks the whole log. If the peer is a child, it uses the index to skip acts
-// that cannot concern that child.
+// the peer is the parent (s.peerIsParent), it walks the whole log. If the peer is a child, it uses the index to skip
+// acts that cannot concern that child.
 func (s *session) walkForPeer(keys []string, after uint64, visit func(seq uint64, a *wire.StoredAct) bool) error {
 	if s.peerIsParent {
 		return s.walk(after, visit)

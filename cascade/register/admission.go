@@ -130,7 +130,8 @@ func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, member *wire.M
 		if err != nil {
 			return err
 		}
-		// Ignore a stored member that is older than m, because this node's replica may not have applied the claim yet.
+		// Ignore a stored member that is older than member, because this node's replica may not have applied the claim
+		// yet.
 		if current != nil && lastChangedAt(current) >= lastChangedAt(member) {
 			if !bytes.Equal(current.Key, member.Key) {
 				return wire.Refuse(wire.CodeNameTaken, "another key has meanwhile asked for %s %s", member.Site,

@@ -113,7 +113,7 @@ func (p *packer) seal(run Run, block int, zstdFrames, uncompressed []byte) []byt
 // sealerHeaderBytes is the space reserved for the header that a Sealer with several keys writes before the ciphertext.
 const sealerHeaderBytes = 16
 
-// open decrypts block i and decodes its batches.
+// open decrypts the block at blockIndex and decodes its batches.
 func (p *packer) open(f *Footer, blockIndex int, sealed []byte) ([]Batch, error) {
 	plaintext, err := p.sealer.Open(make([]byte, 0, len(sealed)), sealed, f.Run.blockAAD(blockIndex))
 	if err != nil {

@@ -147,9 +147,9 @@ func (h *handshake) sendServerFlight(hello *clientHello, own *Identity, cfg Serv
 	}
 	var extensions []byte
 	if hello.secureRenegotiation {
-		// Answer with an empty renegotiation_info extension. vector(n, content) prefixes content with its length in n
-		// bytes. From the outside in, the three vectors are the list of extensions, this extension's data, and its
-		// empty value.
+		// Answer with an empty renegotiation_info extension. lengthPrefixed(n, content) prefixes content with its
+		// length in n bytes. From the outside in, the three vectors are the list of extensions, this extension's data,
+		// and its empty value.
 		extensions = lengthPrefixed(2,
 			slices.Concat(uint16Bytes(extensionRenegotiation), lengthPrefixed(2, lengthPrefixed(1, nil))))
 	}

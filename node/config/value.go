@@ -51,7 +51,7 @@ func scalar(n ast.Node) (string, bool) {
 	return "", false
 }
 
-// setField stores a YAML node's value in a setting, or adds a problem to r. k describes the setting, and k.ptr(into)
+// setField stores a YAML node's value in a setting, or adds a problem to r. k describes the setting, and k.field(into)
 // returns a pointer to its field in into. The type of that pointer determines the format of the value. path names the
 // setting in error messages.
 func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {

@@ -161,7 +161,7 @@ func (a *automaton) step(s *Scratch, current int32, class int, c byte) int32 {
 		a.table[int(current)+class] = cellDead
 		return cellDead
 	}
-	// The next state holds the successor (x) of each instruction that consumes c.
+	// The next state holds the successor (next) of each instruction that consumes c.
 	var nextSet []uint16
 	for _, pc := range a.closure {
 		if inst := &a.prog.code[pc]; inst.op == opSet && inst.set.has(c) && !slices.Contains(nextSet, inst.next) {
@@ -195,7 +195,7 @@ func (a *automaton) onlyAtStart() bool {
 
 // epsilonClosure collects in a.closure the instructions that are reachable from set without consuming a byte. It
 // reports whether a match is among them. Assertions are evaluated between the previous byte and c, or at the end of the
-// subject if atEnd is set. The fields x and y of an instruction are its successors.
+// subject if atEnd is set. The successors of an instruction are next and alt.
 func (a *automaton) epsilonClosure(set []uint16, prevKind uint8, atEnd bool, c byte) bool {
 	a.round++
 	a.closure = append(a.closure[:0], set...)

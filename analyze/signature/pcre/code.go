@@ -25,7 +25,7 @@ const (
 	doBehindEnd
 )
 
-// command is one instruction of a compiled expression. do is its operation. x and y are the indexes of its successors
+// command is one instruction of a compiled expression. op is its operation. x and y are the indexes of its successors
 // in code.list, or noPos. The fields n, low, high, set and other are operands, whose meaning is given with each action
 // above. "The group at n" is the capture group whose registers begin at n.
 type command struct {

@@ -16,7 +16,7 @@ const (
 // The embedded code holds the result. Its list field is the program: a list of commands (instructions), which refer to
 // each other by index. The methods that add commands return such an index.
 //
-// In a command, the field do is the operation. The fields x and y are the successors, or noPos for none. A fork tries x
+// In a command, the field op is the operation. The fields x and y are the successors, or noPos for none. A fork tries x
 // first and y on backtracking, and a conditional command continues at x if its condition holds. The fields n, low and
 // high are operands, whose meaning depends on the operation. Registers hold positions in the searched text during a
 // search.

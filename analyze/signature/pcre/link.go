@@ -11,7 +11,7 @@ type firstSet struct {
 // the joins, which are commands with several predecessors. It also marks the contextual commands, whose outcome depends
 // on captured groups or on a look-behind's position.
 //
-// In a command, do is the operation. x and y are the indexes of its successors, or noPos. For an atomic group or a
+// In a command, op is the operation. x and y are the indexes of its successors, or noPos. For an atomic group or a
 // look-ahead, n is the index of the first command of its content, which runs as a sub-search. For a span (a repeat of
 // one byte set), n is an index into c.spans.
 func (c *compiler) link() {

@@ -79,8 +79,8 @@ func tableOrder(keys int) uint {
 
 const (
 	// hashFactor is the multiplier of the hash for the bit table. secondFilterHashFactor is the multiplier for
-	// pass.marks, a second bit filter that is tested before the exact lookup. That filter has secondFilterBitsPerSlot
-	// bits for each slot of the pass's hash table.
+	// pass.secondFilter, a second bit filter that is tested before the exact lookup. That filter has
+	// secondFilterBitsPerSlot bits for each slot of the pass's hash table.
 	hashFactor              = 0x9E3779B1
 	secondFilterHashFactor  = 0x85EBCA6B
 	secondFilterBitsPerSlot = 8

@@ -96,7 +96,7 @@ func (r *reader) readPlainTable(data []byte, o Options) error {
 	r.Tool = cmp.Or(strings.ToLower(o.Tool), ToolTable)
 	r.Syntax = t.Summary.Format
 	for _, row := range t.Rows {
-		// r.place names the row in any message about it. r.err is set once the report has failed as a whole.
+		// r.location names the row in any message about it. r.err is set once the report has failed as a whole.
 		r.location = row.Place()
 		if r.err != nil {
 			break

@@ -184,8 +184,8 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 		diff.lost += max(0, raised-diff.county)
 		diff.duplicated += max(0, diff.county-raised)
 	}
-	// An alert that a tail delivered more than once at one tier is a duplicate too. since(0) returns all the alerts
-	// that the watcher has tracked, and seenCount has one count for each tier.
+	// An alert that a tail delivered more than once at one tier is a duplicate too. alertsFrom(0) returns all the
+	// alerts that the watcher has tracked, and seenCount has one count for each tier.
 	for _, tracked := range s.watcher.alertsFrom(0) {
 		for _, n := range tracked.seenCount {
 			if n > 1 {

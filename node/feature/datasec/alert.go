@@ -155,7 +155,7 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict,
 	})
 }
 
-// checkGradeCeiling checks a source, which is a database, share, folder or API that holds data. s.Ceiling is the
+// checkGradeCeiling checks a source, which is a database, share, folder or API that holds data. s.MaxGrade is the
 // highest sensitivity grade that the source may hold, or 0 for no limit.
 //
 // It raises a single alert for all assets whose grade exceeds that ceiling. The alert names no file, because alerts are

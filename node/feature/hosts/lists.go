@@ -39,8 +39,8 @@ type Row struct {
 	Trend             []Point `json:"trend,omitempty"`
 }
 
-// rowOf summarizes a host from its enrolment record m and its reported status s. s.Gaps lists the updates that the host
-// is missing.
+// rowOf summarizes a host from its enrolment record m and its reported status s. s.MissingUpdates lists the updates
+// that the host is missing.
 func rowOf(m *Member, s *Status) Row {
 	r := Row{
 		Name:              m.ID,

@@ -144,7 +144,7 @@ func (s *Service) pullIfDue(ctx context.Context, name string) error {
 	return err
 }
 
-// Pull updates a source immediately. shrink accepts an update that has far fewer entries than the previous one. A
+// Pull updates a source immediately. allowShrink accepts an update that has far fewer entries than the previous one. A
 // failure of the source is reported in the result, and the error is for failures of the site itself.
 func (s *Service) Pull(ctx context.Context, name string, allowShrink bool) (zero UpdateResult, err error) {
 	unlock, err := s.lock(ctx)

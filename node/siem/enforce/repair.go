@@ -68,8 +68,8 @@ func (e *Enforcer) check() {
 // repairLocked rewrites the table if necessary. It reports whether the result that the last Apply returned is out of
 // date, in which case check calls Config.Reapply.
 //
-// e.written is the last successful write to the kernel, or nil if there was none. e.pending is a newer list of blocks
-// that Apply failed to write, or nil.
+// e.lastWrite is the last successful write to the kernel, or nil if there was none. e.retryList is a newer list of
+// blocks that Apply failed to write, or nil.
 func (e *Enforcer) repairLocked() (needsReapply bool) {
 	if e.kernel == nil {
 		return false

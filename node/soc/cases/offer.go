@@ -199,7 +199,7 @@ func (c *caseState) awaitedEntries() (list []Entry) {
 				continue
 			}
 			patterns = append(patterns, *need.Event)
-			// g.Since lists events that reset the gate. If one of them happened after the needed event, the needed
+			// gate.Since lists events that reset the gate. If one of them happened after the needed event, the needed
 			// event must be repeated.
 			happenedSince := func(p plan.Pattern) bool {
 				return follows(c.last(p.Event), c.lastLike(entryOf(*need.Event)))

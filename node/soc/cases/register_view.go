@@ -129,7 +129,7 @@ func (c *caseState) showRecord(r *plan.RecordList, latest *event, units []Unit) 
 			out.Ages[d.After] = int(c.now.Sub(since.At).Hours() / 24)
 		}
 	}
-	// A record that documents the filing of an emergency plan has a header (Head) whose title is the plan's name and
+	// A record that documents the filing of an emergency plan has a header whose title is the plan's name and
 	// version.
 	if h := latest.Header; h != nil && h.Kind == kindFiling {
 		out.Plan = fmt.Sprintf("%.*s", titleMax, h.Title)

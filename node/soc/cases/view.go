@@ -264,7 +264,7 @@ type Line struct {
 }
 
 // Hop is one step of an attack. Source is the attacker and Target the victim, if the alerts distinguish them. Asset
-// names the asset at Target, How describes the step, and Group is the alert group that it comes from.
+// names the asset at Target, Description describes the step, and Group is the alert group that it comes from.
 type Hop struct {
 	At          time.Time `json:"at"`
 	Source      string    `json:"source" doc:"the attacker, where the alerts tell"`

@@ -42,8 +42,8 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 		localEngine.flags = append(localEngine.flags, "-storageNode.tls"+flagPart+"File="+strconv.Quote(keyPath))
 	}
 	c := newClient("http://"+cls.name, cfg.Node, 0 /* account */, cls, localEngine, cfg.NewEncryptor)
-	// The pool sends events to the storage nodes, and queues them in an outbox directory until then. cfg.Purpose is a
-	// suffix that distinguishes this node's mirror store from its main store.
+	// The pool sends events to the storage nodes, and queues them in an outbox directory until then. cfg.SenderSuffix
+	// is a suffix that distinguishes this node's mirror store from its main store.
 	pool, err := cluster.New(cluster.Config{
 		Class:         cls.name,
 		Sender:        cfg.Node + cfg.SenderSuffix,

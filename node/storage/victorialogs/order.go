@@ -77,7 +77,7 @@ func (r *rowEncoder) fieldEnd(i int) int {
 
 // sortFields sorts the fields of the current row by rank. Field names are unique within a row.
 func (r *rowEncoder) sortFields() {
-	// Record each field's rank in the bit set r.present, and which field has that rank.
+	// Record each field's rank in the bit set r.presentRanks, and which field has that rank.
 	for i, s := range r.spans {
 		r.presentRanks[s.rank/64] |= 1 << (s.rank % 64)
 		r.spanIndexByRank[s.rank] = uint16(i)

@@ -15,7 +15,7 @@ import (
 const (
 	// mirrorDir is the subdirectory of Config.Dir that serves as the Config.Dir of the second copy.
 	mirrorDir = "mirror"
-	// mirrorPurpose is the Config.Purpose of the second copy. It is appended to the node's name, hence the leading
+	// mirrorPurpose is the Config.SenderSuffix of the second copy. It is appended to the node's name, hence the leading
 	// space, so that storage nodes can distinguish the senders of the two copies.
 	mirrorPurpose = " mirror"
 	// expiredBeforeFile holds the date before which all days have expired. It is stored among the engine's files, so

@@ -238,8 +238,8 @@ func (r *PageResources) findOrAddAttachment(address, page string) *Attachment {
 	return &r.Attachments[len(r.Attachments)-1]
 }
 
-// Attachments reads the attachments that Checker.Links has found, new ones first. It returns a sign (an indication of a
-// problem) for each attachment that is known to leak personal data.
+// Attachments reads the attachments that Checker.CheckLinks has found, new ones first. It returns a sign (an indication
+// of a problem) for each attachment that is known to leak personal data.
 func (c Checker) Attachments(ctx context.Context, resources *PageResources) (signs []webpage.Sign) {
 	var queue []*Attachment
 	for i := range resources.Attachments {

@@ -171,8 +171,8 @@ func Build(ctx context.Context, capture []byte, a Alert) (*Transcript, error) {
 	// Fill in the endpoints and the protocol, and add notes on the parts that the capture lacks.
 	flowReader.describe(t)
 	hits := validHits(a.Hits)
-	// Add the HTTP transactions and the stream to t. The hits are looked for in r.side, the direction that raised the
-	// alert.
+	// Add the HTTP transactions and the stream to t. The hits are looked for in flowReader.side, the direction that
+	// raised the alert.
 	markedInHTTP := flowReader.http.write(t, flowReader.side, hits)
 	markedInStream := flowReader.stream.write(t, a.Time, flowReader.side, hits)
 	if len(hits) > 0 && !markedInHTTP && !markedInStream {

@@ -141,8 +141,7 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 			}
 			PrintSkipped(e, out.Changes.Skipped)
 			if *f.JSON {
-				// Rows names the member of the JSON output that holds the list of rows. With --nodes, the second call
-				// overrides the first.
+				// Rows names the member of the JSON output that holds the list of rows.
 				f.Rows("sites")
 				return errors.Join(command.PrintJSON(e.Stdout, out), rollouttext.CheckError(out))
 			}
@@ -180,7 +179,8 @@ roll-out was stopped, a site has refused, or no site is targeted.
 			}); err != nil {
 				return err
 			}
-			// Rows names the member of the JSON output that holds the list of rows.
+			// Rows names the member of the JSON output that holds the list of rows. With --nodes, the second call
+			// overrides the first.
 			f.Rows("sites")
 			if *nodes {
 				f.Rows("nodes")

@@ -152,7 +152,7 @@ func (v *Vault) Update(ctx context.Context) error {
 	}
 	canRetry := true
 	for {
-		// v.broken is set when the catalogue's file is found to be damaged. Discard the file, and index the journal
+		// v.isDamaged is set when the catalogue's file is found to be damaged. Discard the file, and index the journal
 		// again from its first position.
 		if v.isDamaged.Load() {
 			v.nextPosition = 1

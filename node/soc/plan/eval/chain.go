@@ -86,7 +86,7 @@ func positionsOf(c *plan.Chain, event string) []chainPosition {
 // is a later step of the chain, all steps before that one count as taken.
 func (ev *evaluator) isStepTaken(c *plan.Chain, subject string, stepIndex, i int) bool {
 	s := c.Steps[stepIndex]
-	// i may lie past the newest event, whose index is ev.last().
+	// i may lie past the newest event, whose index is ev.lastEventIndex().
 	level := ev.requestedLevel(subject, min(i, ev.lastEventIndex()))
 	isLaterStep := func(p chainPosition) bool { return p.stepIndex > stepIndex }
 	for j := i - 1; j >= 0; j-- {

@@ -75,8 +75,8 @@ type Chain struct {
 // Derive computes the state of a case at the time now. The result depends only on the arguments.
 //
 // The evaluator refers to events by index. Many of its methods take an index, and answer for the case as it was after
-// that event. ev.last() is the index of the newest event, so it asks for the current state. A method that looks for an
-// event returns -1 if there is none.
+// that event. ev.lastEventIndex() is the index of the newest event, so it asks for the current state. A method that
+// looks for an event returns -1 if there is none.
 func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View {
 	c.Events = slices.DeleteFunc(slices.Clone(c.Events), func(e Event) bool { return e.At.After(now) })
 	ev := newEvaluator(p, calendar, c)
@@ -124,8 +124,8 @@ func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 	for n := range runs {
 		r := &runs[n]
 		ev.addVerdicts(v, r)
-		// r.end is the index of the run's last event, so a run that does not reach the newest event has been restarted.
-		// r.ended means that an event has cancelled the deadline for good.
+		// r.endIndex is the index of the run's last event, so a run that does not reach the newest event has been
+		// restarted. r.ended means that an event has cancelled the deadline for good.
 		if r.endIndex != ev.lastEventIndex() || r.endedPermanently {
 			v.Past = append(v.Past, r.Clock)
 			continue

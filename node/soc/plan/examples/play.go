@@ -82,7 +82,7 @@ func Check(p *plan.Plan, calendar *plan.Calendar, s *Scenario) ([]string, error)
 		}
 		e := &Expect{Steps: row.Steps, Procedure: row.Procedure, Code: row.Code, Warning: row.Warning}
 		// A Clause cites a clause of the regulation. If the row lists steps, it is the clause expected for the
-		// procedure. Otherwise it is the default for Because, the clause that is expected to justify the level.
+		// procedure. Otherwise it is the default for LevelClause, the clause that is expected to justify the level.
 		if row.Level != "" {
 			e.Level = &Level{Is: row.Level, Clause: row.LevelClause}
 			if e.Level.Clause == "" && row.Steps == nil {
