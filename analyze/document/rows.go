@@ -30,7 +30,8 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 	root := &Node{shape: shapeList}
 	valueCountBefore := f.valueCount
 	var chosenHeader Header
-	// f.values counts the nodes of the tree against a limit. The rows will replace the tree, so the count starts again.
+	// f.valueCount counts the nodes of the tree against a limit. The rows will replace the tree, so the count starts
+	// again.
 	f.valueCount = 0
 	summary, err := source.Scan(table.Scanner{
 		Options: table.Options{Fields: f.Fields, Mapping: f.Mapping, RowsMax: f.RowsMax},

@@ -58,8 +58,9 @@ func (st *step) maxLateness() time.Duration {
 // stateForEvent returns the state in which the event is counted, and updates seen, the time of that state's newest
 // event. It must be called with mu held.
 //
-// The result is normally state itself. A log never moves state.seen backward. A log that is dated more than maxLateness
-// before state.seen is counted in state.backdatedState instead, so that it cannot reset the key's gauge.
+// The result is normally state itself. A log never moves state.lastSeen backward. A log that is dated more than
+// maxLateness before state.lastSeen is counted in state.backdatedState instead, so that it cannot reset the key's
+// gauge.
 func (as *activeStep) stateForEvent(state *keyState, view *eventView) *keyState {
 	switch {
 	case !view.isLog() || !view.at.Before(state.lastSeen):
@@ -77,8 +78,8 @@ func (as *activeStep) stateForEvent(state *keyState, view *eventView) *keyState 
 }
 
 // isFollowedAt reports whether an event at the given time may continue a scenario after the step that c records as
-// completed. The event must not precede the completing event (c.from). It must also be at most within after c.at, the
-// time of the key's newest event at completion.
+// completed. The event must not precede the completing event (c.triggeredAt). It must also be at most within after
+// c.at, the time of the key's newest event at completion.
 func (c *completion) isFollowedAt(at time.Time, within time.Duration) bool {
 	return c != nil && !at.Before(c.triggeredAt) && at.Sub(c.keyLastSeen) <= within
 }

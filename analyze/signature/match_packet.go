@@ -30,7 +30,7 @@ func (w *Worker) evaluate() {
 			w.evaluateAndProfile(w.set.sigs[num])
 		}
 	}
-	// views holds the transactions that have advanced on this packet.
+	// advancedTxs holds the transactions that have advanced on this packet.
 	for i := range w.advancedTxs {
 		w.evaluateTx(&w.advancedTxs[i])
 	}

@@ -10,8 +10,8 @@ import (
 )
 
 // byteKeywords returns the Suricata keywords that read numbers or encoded data from the payload. In their parsers, the
-// first argument of errorAt is the offset of the error in the option's value. The last two arguments of b.number are
-// the allowed minimum and maximum.
+// first argument of errorAt is the offset of the error in the option's value. The last two arguments of
+// b.parseNumberOrVariable are the allowed minimum and maximum.
 func byteKeywords() map[string]keyword {
 	return map[string]keyword{
 		"isdataat":      {value: valueNeeded, parse: optIsDataAt},

@@ -122,7 +122,7 @@ func (s *scanner) scanPairs(list string) {
 		name, value, hasValue := strings.Cut(pair, "=")
 		s.name = ""
 		if !hasValue || !isPlainName(name) {
-			// The whole pair is scanned without a parameter name, so s.secret records whether it holds a secret, such
+			// The whole pair is scanned without a parameter name, so s.inSecret records whether it holds a secret, such
 			// as a password.
 			s.inSecret = isSecretName(name)
 			s.scanURLEncoded(pair)

@@ -15,8 +15,9 @@ const (
 	arithLoad     = "[" // a load from the packet, proto[left:size]
 )
 
-// buildRelation builds the comparison of the arithmetic expressions n.a and n.b. The resulting condition also requires
-// the packet to contain every protocol whose bytes the expressions read. Those extra conditions are called guards.
+// buildRelation builds the comparison of the arithmetic expressions n.lhs and n.rhs. The resulting condition also
+// requires the packet to contain every protocol whose bytes the expressions read. Those extra conditions are called
+// guards.
 func (b *builder) buildRelation(n *node) (*cond, error) {
 	var guards []*cond
 	x, err := b.foldConstants(n.lhs, &guards)

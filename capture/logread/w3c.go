@@ -87,7 +87,7 @@ func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 		}
 	}
 	// The line is not a W3C row in three cases: no stream has declared a layout yet, the line is a syslog message that
-	// does not begin with a digit as rows do, or the sender (r.from) is configured for another mapping pack.
+	// does not begin with a digit as rows do, or the sender is configured for another mapping pack.
 	if !r.memory.anyLayout.Load() {
 		return 0, false
 	}

@@ -81,8 +81,8 @@ func defaultKind(name string, t event.Type) valueKind {
 	}[t]
 }
 
-// writeTyped parses v as the kind that the mapping specifies (m.as), and writes it to the named field of the event. It
-// reports whether v was valid.
+// writeTyped parses v as the kind that the mapping specifies (m.kind), and writes it to the named field of the event.
+// It reports whether v was valid.
 func (m *fieldMapping) writeTyped(ps *parseState, name event.Name, v []byte) bool {
 	e := ps.event
 	// CVE IDs are always written as a list, by putCVEs below.
@@ -115,7 +115,7 @@ func (m *fieldMapping) writeTyped(ps *parseState, name event.Name, v []byte) boo
 			return false
 		}
 		if m.kind == asDuration {
-			// m.unit is the length in nanoseconds of the unit in which the log gives durations.
+			// m.durationUnitNanos is the length in nanoseconds of the unit in which the log gives durations.
 			e.Int(name, int64(f*m.durationUnitNanos))
 		} else {
 			e.Float(name, f)

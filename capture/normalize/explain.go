@@ -59,8 +59,8 @@ func (e *Explanation) recordStep(p *pack, s step, ok bool) {
 func kindOfStep(s step) string {
 	switch s := s.(type) {
 	case *cefStep:
-		// A cefStep parses both CEF and LEEF. It writes unmapped values to fields under the prefix passthrough.to,
-		// which is the name of its format: "cef" or "leef".
+		// A cefStep parses both CEF and LEEF. It writes unmapped values to fields under the prefix
+		// passthrough.fieldPrefix, which is the name of its format: "cef" or "leef".
 		return s.passthrough.fieldPrefix
 	case *forwardedStep:
 		return "forwarded"

@@ -466,8 +466,8 @@ func (ps *parseState) writeFields(p *pack) {
 }
 
 // writeExtra writes an extra member to the event under its own name. The member's passthrough rule replaces the prefix
-// passthrough.path of that name with passthrough.to. If the name without the prefix is an alias of a known field, the
-// value is written to that field instead. A known field that already has a value is not overwritten.
+// passthrough.path of that name with passthrough.fieldPrefix. If the name without the prefix is an alias of a known
+// field, the value is written to that field instead. A known field that already has a value is not overwritten.
 func (ps *parseState) writeExtra(extra *extraMember) {
 	v := ps.text(extra.value)
 	path := ps.text(extra.name)

@@ -136,7 +136,8 @@ func (t *fragTracker) contiguousEnd(at, pos int, usualTTL uint8) int {
 }
 
 // isDubious reports whether some of the packet's bytes, or its length, came only from fragments that will not reach the
-// host. t.total is the packet's payload length, and t.lastFragmentTTL is the TTL of the fragment that gave that length.
+// host. t.totalLength is the packet's payload length, and t.lastFragmentTTL is the TTL of the fragment that gave that
+// length.
 func (t *fragTracker) isDubious() bool {
 	return t.deliverableContiguous < t.totalLength || ExpiresInTransit(t.lastFragmentTTL, t.maxTTL)
 }

@@ -34,8 +34,8 @@ func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error)
 				r, reopened = next, true
 			}
 		}
-		// A reopened ring starts with a filter that drops everything. It gets the real filter, t.code, only when all
-		// rings have joined the fanout group. Until then it could receive the other rings' packets too.
+		// A reopened ring starts with a filter that drops everything. It gets the real filter, t.filterCode, only when
+		// all rings have joined the fanout group. Until then it could receive the other rings' packets too.
 		if isUp(r.index) && (!reopened || t.allBoundTo(r.index)) {
 			if reopened {
 				if err := r.setFilter(t.filterCode); err != nil {

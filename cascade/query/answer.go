@@ -70,9 +70,9 @@ func writePages(conn *wire.Conn, q *wire.Query, result *partialResult, failure e
 	rows := result.rows
 	sites := result.sites
 	aggregates := result.aggregates
-	// result.complete is closed when the result's last page has arrived. If the result ended before that, result.code
-	// and result.text give the reason. result.fallback is the completeness (by default, Offline) to report for a site
-	// that should have answered but is not listed.
+	// result.complete is closed when the result's last page has arrived. If the result ended before that,
+	// result.missingCode and result.missingText give the reason. result.missingCompleteness is the completeness (by
+	// default, Offline) to report for a site that should have answered but is not listed.
 	if failure == nil && !isClosed(result.complete) {
 		failure = &wire.Error{Code: result.missingCode, Text: result.missingText}
 	}

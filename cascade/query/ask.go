@@ -289,7 +289,7 @@ func (p *partialResult) isUnreachable(child identity.Site) bool {
 			return s.GetCompleteness() == wire.Offline
 		}
 	}
-	// p does not list the child. p.fallback is the status of the sites that it does not list.
+	// p does not list the child. p.missingCompleteness is the status of the sites that it does not list.
 	return p.missingCompleteness == wire.Offline && len(p.rows) == 0
 }
 

@@ -58,7 +58,7 @@ func (s *session) planFromCursor(
 	localEnds := map[journal.Stream]journal.Ends{}
 	for len(cur.pending) > 0 {
 		e := cur.pending[0]
-		// backlogCursor.end is the position where newestCursor started, or 0 if newestCursor is not in use. When
+		// backlogCursor.backlogEnd is the position where newestCursor started, or 0 if newestCursor is not in use. When
 		// backlogCursor gets there, it takes over from newestCursor.
 		hasTwoCursors := s.backlogCursor.backlogEnd > 0
 		if cur == &s.backlogCursor && hasTwoCursors && e.Position >= s.backlogCursor.backlogEnd {

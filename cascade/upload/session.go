@@ -70,7 +70,8 @@ type session struct {
 	replyWaitStart time.Time
 	backlogCursor  cursor // ascends from the last position known to be delivered
 	// newestCursor sends the newest records ahead of a large backlog. It starts near the journal's end, and
-	// backlogCursor.end is set to that starting position. While backlogCursor.end is 0, newestCursor is unused.
+	// backlogCursor.backlogEnd is set to that starting position. While backlogCursor.backlogEnd is 0, newestCursor is
+	// unused.
 	newestCursor cursor
 	// unsavedStatements holds the parent's signed statements that have yet to be stored in the ledger. They are grants
 	// and receipts. A receipt confirms that the parent holds a stream up to a record.
@@ -312,7 +313,7 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 	}
 	for _, cur := range []*cursor{&s.newestCursor, &s.backlogCursor} {
 		s.mu.Lock()
-		// newestCursor is in use only while backlogCursor.end marks the position where it started.
+		// newestCursor is in use only while backlogCursor.backlogEnd marks the position where it started.
 		unused := cur == &s.newestCursor && s.backlogCursor.backlogEnd == 0
 		needsRead := len(cur.pending) == 0
 		cursorPosition := cur.next

@@ -173,7 +173,7 @@ func (s *storage) reseed(cfg *Config, other *Server) error {
 		return fmt.Errorf("listing the snapshots: %w", err)
 	}
 	index, term := cfg.FSM.Applied()
-	needsSnapshot := len(snapshots) == 0 || snapshots[0].Index < index // list is ordered newest first
+	needsSnapshot := len(snapshots) == 0 || snapshots[0].Index < index // snapshots is ordered newest first
 	if needsSnapshot {
 		// The FSM refuses to take a snapshot until it has applied an entry. Apply a no-op at the index that it has
 		// already reached, which changes nothing.

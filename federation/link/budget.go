@@ -60,7 +60,8 @@ func (c *conn) acquireStreamSlot() bool {
 		c.usage.streams.Add(-1)
 		return false
 	}
-	// serving counts the open streams that the peer opened, and active counts the open streams of both sides.
+	// peerStreamsOpen counts the open streams that the peer opened, and activeStreams counts the open streams of both
+	// sides.
 	c.peerStreamsOpen++
 	c.activeStreams++
 	return true

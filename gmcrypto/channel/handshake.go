@@ -190,7 +190,7 @@ func (h *handshake) runClient() error {
 	if err := h.verifyPeer(replyMsg.point(), replyMsg.chain()); err != nil {
 		return err
 	}
-	// signed returns the reply without the server's confirmation, which is added to the transcript later.
+	// confirmedBytes returns the reply without the server's confirmation, which is added to the transcript later.
 	h.transcript.add(replyMsg.confirmedBytes())
 	server := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelServer), point: replyMsg.point()}
 	// agree computes the shared key and both confirmations. Its arguments are the client, the server, and whichever of

@@ -118,7 +118,7 @@ func describeType(p any) string {
 }
 
 // setText parses and validates text and stores it in the key's field. It returns "" or a description of the problem. If
-// the setting names a file (k.file), a relative name is resolved against dir.
+// the setting names a file (k.isFilePath), a relative name is resolved against dir.
 func setText[T any](k key[T], into *T, dir, text string) string {
 	allowed, bounded := rangeOf(k.path)
 	isOutOfRange := func(v float64) bool { return bounded && !(v >= allowed.min && v <= allowed.max) }

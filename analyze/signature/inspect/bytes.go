@@ -145,7 +145,7 @@ type ByteTest struct {
 }
 
 // match evaluates the keyword, which is step index of p. Like every match method in this file, it then runs the
-// remaining keywords with p.next, and reports whether all of them matched.
+// remaining keywords with p.matchFrom, and reports whether all of them matched.
 func (t *ByteTest) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	value, _, _, ok := t.Source.read(s, b)
 	if !ok {

@@ -8,8 +8,8 @@ import (
 // group parses a group, after its opening parenthesis. It returns a nil node without an error for groups that match
 // nothing themselves: a comment, or a flag setting such as (?i).
 //
-// p.has tests whether the remaining text begins with a prefix, and p.consume also skips that prefix. p.more reports
-// whether any text remains.
+// p.hasPrefix tests whether the remaining text begins with a prefix, and p.consume also skips that prefix. p.hasMore
+// reports whether any text remains.
 func (p *parser) group() (*node, error) {
 	if p.hasPrefix("*") {
 		return nil, p.fail("backtracking verbs are not supported")

@@ -17,7 +17,7 @@ const (
 // scan makes one pass over data, and adds the patterns that it finds to h.
 //
 // A needle is the text of a pattern with its offset bounds. Each needle is indexed by windows, which are runs of
-// p.window (two to four) of its bytes. A window's key is its bytes as an integer, with their case folded by ORing
+// p.windowSize (two to four) of its bytes. A window's key is its bytes as an integer, with their case folded by ORing
 // foldBits.
 //
 // At every stride-th position, scan computes the key of the data and tests it against the bit table, which is a Bloom

@@ -460,7 +460,7 @@ func (p *sqlParser) parseStatement() bool {
 	case "declare", "set":
 		ok = p.kind == tokenVariable || secondWord == "global"
 	case "exec", "execute", "call", "begin":
-		// The statement must call a system procedure, or run SQL from a variable or a string. window returns the 48
+		// The statement must call a system procedure, or run SQL from a variable or a string. substring returns the 48
 		// bytes that begin at the current token, and these are searched for the prefix of a system procedure.
 		if containsAny(substring(p.s, p.pos-len(secondWord), 48), "xp_", "sp_", "dbms_", "utl_") {
 			p.features |= featureAbusableCall

@@ -272,7 +272,7 @@ func (f *follower) resume(s *followedFile, part *filePart, head []byte) error {
 	skipsExisting := f.firstRun && f.rules.Start == End
 	bestIsRetired := bestIndex >= 0 && bestIndex < len(f.retired) // the retired marks come first in marks
 	switch {
-	// partial means that the archive is truncated, and may still be being written.
+	// archiveTruncated means that the archive is truncated, and may still be being written.
 	case alreadyRead && part.archiveTruncated:
 		return errDeferred
 	case alreadyRead || skipsExisting:

@@ -277,8 +277,8 @@ func repeatedSYNScripts() []script {
 
 // portReuseScripts returns cases with two connections on the same ports, and the attack in the second one.
 func portReuseScripts() []script {
-	// These are the ways in which the first connection ends. sb.next holds each side's next in-order offset. Here and
-	// in sb.isn, index 0 is the client and index 1 the server.
+	// These are the ways in which the first connection ends. sb.nextOffset holds each side's next in-order offset. Here
+	// and in sb.isn, index 0 is the client and index 1 the server.
 	ends := []struct {
 		name string
 		run  func(sb *sessionBuilder)

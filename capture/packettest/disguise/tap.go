@@ -12,8 +12,9 @@ func skewedCaptureScripts() []script {
 	// In these scripts, seg describes a TCP segment, and seg{} is a bare ACK. Its offset field is the position in the
 	// sender's stream. Its ack field is added to the correct acknowledgement number.
 	//
-	// sb.next[0] is the client's next stream offset, and sb.next[1] is the server's. Advancing an offset makes the
-	// other side acknowledge those bytes, without adding a packet. markReceived does this for the client's offset.
+	// sb.nextOffset[0] is the client's next stream offset, and sb.nextOffset[1] is the server's. Advancing an offset
+	// makes the other side acknowledge those bytes, without adding a packet. markReceived does this for the client's
+	// offset.
 	return []script{
 		{"order-request-captured-before-synack", func(sb *sessionBuilder) {
 			sb.syn()

@@ -25,9 +25,10 @@ func junk(at, n int, c string) seg { return seg{offset: at, data: strings.Repeat
 // sends the given segments as the request, between an ordinary handshake and an ordinary response. requestScript does
 // the same, but calls a function to send the request.
 //
-// Throughout this file, sb.next[0] and sb.next[1] are the next in-order offsets of the client and the server. Setting
-// sb.next[0] and then sending an empty segment to the client makes the server acknowledge up to that offset. A
-// segment's ack is relative to the normal acknowledgement number, and a window of -1 advertises a zero window.
+// Throughout this file, sb.nextOffset[0] and sb.nextOffset[1] are the next in-order offsets of the client and the
+// server. Setting sb.nextOffset[0] and then sending an empty segment to the client makes the server acknowledge up to
+// that offset. A segment's ack is relative to the normal acknowledgement number, and a window of -1 advertises a zero
+// window.
 func segmentationScripts() []script {
 	thirds := attackThirds()
 	var list []script

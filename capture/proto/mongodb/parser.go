@@ -164,7 +164,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame
 	default:
 		p.applyReply(t, &result)
 	}
-	// If more is set, the server will send further replies to the same request.
+	// If moreReplies is set, the server will send further replies to the same request.
 	if !result.moreReplies {
 		delete(p.pendingRequests, h.responseTo)
 		p.finish(t)

@@ -10,8 +10,8 @@ import (
 )
 
 // evictAtLimits sets up eviction, so that there is space for new machines and addresses however many forged or
-// transient ones appear. svc.own holds this site's machines in full. svc.replicated holds the copies that are sent to
-// the parent, and the machines of the sites below.
+// transient ones appear. svc.ownMachines holds this site's machines in full. svc.replicated holds the copies that are
+// sent to the parent, and the machines of the sites below.
 func (svc *Service) evictAtLimits() {
 	machines := cmp.Or(svc.cfg.MachinesMax, asset.MachinesMax)
 	svc.ownMachines.Evict(machines, svc.machinePriority)

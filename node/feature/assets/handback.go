@@ -10,9 +10,10 @@ import (
 
 // TakeBack updates this site's machine list after the site has lost data and has recovered it from its parent.
 //
-// The site keeps two collections. svc.own holds its machines in full. svc.replicated holds the copy that is sent to the
-// parent, and is the one that was recovered. That copy lacks Names and Marks (identifiers such as MAC addresses),
-// because they never leave the site. Each machine therefore keeps the names and marks that are known locally.
+// The site keeps two collections. svc.ownMachines holds its machines in full. svc.replicated holds the copy that is
+// sent to the parent, and is the one that was recovered. That copy lacks Names and Marks (identifiers such as MAC
+// addresses), because they never leave the site. Each machine therefore keeps the names and marks that are known
+// locally.
 func (svc *Service) TakeBack() error {
 	svc.writeMu.Lock()
 	defer svc.writeMu.Unlock()

@@ -63,7 +63,7 @@ func checkClockOffset(f *facts) finding {
 			"correct the clock; if it is right, run fengsui clock confirm")
 	}
 	var offsets []time.Duration
-	// f.nodes[0] is this node.
+	// f.nodeVitals[0] is this node.
 	for _, n := range f.nodeVitals[1:] {
 		offsets = append(offsets, n.Offset.Abs())
 	}

@@ -161,7 +161,7 @@ func (d *delivery) pull(ctx context.Context, doc *sourceDoc) (err error) {
 		return err
 	}
 	doc.HasMorePages = false
-	// d.read provides an empty collection, and takes over the objects that the callback reads into it.
+	// d.parse provides an empty collection, and takes over the objects that the callback reads into it.
 	return d.parse(func(all *threat.Collection) (summary feed.Reading, err error) {
 		// handlePage parses one response of the feed. If it returns true for enough, no further page is requested.
 		handlePage := func(body []byte) (enough bool, err error) {

@@ -95,7 +95,7 @@ func (r *Ranked) facetMask() uint16 {
 	if r.State != Open {
 		state = facetBit(string(r.State))
 	}
-	// r.facets holds the facets that do not depend on the host, such as severity and kind.
+	// r.facetBits holds the facets that do not depend on the host, such as severity and kind.
 	mask := state | r.facetBits
 	if r.Exposed {
 		mask |= facetExposed

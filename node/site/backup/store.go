@@ -234,7 +234,7 @@ func pruneBackups(dir string) (used int64, err error) {
 	for _, manifest := range manifests[:min(len(manifests), maxBackupsPerChild)] {
 		retained[manifest] = true
 		retained[stateFileOf(manifest)] = true
-		oldestArrival = arrivalTime(manifest) // names is sorted newest first
+		oldestArrival = arrivalTime(manifest) // manifests is sorted newest first
 	}
 	err = filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {

@@ -29,8 +29,8 @@ func selectOrder(orders []*StoredOrder) (selected *StoredOrder) {
 
 // supersedes reports whether the issuer of o already knew of higher, the order of a higher site.
 //
-// o.after lists the orders that the issuer knew. It is nil for an order from an earlier release, and the IDs are then
-// compared instead, because an order's ID is its time of issue in Unix nanoseconds.
+// o.knownHigherOrders lists the orders that the issuer knew. It is nil for an order from an earlier release, and the
+// IDs are then compared instead, because an order's ID is its time of issue in Unix nanoseconds.
 func (o *StoredOrder) supersedes(higher *StoredOrder) bool {
 	if o.knownHigherOrders != nil {
 		id, known := o.knownHigherOrders[higher.Issuer]

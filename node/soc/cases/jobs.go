@@ -244,8 +244,8 @@ func (c *caseState) newsJobs() (list []job) {
 func (c *caseState) stepAndTaskJobs() (list []job) {
 	isOwnCase := c.localSite == c.Site
 	for _, approval := range c.chains() {
-		// A chain is a sequence of approval steps. taken holds the event that completed each step, and i is the index
-		// of the next step.
+		// A chain is a sequence of approval steps. stepEvents holds the event that completed each step, and i is the
+		// index of the next step.
 		i := approval.nextStep()
 		isUnderWay := i > 0 && i < len(approval.steps) && approval.stepEvents[0] != nil
 		if isUnderWay && c.isRoleAt(approval.steps[i].Who, c.localSite) {

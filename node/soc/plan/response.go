@@ -21,9 +21,9 @@ const (
 // MaxActDuration is the longest that an action lasts. Permanent blocks belong in a block list.
 const MaxActDuration = 90 * 24 * time.Hour
 
-// Values of Act.Logs, which indicates whether an action that is triggered by an alert from logs runs at once (TrustLogs) or
-// waits for a person to confirm it (ConfirmLogs). If Act.Logs is empty, the action waits only if it applies to one of
-// the site's own addresses.
+// Values of Act.Logs, which indicates whether an action that is triggered by an alert from logs runs at once
+// (TrustLogs) or waits for a person to confirm it (ConfirmLogs). If Act.Logs is empty, the action waits only if it
+// applies to one of the site's own addresses.
 const (
 	TrustLogs   = "trust"
 	ConfirmLogs = "confirm"
@@ -80,7 +80,8 @@ func emptyOrContains(list []string, value string) bool {
 func (r *reader) readResponseRules(n *node) {
 	for _, rule := range expandRows(n) {
 		var a Act
-		// r.source returns the handlers for the keys that cite the rule's basis, such as a clause of a regulation.
+		// r.sourceHandlers returns the handlers for the keys that cite the rule's basis, such as a clause of a
+		// regulation.
 		r.readActKeys(rule, &a, append(r.sourceHandlers(rule, &a.Source), []handler{
 			{"id", func(n *node) { a.ID = r.text(n) }},
 			{"alert", func(n *node) { a.Alert = r.readAlertSelector(n) }},

@@ -150,7 +150,7 @@ func joinWords(words []Word) string {
 }
 
 // facts reads the definitions of the facts. A Word is a term of the plan in Chinese and English. The first argument of
-// r.word and r.words, here and below, is the namespace of the plan's vocabulary in which the term is defined.
+// r.readTerm and r.words, here and below, is the namespace of the plan's vocabulary in which the term is defined.
 func (r *reader) facts(n *node) {
 	for _, m := range n.members {
 		f := Fact{Word: r.readTerm(namespaceFact, m.key), Kind: FactChoice}
@@ -224,8 +224,8 @@ func (r *reader) levelList(n *node) []Level {
 	return all
 }
 
-// tables reads decision tables, in which each row gives a level and the conditions under which it applies. r.source
-// adds the handlers for the keys that cite the basis of a rule, such as its clause.
+// tables reads decision tables, in which each row gives a level and the conditions under which it applies.
+// r.sourceHandlers adds the handlers for the keys that cite the basis of a rule, such as its clause.
 func (r *reader) tables(n *node, readLevel func(*node) Level) []Table {
 	var all []Table
 	for _, t := range n.items() {

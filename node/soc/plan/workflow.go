@@ -14,13 +14,13 @@ import (
 // followed it. "by" names the permitted roles, "reason" demands a reason, and "say" is the message with which an event
 // is refused.
 //
-// Here and below, r.word reads a term in Chinese and English, and its first argument is the term's namespace.
-// r.patterns reads event patterns, r.conds reads conditions, and r.span reads a time limit.
+// Here and below, r.readTerm reads a term in Chinese and English, and its first argument is the term's namespace.
+// r.patterns reads event patterns, r.conds reads conditions, and r.readTimeLimit reads a time limit.
 func (r *reader) readGates(n *node) {
 	for _, rule := range expandRows(n) {
 		var g Gate
-		// expandRows has turned each row of a table into a rule. r.source adds the handlers for the keys that cite the
-		// rule's basis. An "id" is accepted but not stored.
+		// expandRows has turned each row of a table into a rule. r.sourceHandlers adds the handlers for the keys that
+		// cite the rule's basis. An "id" is accepted but not stored.
 		r.readMap(rule, "a gate", append(r.sourceHandlers(rule, &g.Source), []handler{
 			{"id", func(*node) {}},
 			{"for", func(n *node) { g.For = r.patterns(n) }},

@@ -182,7 +182,7 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 }
 
 // receivedDocuments returns the lessons policies that apply to this site, including its own, with the nearest issuer
-// last. It caches them in s.received, and parses a policy again only if its version has changed.
+// last. It caches them in s.parsedLessons, and parses a policy again only if its version has changed.
 func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 	// A policy's terms are its issuer's conditions on where and when it is in force. They are evaluated for this site
 	// and the current time.

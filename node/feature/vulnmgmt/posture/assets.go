@@ -110,7 +110,7 @@ func (s *assetState) matches(text string) bool {
 
 func (sn *snapshot) asset(s *assetState) Asset {
 	a := Asset{AssetRef: s.ref(), Rating: s.rating, Levels: s.levels, Alerts: len(s.alerts)}
-	// s.worst is the zero value, without a definition, if the asset has no vulnerability.
+	// s.mostUrgent is the zero value, without a definition, if the asset has no vulnerability.
 	if s.mostUrgent.EnrichedDefinition != nil {
 		a.Worst = new(sn.ranking.Row(s.mostUrgent))
 	}

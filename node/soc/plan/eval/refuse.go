@@ -143,7 +143,8 @@ func (ev *evaluator) refuseExtension(i int) *Refusal {
 			continue
 		}
 		newest := &runs[len(runs)-1]
-		isCurrent := newest.endIndex == ev.lastEventIndex() // end is the index of the last event that the run covers
+		// endIndex is the index of the last event that the run covers
+		isCurrent := newest.endIndex == ev.lastEventIndex()
 		if !isCurrent || newest.Done() || !ev.refersTo(e, rule) {
 			continue
 		}

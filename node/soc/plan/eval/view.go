@@ -125,7 +125,7 @@ func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 		r := &runs[n]
 		ev.addVerdicts(v, r)
 		// r.endIndex is the index of the run's last event, so a run that does not reach the newest event has been
-		// restarted. r.ended means that an event has cancelled the deadline for good.
+		// restarted. r.endedPermanently means that an event has cancelled the deadline for good.
 		if r.endIndex != ev.lastEventIndex() || r.endedPermanently {
 			v.Past = append(v.Past, r.Clock)
 			continue

@@ -53,7 +53,7 @@ func (e expectation) lacks(found hourCounts, foundTotal uint64, hour string) boo
 // isRetained reports whether an hour is still within the retention period, so that its events should exist. An hour
 // that has expired in either replica is not retained.
 //
-// The receiver, a round, is one check of one class of events in both replicas (r.all). Its sources are the replicas
+// The receiver, a round, is one check of one class of events in both replicas (r.copies). Its sources are the replicas
 // that are reachable. Its targets are the sources that have caught up with the event journal.
 func (r *round) isRetained(hour string) bool {
 	for _, rep := range r.copies {
