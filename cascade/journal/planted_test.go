@@ -38,7 +38,7 @@ var planted = []struct {
 		"sent counts as delivered",
 		"../upload/plan.go",
 		"s.inFlightBytes[source] += sent.bytes",
-		"s.inFlightBytes[source] += sent.bytes; stream.delivered = stream.delivered.With(link); " +
+		"s.inFlightBytes[source] += sent.bytes; stream.delivered = stream.delivered.With(chainRange); " +
 			"s.acks.add(stream.Lane, stream.delivered, 1, 0)",
 		"TestParentLedgerDown",
 	},
