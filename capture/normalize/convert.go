@@ -81,8 +81,8 @@ func defaultKind(name string, t event.Type) valueKind {
 	}[t]
 }
 
-// writeTyped parses v as the kind that the mapping specifies (m.as), and writes it to the named field of the event. It
-// reports whether v was valid.
+// writeTyped parses v as the kind that the mapping specifies (m.kind), and writes it to the named field of the event.
+// It reports whether v was valid.
 func (m *fieldMapping) writeTyped(ps *parseState, name event.Name, v []byte) bool {
 	e := ps.event
 	// CVE IDs are always written as a list, by putCVEs below.
@@ -115,7 +115,7 @@ func (m *fieldMapping) writeTyped(ps *parseState, name event.Name, v []byte) boo
 			return false
 		}
 		if m.kind == asDuration {
-			// m.unit is the length in nanoseconds of the unit in which the log gives durations.
+			// m.durationUnitNanos is the length in nanoseconds of the unit in which the log gives durations.
 			e.Int(name, int64(f*m.durationUnitNanos))
 		} else {
 			e.Float(name, f)
@@ -207,8 +207,8 @@ func parsePort(v []byte) (uint64, bool) {
 	return uint64(n), ok && n > 0 && n <= 65535 && !partOfAddress
 }
 
-// parseTime parses a timestamp with m.layout or, without a layout, in any known device format. zoned reports whether
-// the text includes a time zone.
+// parseTime parses a timestamp with m.timeLayout or, without a layout, in any known device format. zoned reports
+// whether the text includes a time zone.
 func (m *fieldMapping) parseTime(ps *parseState, v []byte) (at time.Time, zoned, ok bool) {
 	zone := ps.hints.zone()
 	if m.kind == asUTC {

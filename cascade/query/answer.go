@@ -61,7 +61,7 @@ func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) err
 }
 
 // writePages sends a partial result as pages. The last page carries the list of sites and the aggregates. failure is
-// the handler's error, if any; p may then be nil.
+// the handler's error, if any; page may then be nil.
 func writePages(conn *wire.Conn, q *wire.Query, result *partialResult, failure error) error {
 	if result == nil {
 		result = newPartialResult(q)
@@ -70,9 +70,9 @@ func writePages(conn *wire.Conn, q *wire.Query, result *partialResult, failure e
 	rows := result.rows
 	sites := result.sites
 	aggregates := result.aggregates
-	// result.complete is closed when the result's last page has arrived. If the result ended before that, result.code
-	// and result.text give the reason. result.fallback is the completeness (by default, Offline) to report for a site
-	// that should have answered but is not listed.
+	// result.complete is closed when the result's last page has arrived. If the result ended before that,
+	// result.missingCode and result.missingText give the reason. result.missingCompleteness is the completeness (by
+	// default, Offline) to report for a site that should have answered but is not listed.
 	if failure == nil && !isClosed(result.complete) {
 		failure = &wire.Error{Code: result.missingCode, Text: result.missingText}
 	}

@@ -51,7 +51,7 @@ func scalar(n ast.Node) (string, bool) {
 	return "", false
 }
 
-// setField stores a YAML node's value in a setting, or adds a problem to r. k describes the setting, and k.ptr(into)
+// setField stores a YAML node's value in a setting, or adds a problem to r. k describes the setting, and k.field(into)
 // returns a pointer to its field in into. The type of that pointer determines the format of the value. path names the
 // setting in error messages.
 func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
@@ -118,7 +118,7 @@ func describeType(p any) string {
 }
 
 // setText parses and validates text and stores it in the key's field. It returns "" or a description of the problem. If
-// the setting names a file (k.file), a relative name is resolved against dir.
+// the setting names a file (k.isFilePath), a relative name is resolved against dir.
 func setText[T any](k key[T], into *T, dir, text string) string {
 	allowed, bounded := rangeOf(k.path)
 	isOutOfRange := func(v float64) bool { return bounded && !(v >= allowed.min && v <= allowed.max) }
