@@ -111,13 +111,17 @@ func (c *Checker) findDangerousCall() Hit {
 	return Hit{}
 }
 
-// dangerousCallAt returns the start of the dangerous call whose opening parenthesis is at index open, or -1 if the call
-// is not dangerous. certain is false if the call could also be harmless.
-func dangerousCallAt(s string, open int) (begin int, certain bool) {
-	begin = findIndirectCall(s, open)
-	if begin >= 0 {
-		return begin, true
-	}
+// A functionCall is a name followed by an opening parenthesis, in text that may be code.
+type functionCall struct {
+	name               string
+	nameStart, nameEnd int
+	// argument is the start of the text in the parentheses, and firstWord is the word with which it begins.
+	argument, firstWord string
+	parenFollowsName    bool // neither white space nor a comment precedes the parenthesis
+}
+
+// parseFunctionCall parses the call whose opening parenthesis is at index open.
+func parseFunctionCall(s string, open int) functionCall {
 	searchStart := max(0, open-calleeLookbackBytes)
 	// Find the name before the parenthesis, skipping white space and a comment.
 	beforeParen := strings.TrimRight(s[searchStart:open], " \t\r\n")
@@ -125,69 +129,109 @@ func dangerousCallAt(s string, open int) (begin int, certain bool) {
 		beforeParen = strings.TrimRight(beforeParen[:i], " ")
 	}
 	nameEnd := searchStart + len(beforeParen)
-	begin = nameEnd
-	for begin > 0 && nameEnd-begin < funcNameBytesMax && isWordByte(s[begin-1]) {
-		begin--
+	nameStart := nameEnd
+	for nameStart > 0 && nameEnd-nameStart < funcNameBytesMax && isWordByte(s[nameStart-1]) {
+		nameStart--
 	}
-	name := s[begin:nameEnd]
-	byteBeforeName := byteAt(s, begin-1)
-	if len(name) < funcNameBytesMin {
+	// The "@" is PHP's operator for suppressing errors.
+	argument := strings.TrimLeft(substring(s, open+1, argumentLookaheadBytes), " @")
+	return functionCall{
+		name:             s[nameStart:nameEnd],
+		nameStart:        nameStart,
+		nameEnd:          nameEnd,
+		argument:         argument,
+		firstWord:        argument[:skipWhile(argument, 0, isWordByte)],
+		parenFollowsName: nameEnd == open,
+	}
+}
+
+// hasVariableOrStringArgument reports whether the argument begins with a PHP variable or a quote.
+func (c *functionCall) hasVariableOrStringArgument() bool {
+	isPHPVariable := byteAt(c.argument, 0) == '$' && !isDigit(byteAt(c.argument, 1)) // "$1" is not a variable
+	return isPHPVariable || oneOf(byteAt(c.argument, 0), "'\"`")
+}
+
+// dangerousCallAt returns the start of the dangerous call whose opening parenthesis is at index open, or -1 if the call
+// is not dangerous. certain is false if the call could also be harmless.
+func dangerousCallAt(s string, open int) (begin int, certain bool) {
+	begin = findIndirectCall(s, open)
+	if begin >= 0 {
+		return begin, true
+	}
+	call := parseFunctionCall(s, open)
+	if len(call.name) < funcNameBytesMin {
 		return -1, false
 	}
-	// window(s, i, n) returns up to n bytes of s from index i. The "@" is PHP's operator for suppressing errors.
-	argument := strings.TrimLeft(substring(s, open+1, argumentLookaheadBytes), " @")
-	firstWord := argument[:skipWhile(argument, 0, isWordByte)]
-	isPHPVariable := byteAt(argument, 0) == '$' && !isDigit(byteAt(argument, 1))
-	isVariableOrString := isPHPVariable || oneOf(byteAt(argument, 0), "'\"`") // "$" before a digit is not a variable
-	parenFollowsName := nameEnd == open
+	if call.name == "require" || call.name == "phpinfo" || printFuncs[call.name] {
+		if call.isProbe(s) {
+			return call.nameStart, true
+		}
+		return -1, false
+	}
+
+	byteBeforeName, secondByteBeforeName := byteAt(s, call.nameStart-1), byteAt(s, call.nameStart-2)
 	// A dot after a quote is PHP's concatenation rather than a method call, except in Groovy's "…".execute().
-	isDotMethod := byteBeforeName == '.' && (!oneOf(byteAt(s, begin-2), `'"`) || name == "execute")
-	isArrowMethod := byteBeforeName == '>' && byteAt(s, begin-2) == '-'
-	isStaticMethod := byteBeforeName == ':' && byteAt(s, begin-2) == ':'
-	switch {
-	// Node.js loads the module for running commands or for accessing files.
-	case name == "require":
-		if containsAny(substring(argument, 0, 20), "child_process") || hasAnyPrefix(argument, `'fs').`, `"fs").`) {
-			return begin, true
+	isDotMethod := byteBeforeName == '.' && (!oneOf(secondByteBeforeName, `'"`) || call.name == "execute")
+	if isDotMethod {
+		return call.findDangerousMethod(s)
+	}
+	// A method (-> or ::) only shares its name with a dangerous function.
+	isArrowMethod := byteBeforeName == '>' && secondByteBeforeName == '-'
+	isStaticMethod := byteBeforeName == ':' && secondByteBeforeName == ':'
+	if !dangerousFuncs[call.name] || isArrowMethod || isStaticMethod {
+		return -1, false
+	}
+	return call.checkDangerousFunction()
+}
+
+// isProbe reports whether a call to require, phpinfo or a print function has a form that attackers use.
+func (c *functionCall) isProbe(s string) bool {
+	firstByte := byteAt(c.argument, 0)
+	switch c.name {
+	case "require":
+		// Node.js loads the module for running commands or for accessing files.
+		return containsAny(substring(c.argument, 0, 20), "child_process") || hasAnyPrefix(c.argument, `'fs').`, `"fs").`)
+	case "phpinfo":
+		return firstByte == ')' || isDigit(firstByte) || firstByte == '-'
+	}
+	// Scanners test for code execution by printing md5(…) or chr(…), or by writing a number to the response.
+	if (c.firstWord == "md5" || c.firstWord == "chr") && byteAt(c.argument, len(c.firstWord)) == '(' {
+		return true
+	}
+	return c.name == "write" && strings.HasSuffix(s[:c.nameStart], "response.") && isDigit(firstByte)
+}
+
+// findDangerousMethod returns the start of the method call if it is one of dangerousMethods, and otherwise -1.
+func (c *functionCall) findDangerousMethod(s string) (begin int, certain bool) {
+	if !c.hasVariableOrStringArgument() && !oneOf(byteAt(c.argument, 0), "[)") {
+		return -1, false
+	}
+	for _, method := range dangerousMethods {
+		if strings.HasSuffix(s[:c.nameEnd], method) {
+			return c.nameEnd - len(method), true
 		}
-	case name == "phpinfo":
-		if byteAt(argument, 0) == ')' || isDigit(byteAt(argument, 0)) || byteAt(argument, 0) == '-' {
-			return begin, true
-		}
-	// A print function is reported only in the forms with which scanners test for code execution: it prints md5(…) or
-	// chr(…), or writes a number to the response.
-	case printFuncs[name]:
-		if (firstWord == "md5" || firstWord == "chr") && byteAt(argument, len(firstWord)) == '(' {
-			return begin, true
-		}
-		if name == "write" && strings.HasSuffix(s[:begin], "response.") && isDigit(byteAt(argument, 0)) {
-			return begin, true
-		}
-	// A method call counts only if it is in dangerousMethods.
-	case isDotMethod:
-		for _, m := range dangerousMethods {
-			if strings.HasSuffix(s[:nameEnd], m) && (isVariableOrString || oneOf(byteAt(argument, 0), "[)")) {
-				return nameEnd - len(m), true
-			}
-		}
-	// Report nothing if the function is harmless, or is a method (-> or ::) that only shares a dangerous name.
-	case !dangerousFuncs[name] || isArrowMethod || isStaticMethod:
-	// A dangerous function is called with a variable, a quoted string, the result of another call, or request data.
-	case isVariableOrString,
-		firstWord != "" && byteAt(argument, len(firstWord)) == '(' && parenFollowsName,
-		hasAnyPrefix(argument, "request.", "system.text.", "system.convert."):
+	}
+	return -1, false
+}
+
+// checkDangerousFunction returns the start of a call to one of dangerousFuncs, or -1 if its argument is harmless.
+func (c *functionCall) checkDangerousFunction() (begin int, certain bool) {
+	byteAfterFirstWord := byteAt(c.argument, len(c.firstWord))
+	argumentIsCall := c.firstWord != "" && byteAfterFirstWord == '(' && c.parenFollowsName
+	argumentIsRequestData := hasAnyPrefix(c.argument, "request.", "system.text.", "system.convert.")
+	if c.hasVariableOrStringArgument() || argumentIsCall || argumentIsRequestData {
 		// These names are also ordinary words, and functions of query languages. A call to one of them is certain only
 		// if its argument looks like a payload.
-		isCommonWord := name == "include" || name == "execute" || name == "assert" ||
-			(name == "system" && !parenFollowsName)
-		return begin, !isCommonWord ||
-			containsAny(argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
-	// The argument is an unquoted command, as in system(id). It must be a known program that is useful without
+		isCommonWord := c.name == "include" || c.name == "execute" || c.name == "assert" ||
+			(c.name == "system" && !c.parenFollowsName)
+		looksLikePayload := containsAny(c.argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
+		return c.nameStart, !isCommonWord || looksLikePayload
+	}
+	// The argument may be an unquoted command, as in system(id). It must be a known program that is useful without
 	// arguments.
-	case name == "system" || name == "exec" || name == "passthru" || name == "shell_exec":
-		if programs[firstWord]&needsNoArgument != 0 && byteAt(argument, len(firstWord)) == ')' && parenFollowsName {
-			return begin, true
-		}
+	runsCommand := c.name == "system" || c.name == "exec" || c.name == "passthru" || c.name == "shell_exec"
+	if runsCommand && programs[c.firstWord]&needsNoArgument != 0 && byteAfterFirstWord == ')' && c.parenFollowsName {
+		return c.nameStart, true
 	}
 	return -1, false
 }

@@ -211,7 +211,6 @@ func (s *shellCall) runsInterpreter() bool {
 // if it has typical arguments, if it needs none and ends there, or if it echoes a scanner's marker.
 func (c *Checker) checkChainedCommand(call shellCall, separatorAt int, separator string) Hit {
 	h := Hit{Form: formChained, At: separatorAt}
-	prefix := c.lower[:separatorAt]
 	args := strings.TrimLeft(call.rest, " ")
 	// The command ends here if only separators and quotes follow it, or a short comment.
 	commandEnds := strings.Trim(args, " ;|&#'\"\r\n\x00/") == "" || (args[0] == '#' && len(args) < 16)
@@ -225,9 +224,7 @@ func (c *Checker) checkChainedCommand(call shellCall, separatorAt int, separator
 		if !strings.Contains(call.rest, closer) {
 			return Hit{}
 		}
-		// SQL also quotes names with backquotes, as in `id`.
-		if separator == "`" && !call.hasCommandArgs &&
-			containsAny(c.lower, "`,", "`=", "` =", "`.", ".`", "select ", " by ") {
+		if separator == "`" && c.resemblesQuotedSQLName(call) {
 			return Hit{}
 		}
 		commandEnds = strings.HasPrefix(args, closer)
@@ -235,8 +232,7 @@ func (c *Checker) checkChainedCommand(call shellCall, separatorAt int, separator
 			return h
 		}
 		// Inside $( ), a quoted argument is enough.
-		if separator == "$(" && isLetter(byteAt(call.name, 0)) && shellSpaceLen(call.rest) > 0 &&
-			oneOf(byteAt(args, 0), `'"`) {
+		if separator == "$(" && hasQuotedArgument(call) {
 			return h
 		}
 	}
@@ -245,7 +241,7 @@ func (c *Checker) checkChainedCommand(call shellCall, separatorAt int, separator
 		if call.name == "sleep" {
 			h.Delay = parseSeconds(args[:skipWhile(args, 0, isDigit)])
 		}
-		// The name is no ordinary word, and the command ends here.
+	// The name is no ordinary word, and the command ends here.
 	case call.traits&distinctiveName != 0 && commandEnds:
 		return h
 	// The name is no ordinary word, and a separator or a redirection follows it. This does not count after a pipe.
@@ -257,19 +253,36 @@ func (c *Checker) checkChainedCommand(call shellCall, separatorAt int, separator
 	// The name is also an ordinary word, such as id. It must end the value or be followed by another command.
 	case call.traits&needsNoArgument != 0 && (commandEnds || chainsAnotherCommand(separator, args)):
 		h.Doubtful = c.resemblesFieldList(call.name, separatorAt, separator)
-		// echo or printf counts only if it prints a scanner's marker after a short value without spaces.
 	case call.traits&takesAnyWord != 0:
-		spaceAfterName := len(args) < len(call.rest)
-		if !spaceAfterName || len(prefix) >= 40 || strings.Contains(strings.TrimSpace(prefix), " ") {
-			return Hit{}
-		}
-		if separator == "\n" || !isEchoMarker(args) {
+		if !echoesScannerMarker(call, c.lower[:separatorAt], separator) {
 			return Hit{}
 		}
 	default:
 		return Hit{}
 	}
 	return h
+}
+
+// hasQuotedArgument reports whether a command is a word followed by a quoted argument.
+func hasQuotedArgument(call shellCall) bool {
+	args := strings.TrimLeft(call.rest, " ")
+	return isLetter(byteAt(call.name, 0)) && shellSpaceLen(call.rest) > 0 && oneOf(byteAt(args, 0), `'"`)
+}
+
+// resemblesQuotedSQLName reports whether a command in backquotes may instead be a name in SQL, as in `id`.
+func (c *Checker) resemblesQuotedSQLName(call shellCall) bool {
+	return !call.hasCommandArgs && containsAny(c.lower, "`,", "`=", "` =", "`.", ".`", "select ", " by ")
+}
+
+// echoesScannerMarker reports whether a call to echo or printf prints a scanner's marker. prefix is the value before
+// the separator, and must be short and without spaces.
+func echoesScannerMarker(call shellCall, prefix, separator string) bool {
+	args := strings.TrimLeft(call.rest, " ")
+	spaceAfterName := len(args) < len(call.rest)
+	if !spaceAfterName || len(prefix) >= 40 || strings.Contains(strings.TrimSpace(prefix), " ") {
+		return false
+	}
+	return separator != "\n" && isEchoMarker(args)
 }
 
 // chainsAnotherCommand reports whether rest, the text after a command's name, is a separator followed by a known
