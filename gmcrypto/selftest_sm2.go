@@ -56,7 +56,8 @@ func selfTestDecryption() error {
 	if err != nil {
 		return err
 	}
-	ciphertext := decodeHex("0404ebfc718e8d1798620432268e77feb6415e2ede0e073c0f4f640ecd2e149a73e858f9d81e5430a57b36daab8f950a3c64e6ee6a63094d99283aff767e124df0" +
+	ciphertext := decodeHex("0404ebfc718e8d1798620432268e77feb6415e2ede0e073c0f4f640ecd2e149a73e858f9d8" +
+		"1e5430a57b36daab8f950a3c64e6ee6a63094d99283aff767e124df0" +
 		"59983c18f809e262923c53aec295d30383b54e39d609d160afcb1908d0bd8766" +
 		"21886ca989ca9c7d58087307ca93092d651efa")
 	plaintext, err := k.Decrypt(ciphertext)

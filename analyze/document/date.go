@@ -25,7 +25,8 @@ const (
 )
 
 var (
-	weekdayPattern         = regexp.MustCompile(`(?i)\(?(?:(?:星期|礼拜|周)[一二三四五六日天]|\b(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?\b),?\)?`)
+	weekdayPattern = regexp.MustCompile(`(?i)\(?(?:(?:星期|礼拜|周)[一二三四五六日天]|\b(?:mon|tues?|wed(?:nes)?|` +
+		`thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?\b),?\)?`)
 	chineseNumeralsPattern = regexp.MustCompile(`[〇○零一二三四五六七八九十]+`)
 	yearFirstPattern       = regexp.MustCompile(
 		`^(\d{4}) ?[-/.年] ?(\d{1,2}) ?[-/.月] ?(\d{1,2}) ?[日号.]?(\D.*|\d{1,2}[:时点].*)?$`)
@@ -35,7 +36,8 @@ var (
 	monthDayPattern     = regexp.MustCompile(`^([A-Za-z]{3,9})\.? (\d{1,2})(?:st|nd|rd|th)?,? (\d{4})([ ,].*)?$`)
 	serialPattern       = regexp.MustCompile(`^\d{5}(\.\d+)?$`)
 	compactClockPattern = regexp.MustCompile(`^(\d\d)(\d\d)(\d\d)\b`)
-	clockPattern        = regexp.MustCompile(`(?i)^(上午|凌晨|中午|下午|晚上)? ?(\d{1,2})(?::(\d\d)(?::(\d\d)(\.\d+)?)?|[时点](?:(\d{1,2})分?(?:(\d{1,2})秒)?)?) ?([ap]m)? ?` +
+	clockPattern        = regexp.MustCompile(`(?i)^(上午|凌晨|中午|下午|晚上)? ?(\d{1,2})(?::(\d\d)(?::(\d\d)(\.\d+)?)?|` +
+		`[时点](?:(\d{1,2})分?(?:(\d{1,2})秒)?)?) ?([ap]m)? ?` +
 		`(z|utc|gmt|cst)?(?:([+-])(\d{1,2}):?(\d\d)?)?$`)
 )
 

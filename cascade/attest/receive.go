@@ -152,7 +152,8 @@ func (v *pageVerifier) checkUnsigned(ctx context.Context, item *Item) error {
 			return err
 		}
 		if required && !unsignedAllowed {
-			refusal = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier release, list it in accept_unsigned and restart",
+			refusal = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier "+
+				"release, list it in accept_unsigned and restart",
 				item.Origin, v.via)
 		}
 		// Standby reports whether the neighbour is only a backup parent of an origin that is online at its usual

@@ -106,7 +106,7 @@ type DryRun struct {
 	After   uint64 `json:"after"`
 	// PerDay extrapolates After from the sample to one day of all traffic. It is nil if the sample covers less than a
 	// minute.
-	PerDay *uint64     `json:"per_day,omitempty" doc:"after, scaled to all traffic and a day; absent when the sample covers less than a minute"`
+	PerDay *uint64     `json:"per_day,omitempty" doc:"after, scaled to all traffic and a day; absent when the sample covers less than a minute"` //nolint:lll // a tag cannot be wrapped
 	Hits   []DryRunHit `json:"hits,omitempty" doc:"the rules or entries whose counts change most"`
 }
 

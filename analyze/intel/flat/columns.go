@@ -21,9 +21,11 @@ const (
 	confidenceColumns  = "confidence|confidence_level|置信度|可信度"
 	sourceColumns      = "source|reporter|来源|情报来源"
 	tagColumns         = "tags|tag|labels|attribute_tag|event_tag|标签"
-	sharingMarkColumns = "tlp|marking|handling|sharing|classification|密级|保密级别|保密等级|共享范围|共享级别|共享等级|共享标记|共享属性|共享要求|知悉范围|是否共享|是否可共享|可否共享|是否公开|是否涉密"
-	fromColumns        = "valid_from|first_seen|date|发现时间|发现日期|首次发现|首次发现时间|生效时间|生效日期"
-	untilColumns       = "valid_until|valid_to|expires|expiration|expiry|expiration_date|失效时间|失效日期|过期时间|过期日期|到期时间|到期日期|有效期|有效期至|截止时间|截止日期|解封时间|解封日期|有效期限|有效截止日期|" +
+	sharingMarkColumns = "tlp|marking|handling|sharing|classification|" +
+		"密级|保密级别|保密等级|共享范围|共享级别|共享等级|共享标记|共享属性|共享要求|知悉范围|是否共享|是否可共享|可否共享|是否公开|是否涉密"
+	fromColumns  = "valid_from|first_seen|date|发现时间|发现日期|首次发现|首次发现时间|生效时间|生效日期"
+	untilColumns = "valid_until|valid_to|expires|expiration|expiry|expiration_date|" +
+		"失效时间|失效日期|过期时间|过期日期|到期时间|到期日期|有效期|有效期至|截止时间|截止日期|解封时间|解封日期|有效期限|有效截止日期|" +
 		"封禁截止时间|封禁截止日期|封禁到期时间|封禁到期日期|封禁结束时间|封禁结束日期|封堵截止时间|封堵截止日期|封堵到期时间|封堵到期日期|封堵结束时间|封堵结束日期"
 	// An address range is given by a start column, together with an end column or a mask column.
 	startColumns = "start|start_ip|ip_start|起始ip|开始ip|起始地址|起始ip地址"

@@ -49,7 +49,8 @@ var (
 	noSharingPattern = regexp.MustCompile(noSharingPhrases)
 	// tlpInText matches a TLP mark in running text, and captures its level. The capture is empty if "TLP:" is followed
 	// by a word that is not a known level.
-	tlpInText           = regexp.MustCompile(`(?i)(?:^|[^a-z0-9._/-])tlp(?:[ _-]?v?[12]\.0)?(?:[ :=_(\[【"-]*(red|amber[ +_-]*strict|amber|yellow|green|white|clear|红|黄|琥珀|绿|白)| *: *\pL)`)
+	tlpInText = regexp.MustCompile(`(?i)(?:^|` +
+		`[^a-z0-9._/-])tlp(?:[ _-]?v?[12]\.0)?(?:[ :=_(\[【"-]*(red|amber[ +_-]*strict|amber|yellow|green|white|clear|红|黄|琥珀|绿|白)| *: *\pL)`)
 	restrictedTagList   = strings.Fields(restrictedTags)
 	unrestrictedTagList = strings.Fields(unrestrictedTags)
 )

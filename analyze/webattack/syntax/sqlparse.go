@@ -34,7 +34,8 @@ const sqlDepthMax = 64
 var (
 	sqlReserved = wordSet("select from where union and or xor order group by having limit into as then else end when like rlike regexp between in is " +
 		"join on procedure waitfor asc desc intersect except div offset")
-	sqlAbusableFuncs = wordSet("sleep pg_sleep benchmark extractvalue updatexml load_file gtid_subset gtid_subtract name_const randomblob zeroblob pg_read_file " +
+	sqlAbusableFuncs = wordSet("sleep pg_sleep benchmark extractvalue updatexml load_file gtid_subset " +
+		"gtid_subtract name_const randomblob zeroblob pg_read_file " +
 		"pg_ls_dir pg_read_binary_file lo_import lo_export sys_eval sys_exec xmltype openrowset opendatasource dblink dblink_connect load_extension json_keys " +
 		"st_latfromgeohash st_longfromgeohash st_pointfromgeohash geometrycollection query_to_xml get_lock fn_varbintohexstr fn_sqlvarbasetostr httpuritype")
 	sqlInfoFuncs = wordSet("version user database schema current_user system_user session_user db_name user_name suser_name suser_sname current_database " +

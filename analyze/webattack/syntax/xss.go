@@ -23,7 +23,8 @@ var (
 		"onloadstart oncanplay onscroll onresize onhashchange onreadystatechange")
 	urlAttributes    = wordSet("href src action formaction data xlink:href background poster to values from content code lowsrc dynsrc")
 	loaderElements   = wordSet("iframe frame object embed applet base meta link form svg math style isindex frameset")
-	payloadFunctions = wordSet("alert prompt confirm eval settimeout setinterval fetch import print atob function write writeln log fromcharcode")
+	payloadFunctions = wordSet("alert prompt confirm eval settimeout setinterval fetch import print atob " +
+		"function write writeln log fromcharcode")
 
 	// stealingMarkers occur in scripts that steal from a visitor or obfuscate themselves. probingMarkers occur in
 	// scripts with which a tester checks that injected code runs.

@@ -32,10 +32,12 @@ type language struct {
 func languages() []language {
 	return []language{{
 		code: "en", suffix: ".md", example: config.Example(),
-		commandsIntro: "# Commands\n\n[中文](commands.zh-CN.md)\n\n`make generate` writes this page from the text that `fengsui COMMAND --help` prints. " +
+		commandsIntro: "# Commands\n\n[中文](commands.zh-CN.md)\n\n`make generate` writes this page from the text " +
+			"that `fengsui COMMAND --help` prints. " +
 			"[The command line](../en/command-line.md) explains what all commands share.\n",
 		sharedHeading: "For all commands",
-		configurationIntro: "# Configuration\n\n[中文](configuration.zh-CN.md)\n\n`make generate` writes this page from the text that `fengsui help config` prints. " +
+		configurationIntro: "# Configuration\n\n[中文](configuration.zh-CN.md)\n\n`make generate` writes this page " +
+			"from the text that `fengsui help config` prints. " +
 			"`fengsui config check` checks a file.\n",
 		variablesHeader: "| key | environment variable |",
 	}, {

@@ -207,7 +207,8 @@ func (c *cms) edit(t *testing.T, s *station, edits, every int) (page []string, a
 			check(t, s.Accept(t.Context(), portalID, row.AcceptableFindings()))
 			s.look(more...)
 		}
-		if m, _, _ := s.baselineStore.Get(east, s.post.key.String()); !strings.Contains(fmt.Sprint(m.Page.Outline), serial) || m.BrowserPage.Outline == nil && more != nil {
+		m, _, _ := s.baselineStore.Get(east, s.post.key.String())
+		if !strings.Contains(fmt.Sprint(m.Page.Outline), serial) || m.BrowserPage.Outline == nil && more != nil {
 			t.Fatalf("edit %d has not reached the baselines: %+v", n, m.Page.Outline)
 		}
 	}

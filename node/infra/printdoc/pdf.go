@@ -125,7 +125,8 @@ func (fs *fontSet) embed(f *pdfFile) (entries string) {
 func (s *fontSubset) embed(f *pdfFile) string {
 	const descriptor = "<</Type/FontDescriptor/Flags 6/FontBBox[-200 -300 1200 1000]/ItalicAngle 0/Ascent 880/Descent -120/CapHeight 730/StemV 80"
 	if s.face == nil {
-		cidFont := f.add("<</Type/Font/Subtype/CIDFontType0/BaseFont/STSong-Light/CIDSystemInfo<</Registry(Adobe)/Ordering(GB1)/Supplement 5>>/FontDescriptor %s>>",
+		cidFont := f.add("<</Type/Font/Subtype/CIDFontType0/BaseFont/STSong-Light/CIDSystemInfo<</Registry"+
+			"(Adobe)/Ordering(GB1)/Supplement 5>>/FontDescriptor %s>>",
 			f.add(descriptor+"/FontName/STSong-Light>>"))
 		return f.add("<</Type/Font/Subtype/Type0/BaseFont/STSong-Light/Encoding/UniGB-UTF16-H/DescendantFonts[%s]>>",
 			cidFont)

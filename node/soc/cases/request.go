@@ -84,14 +84,14 @@ type OpenRequest struct {
 	Indicators string          `json:"indicators,omitempty" maxLength:"64" doc:"name of an issued indicator list that belongs to a warning"`
 	// Mode, From and Until apply to a case of KindPeriod. Mode is the type of period, and From and Until are its first
 	// and last days.
-	Mode  string    `json:"mode,omitempty" maxLength:"64" doc:"of a period: key_period (default), exercise, special_check, or another of the plan"`
+	Mode  string    `json:"mode,omitempty" maxLength:"64" doc:"of a period: key_period (default), exercise, special_check, or another of the plan"` //nolint:lll // a tag cannot be wrapped
 	From  time.Time `json:"from,omitzero" doc:"first day of a period"`
 	Until time.Time `json:"until,omitzero" doc:"its last day"`
 	// Tasks lists tasks in addition to those that the plan prescribes.
 	Tasks []string `json:"tasks,omitempty" maxItems:"50" doc:"what is to be done, beyond what the plan says"`
 	// Fields holds values for the form with which a warning or a ticket is sent. A ticket is sent at once if its form
 	// is complete.
-	Fields map[string]string `json:"fields,omitempty" maxProperties:"64" doc:"of the warning's or the notice's form. A ticket is sent at once when that is complete"`
+	Fields map[string]string `json:"fields,omitempty" maxProperties:"64" doc:"of the warning's or the notice's form. A ticket is sent at once when that is complete"` //nolint:lll // a tag cannot be wrapped
 	Drill  bool              `json:"drill,omitempty"`
 	// Unverified means that no analyst has confirmed Text yet, so the ticket or warning is not sent at once.
 	Unverified bool `json:"unverified,omitempty" doc:"of a ticket or warning: text is not yet an analyst's verdict"`

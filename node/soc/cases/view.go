@@ -102,7 +102,7 @@ type View struct {
 	Files     []File     `json:"files,omitempty"`
 	Receivers []Receiver `json:"receivers,omitempty" doc:"of a warning or period: sites from this one down, and their units"`
 	// DeliveryPreview shows whom an open ticket would reach if it were sent now.
-	DeliveryPreview Delivery `json:"reach_if_sent,omitzero" doc:"of an open ticket, for the staff of its own site: whom it would reach now; pending or nobody"`
+	DeliveryPreview Delivery `json:"reach_if_sent,omitzero" doc:"of an open ticket, for the staff of its own site: whom it would reach now; pending or nobody"` //nolint:lll // a tag cannot be wrapped
 	// ConfirmBy is the time by which the receivers should confirm a warning.
 	ConfirmBy  time.Time `json:"confirm_by,omitzero"`
 	Indicators string    `json:"indicators,omitempty"`

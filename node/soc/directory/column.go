@@ -48,7 +48,7 @@ type Fault struct {
 	Value  string `json:"value,omitempty"`
 	// Code is "conflict" if the row would make an existing entry describe something else. It is "unreadable" if a cell
 	// holds a spreadsheet error value or a stray quote.
-	Code FaultCode `json:"code" doc:"conflict: the row would turn an entry into a different thing; unreadable: an error value or a stray quote"`
+	Code FaultCode `json:"code" doc:"conflict: the row would turn an entry into a different thing; unreadable: an error value or a stray quote"` //nolint:lll // a tag cannot be wrapped
 	Text string    `json:"text"`
 }
 

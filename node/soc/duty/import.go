@@ -25,7 +25,7 @@ import (
 // If there are Faults (errors in the table, at most 200), Roster is nil and nothing is applied. Applied is also false
 // after a dry run. Notes tells the user what the import assumed or left out.
 type Imported struct {
-	Roster  *Roster `json:"roster,omitempty" doc:"the first that the table gives; one with dates may give several, so show watches; none with faults"`
+	Roster  *Roster `json:"roster,omitempty" doc:"the first that the table gives; one with dates may give several, so show watches; none with faults"` //nolint:lll // a tag cannot be wrapped
 	Watches []Watch `json:"watches" doc:"every shift that the table sets, with names; a week of a table of weekdays"`
 	// Weekly is true if the table has weekdays instead of dates, and so repeats every week.
 	Weekly  bool           `json:"weekly,omitempty" doc:"the table has weekdays and no dates, and repeats"`

@@ -34,7 +34,7 @@ type Rules struct {
 	EscalateMinutes int `json:"climb_minutes" minimum:"1" maximum:"1440" doc:"that each tier below has to take a critical alert, before this one is called"`
 	// IndividualAlertsMax is the number of alerts of one level that are sent individually in ten minutes. The rest are
 	// combined into one message.
-	IndividualAlertsMax int `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"`
+	IndividualAlertsMax int `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"` //nolint:lll // a tag cannot be wrapped
 	// Console is the URL with which links in messages begin. If it is empty, messages have no links.
 	Console  string `json:"console,omitempty" maxLength:"256" doc:"the address that links begin with; none: no links"`
 	Template Text   `json:"template" doc:"with {site}, {title}, {body}, {time} and {link}"`

@@ -18,7 +18,7 @@ type Access struct {
 	User    string `json:"user,omitempty" maxLength:"200" doc:"an account, or the ID of an access key"`
 	// Secret is a password, private key or token. The API never returns it.
 	Secret      string `json:"secret,omitempty" maxLength:"8192" doc:"password, private key or token; never given back"`
-	Fingerprint string `json:"fingerprint,omitempty" maxLength:"100" doc:"SHA256:… of the SSH host key, or of a certificate that the system does not trust"`
+	Fingerprint string `json:"fingerprint,omitempty" maxLength:"100" doc:"SHA256:… of the SSH host key, or of a certificate that the system does not trust"` //nolint:lll // a tag cannot be wrapped
 	// Settings overrides the default values of the settings that the device's Profile declares.
 	Settings map[string]string `json:"settings,omitempty" maxProperties:"32" doc:"those that the profile names"`
 }

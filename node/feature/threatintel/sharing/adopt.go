@@ -45,7 +45,7 @@ type SharingRules struct {
 	Sites int `json:"sites" minimum:"0" maximum:"100" doc:"adopt what so many independent sites report: at least 2, or 0 for never"`
 	// Trusted lists the sites whose report alone is enough for an adoption. Alerts on an indicator that was adopted in
 	// this way trigger no automatic response.
-	Trusted []string `json:"trusted,omitempty" maxItems:"200" doc:"adopt what one of these sites reports; its alerts trigger no automatic response"`
+	Trusted []string `json:"trusted,omitempty" maxItems:"200" doc:"adopt what one of these sites reports; its alerts trigger no automatic response"` //nolint:lll // a tag cannot be wrapped
 	// Withhold lists the kinds of this site's own findings that are not shared automatically.
 	Withhold []string `json:"withhold,omitempty" maxItems:"3" doc:"findings that are not shared automatically: alert, honeypot, file"`
 }

@@ -21,7 +21,7 @@ type UnmaskRequest struct {
 	// event.sequence.
 	Events []string `json:"events" minItems:"1" maxItems:"100" doc:"which: of each its fengsui.node, a slash and its event.sequence, such as 440106/n1/1734422400000001"`
 	// Reason is the caller's justification. It is recorded in the audit trail before anything is shown.
-	Reason string `json:"why" minLength:"1" maxLength:"500" doc:"the reason in the words of whoever asks; it is in the audit before anything is shown"`
+	Reason string `json:"why" minLength:"1" maxLength:"500" doc:"the reason in the words of whoever asks; it is in the audit before anything is shown"` //nolint:lll // a tag cannot be wrapped
 }
 
 // Unmasked holds events with their sensitive values decrypted, newest first. Events that are no longer stored are

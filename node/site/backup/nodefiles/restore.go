@@ -80,7 +80,8 @@ func Addresses(c *backup.Copy, sealer *gmcrypto.Sealer) map[string]string {
 // file there, without overriding existing values, and returns the resulting configuration. Damage in the backup does
 // not fail the restore, and is noted in out. An error means that the data directory could not be written.
 func Restore(c *backup.Copy, sealer *gmcrypto.Sealer, cfg *config.Config, out *Result) (*config.Config, error) {
-	const missingData = "vulnerabilities, found assets, host data, website baselines, intelligence files, learnt baselines and the configuration"
+	const missingData = "vulnerabilities, found assets, host data, website baselines, intelligence files, " +
+		"learnt baselines and the configuration"
 	r, err := openBackup(c, sealer)
 	if err != nil {
 		out.AddMissing("files", "%s: %v; an older backup may lie beside this one", missingData, err)

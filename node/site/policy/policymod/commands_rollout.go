@@ -220,7 +220,8 @@ func policyWithdrawCommand() command.Command {
 func policyHoldCommand() command.Command {
 	cmd := policyActionCommand("hold", "held", "keep this site on its current version of a policy", "")
 	cmd.Args = "KIND NAME --reason TEXT [--version N] [--issuer SITE] [--json]"
-	cmd.Help = `--version pins an earlier one. Later versions are kept and passed on, but not applied here; the issuer sees the reason. A mandatory version ends the hold.
+	cmd.Help = `--version pins an earlier one. Later versions are kept and passed on, but not applied here; ` +
+		`the issuer sees the reason. A mandatory version ends the hold.
 
     fengsui policy hold ruleset base --reason "election week"` + command.NodeFlagsHelp
 	return cmd
