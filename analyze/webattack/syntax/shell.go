@@ -79,7 +79,7 @@ type shellCall struct {
 //
 // c.lower is the value in lower case, c.Name is the parameter's name, c.Place is the part of the request that the value
 // comes from, and c.Marks holds the character classes in the value. A hit is Doubtful if harmless requests look the
-// same. window(s, i, n) returns up to n bytes of s from index i.
+// same. substring(s, i, n) returns up to n bytes of s from index i.
 func (c *Checker) checkCommand() Hit {
 	s := c.lower
 	if c.Marks&Brace != 0 && strings.HasPrefix(s, "() {") && strings.Contains(s, "}") {

@@ -82,7 +82,7 @@ func (c *Checker) checkXSS() Hit {
 	if c.Marks&(Paren|Quote) == 0 {
 		return Hit{}
 	}
-	// Markdown and BBCode turn these into links. window(s, i, n) returns up to n bytes of s from offset i.
+	// Markdown and BBCode turn these into links. substring(s, i, n) returns up to n bytes of s from offset i.
 	for _, link := range [...]string{"](javascript:", "=javascript:", "]javascript:", `="javascript:`} {
 		if i := strings.Index(c.lower, link); i >= 0 && hostileScript.isMetBy(substring(c.lower, i, 200)) {
 			return Hit{Form: formScriptURL, At: i}
